@@ -19,7 +19,10 @@ final class ClientConfig {
     SINGLE_BATCH
   }
 
-  /** For a client id with this suffix, a leader without a lease confirms its role before it returns an end offset, and a follower requests the high watermark when a fetch has to wait. */
+  /**
+   * For a client id with this suffix, a leader without a lease confirms its role before it returns
+   * an end offset, and a follower requests the high watermark when a fetch has to wait.
+   */
   private static final String READ_POINTS_SUFFIX = "-read-points";
 
   private static final String WAIT = "tidemark.read.wait.ms";
@@ -50,7 +53,11 @@ final class ClientConfig {
       }
       if (key.startsWith("tidemark.")) {
         throw new ConfigException(
-            "Unknown client config " + key + ". The only tidemark.* client config is " + WAIT + ".");
+            "Unknown client config "
+                + key
+                + ". The only tidemark.* client config is "
+                + WAIT
+                + ".");
       }
     }
     if (!Set.of("all", "-1", "1").contains(acks())) {

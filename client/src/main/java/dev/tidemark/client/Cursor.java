@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A consumer of one partition, used by one thread at a time. */
 final class Cursor implements AutoCloseable {
-  /** Identifies the reads that may share a cursor. After an election or a topic's recreation, a consumer's buffer and preferred read replica may belong to another history, so a new consumer is needed. */
+  /**
+   * Identifies the reads that may share a cursor. After an election or a topic's recreation, a
+   * consumer's buffer and preferred read replica may belong to another history, so a new consumer
+   * is needed.
+   */
   record Key(TopicPartition partition, Uuid topicId, int leaderEpoch, Route route) {
     static Key of(TopicPartition partition, ReadPoint point, Route route) {
       return new Key(partition, point.topicId(), point.leaderEpoch(), route);

@@ -33,7 +33,10 @@ final class CursorPool implements AutoCloseable {
     }
   }
 
-  /** Returns committed data from {@code offset} on, or null if the log has changed since the read point. */
+  /**
+   * Returns committed data from {@code offset} on, or null if the log has changed since the read
+   * point.
+   */
   @Nullable Page committedAt(Cursor.Key key, long offset, Deadline deadline) {
     try {
       return with(key, cursor -> cursor.read(offset, offset + 1, Cursor.RESPONSE_WAIT, deadline));

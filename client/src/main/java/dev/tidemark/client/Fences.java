@@ -39,7 +39,7 @@ public final class Fences {
     var claim =
         new ProducerRecord<>(
             FenceTopic.NAME, FenceTopic.PARTITION, FenceTopic.key(name), FenceTopic.value(holder));
-    Deadline deadline = client.begin();
+    Deadline deadline = client.startCall();
     if (topics.describe(FenceTopic.NAME, deadline) == null) {
       createTopic(deadline);
     }

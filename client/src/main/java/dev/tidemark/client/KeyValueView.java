@@ -11,7 +11,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
-/** A compacted topic as a map. The first {@link #get} of a partition loads it into memory, and later calls fetch the records that their consistency level requires. Keys are partitioned as by the Java producer, so the partition count must not change. A view is thread-safe and usable until its client is closed. */
+/**
+ * A compacted topic as a map. The first {@link #get} of a partition loads it into memory, and later
+ * calls fetch the records that their consistency level requires. Keys are partitioned as by the
+ * Java producer, so the partition count must not change. A view is thread-safe and usable until its
+ * client is closed.
+ */
 public final class KeyValueView<K, V> {
   private final TidemarkClient client;
   private final String topic;
@@ -59,9 +64,12 @@ public final class KeyValueView<K, V> {
     return write(key, null);
   }
 
-  /** Returns the key's value in a state that meets the consistency level, or fails as {@link TidemarkClient#read} does. */
+  /**
+   * Returns the key's value in a state that meets the consistency level, or fails as {@link
+   * TidemarkClient#read} does.
+   */
   public Lookup<V> get(K key, Consistency consistency) {
-    Deadline deadline = client.begin();
+    Deadline deadline = client.startCall();
     while (true) {
       TopicPartition partition = partitionOf(key);
       ReadPoint point = client.points().requiredBy(consistency, partition, deadline);

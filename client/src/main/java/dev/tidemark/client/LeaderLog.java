@@ -10,13 +10,15 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's committed log as of a new read point. Only the leader's log can reject a token, because a follower may merely be behind.
+ * The leader's committed log as of a new read point. Only the leader's log can reject a token,
+ * because a follower may merely be behind.
  *
- * <p>Verdicts use batch headers, not OffsetForLeaderEpoch: on a replica that was copied from a compacted log, epochs start too late, and a lost record would pass.
+ * <p>Verdicts use batch headers, not OffsetForLeaderEpoch: on a replica that was copied from a
+ * compacted log, epochs start too late, and a lost record would pass.
  */
 final class LeaderLog {
   /** An election or a deletion has invalidated the read point. */
-  private static final class Outdated extends RuntimeException {
+  private static final class OutdatedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
@@ -50,7 +52,7 @@ final class LeaderLog {
           T result = query.apply(log);
           log.requireSameEpoch();
           return result;
-        } catch (Outdated | LogTruncationException e) {
+        } catch (OutdatedException | LogTruncationException e) {
           pending = null;
         } catch (PositionException e) {
           if (e.reason() != Reason.POSITION_PENDING) {
@@ -84,7 +86,7 @@ final class LeaderLog {
               cursor -> cursor.read(from, point.highWatermark(), Cursor.RESPONSE_WAIT, deadline)));
     } catch (OffsetOutOfRangeException e) {
       if (earliest) {
-        throw new Outdated();
+        throw new OutdatedException();
       }
       requireSameEpoch();
       throw e;
@@ -151,13 +153,13 @@ final class LeaderLog {
 
   private void requireSameEpoch() {
     if (!points.request(partition, deadline).sameEpoch(point)) {
-      throw new Outdated();
+      throw new OutdatedException();
     }
   }
 
   private static Page present(@Nullable Page page) {
     if (page == null) {
-      throw new Outdated();
+      throw new OutdatedException();
     }
     return page;
   }

@@ -9,7 +9,10 @@ record Moment(long monotonicNs, long wallMs) {
     return new Moment(System.nanoTime(), System.currentTimeMillis());
   }
 
-  /** Returns an upper bound of the time since {@code earlier}; zero only if {@code earlier} is after this moment. */
+  /**
+   * Returns an upper bound of the time since {@code earlier}; zero only if {@code earlier} is after
+   * this moment.
+   */
   Duration since(Moment earlier) {
     long elapsedNs = monotonicNs - earlier.monotonicNs;
     if (elapsedNs < 0) {

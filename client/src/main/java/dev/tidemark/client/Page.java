@@ -10,7 +10,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 record Page(
     List<ConsumerRecord<byte[], byte[]>> records, long nextOffset, long highWatermark, Token last) {
-  /** Returns whether the page proves the token: it has a batch of the token's epoch at or after its offset, which implies that leader's log up to there. */
+  /**
+   * Returns whether the page proves the token: it has a batch of the token's epoch at or after its
+   * offset, which implies that leader's log up to there.
+   */
   boolean proves(Token token) {
     return (last.leaderEpoch() == token.leaderEpoch() && last.offset() >= token.offset())
         || records.stream()

@@ -13,7 +13,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Serves a read from the nearest replica if that meets the consistency level in time, or else from the leader. */
+/**
+ * Serves a read from the nearest replica if that meets the consistency level in time, or else from
+ * the leader.
+ */
 final class PartitionReader {
   /** A read from {@code offset} that must include the tokens and reach the read point. */
   record Read(
@@ -119,7 +122,10 @@ final class PartitionReader {
     return result(read, page, read.point() == null && reached ? newest : read.point(), route);
   }
 
-  /** Verifies after reading: a consumer can move on to a newer history between fetches, but never back. */
+  /**
+   * Verifies after reading: a consumer can move on to a newer history between fetches, but never
+   * back.
+   */
   private @Nullable Page readAndVerify(Cursor cursor, Read read) {
     Duration wait = read.requiredEnd() == 0 ? Cursor.RESPONSE_WAIT : config.followerWait();
     Page page = cursor.read(Math.max(0, read.offset()), read.requiredEnd(), wait, read.deadline());

@@ -18,7 +18,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
-/** The latest value of each key in one partition. Every update presents the token of the last applied offset, so the table detects when the log has diverged from the one it was built from, and reloads. */
+/**
+ * The latest value of each key in one partition. Every update presents the token of the last
+ * applied offset, so the table detects when the log has diverged from the one it was built from,
+ * and reloads.
+ */
 final class PartitionTable {
   private final TopicPartition partition;
   private final Function<PartitionReader.Read, PartitionReader.Served> reader;
@@ -28,7 +32,11 @@ final class PartitionTable {
   private @Nullable Token applied;
   private @Nullable ReadPoint reached;
 
-  /** The table may lack a key's value until it has read up to this offset, exclusive. A gap in a page may be a record that compaction replaced with a later one below that page's high watermark. */
+  /**
+   * The table may lack a key's value until it has read up to this offset, exclusive. A gap in a
+   * page may be a record that compaction replaced with a later one below that page's high
+   * watermark.
+   */
   private long completeAt;
 
   /** Any tombstone that the table still needs was in the log at this time, or was written later. */
@@ -76,7 +84,10 @@ final class PartitionTable {
         && applied.offset() + 1 >= Math.max(point.highWatermark(), completeAt);
   }
 
-  /** Reads up to the high watermark of the first page, so that writers cannot prolong the loop, or to that of the last page with gaps. */
+  /**
+   * Reads up to the high watermark of the first page, so that writers cannot prolong the loop, or
+   * to that of the last page with gaps.
+   */
   private Optional<Duration> catchUp(
       List<Token> tokens, @Nullable ReadPoint point, Deadline deadline) {
     ReadResult first = null;

@@ -63,7 +63,9 @@ public final class Session {
     tokens.put(new TopicPartition(topic, token.partition()), List.of(token));
   }
 
-  /** Returns the tokens that the next read must include: one per leader epoch since the last read. */
+  /**
+   * Returns the tokens that the next read must include: one per leader epoch since the last read.
+   */
   public synchronized List<Token> tokens(TopicPartition partition) {
     return tokens.getOrDefault(partition, List.of());
   }

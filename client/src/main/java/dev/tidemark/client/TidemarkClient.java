@@ -93,7 +93,7 @@ public final class TidemarkClient implements AutoCloseable {
    * @throws OffsetOutOfRangeException if the offset is outside the leader's log
    */
   public ReadResult read(TopicPartition partition, long offset, Consistency consistency) {
-    Deadline deadline = begin();
+    Deadline deadline = startCall();
     ReadPoint point = points.requiredBy(consistency, partition, deadline);
     return reader
         .read(new PartitionReader.Read(partition, offset, consistency.tokens(), point, deadline))
@@ -117,7 +117,7 @@ public final class TidemarkClient implements AutoCloseable {
    * @throws IllegalArgumentException unless the topic has {@code cleanup.policy=compact}
    */
   public <K, V> KeyValueView<K, V> keyValue(String topic, Serde<K> keys, Serde<V> values) {
-    Config configs = topics.configs(topic, begin());
+    Config configs = topics.configs(topic, startCall());
     String policy = configs.get("cleanup.policy").value();
     if (!policy.strip().equals("compact")) {
       throw new IllegalArgumentException(
@@ -141,19 +141,22 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Returns the topic's partition count as of the last request for it. */
   public int partitionCount(String topic) {
-    return topics.partitionCount(topic, begin());
+    return topics.partitionCount(topic, startCall());
   }
 
-  /** Requests the leader's current epoch. All clients see the same epoch, so it cannot fence them from each other. */
+  /**
+   * Requests the leader's current epoch. All clients see the same epoch, so it cannot fence them
+   * from each other.
+   */
   public int leaderEpoch(TopicPartition partition) {
-    return points.request(partition, begin()).leaderEpoch();
+    return points.request(partition, startCall()).leaderEpoch();
   }
 
   ReadPoints points() {
     return points;
   }
 
-  Deadline begin() {
+  Deadline startCall() {
     if (closed) {
       throw new IllegalStateException("The client is closed.");
     }

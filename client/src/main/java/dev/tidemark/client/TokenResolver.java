@@ -20,9 +20,12 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns one partition's acknowledgments into tokens. A Produce response has no leader epoch. If the read points from before the send and after the acknowledgment have the same epoch, that is the batch's epoch. Otherwise the record is read back and recognized by its id header.
+ * Turns one partition's acknowledgments into tokens. A Produce response has no leader epoch. If the
+ * read points from before the send and after the acknowledgment have the same epoch, that is the
+ * batch's epoch. Otherwise the record is read back and recognized by its id header.
  *
- * <p>A leader without a lease acknowledges {@code acks=1} writes after it is deposed. So after an election these writes are read back until one shows that the producer has reached the new leader.
+ * <p>A leader without a lease acknowledges {@code acks=1} writes after it is deposed. So after an
+ * election these writes are read back until one shows that the producer has reached the new leader.
  */
 final class TokenResolver {
   static final String ID_HEADER = "tidemark.write.id";
@@ -43,7 +46,10 @@ final class TokenResolver {
   private List<Acknowledged> queued = new ArrayList<>();
   private boolean running;
 
-  /** A read point in the latest epoch whose leader the producer has reached. Only {@link #drain} uses it. */
+  /**
+   * A read point in the latest epoch whose leader the producer has reached. Only {@link #drain}
+   * uses it.
+   */
   private @Nullable ReadPoint reachedByProducer;
 
   TokenResolver(
@@ -87,7 +93,10 @@ final class TokenResolver {
     return running ? group : null;
   }
 
-  /** A write that waits for its commit does not block later writes, since a failover may have removed it. */
+  /**
+   * A write that waits for its commit does not block later writes, since a failover may have
+   * removed it.
+   */
   private void drain() {
     List<Acknowledged> uncertain = new ArrayList<>();
     for (var group = nextGroup(false); group != null; group = nextGroup(!uncertain.isEmpty())) {

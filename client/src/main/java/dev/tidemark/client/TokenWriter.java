@@ -108,7 +108,10 @@ final class TokenWriter implements AutoCloseable {
     return token;
   }
 
-  /** Chooses the partition before the send, because the token needs an earlier read point of that partition. */
+  /**
+   * Chooses the partition before the send, because the token needs an earlier read point of that
+   * partition.
+   */
   private TopicPartition partitionOf(ProducerRecord<byte[], byte[]> record, Deadline deadline) {
     if (record.partition() != null) {
       return new TopicPartition(record.topic(), record.partition());

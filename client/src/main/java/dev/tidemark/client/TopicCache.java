@@ -40,7 +40,10 @@ final class TopicCache {
     return get(partition, deadline).topicId();
   }
 
-  /** Returns whether the topic still has this id. Ids are never reused, so if it does, all requests by name since the id was cached have reached that topic. */
+  /**
+   * Returns whether the topic still has this id. Ids are never reused, so if it does, all requests
+   * by name since the id was cached have reached that topic.
+   */
   boolean isCurrent(String topic, Uuid id, Deadline deadline) {
     try {
       topics.put(

@@ -44,7 +44,7 @@ class FailoverAtEveryStepTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWriteReturnsTheTokenOfItsOwnRecordOrFailsBecauseThatIsGone(Change change) {
+  void aWriteReturnsTheTokenOfItsOwnRecordOrFailsBecauseThatIsLost(Change change) {
     atEveryStep(
         change,
         (cluster, client) -> {
@@ -66,7 +66,7 @@ class FailoverAtEveryStepTest {
 
   @ParameterizedTest
   @EnumSource
-  void aSessionReadHasTheTokensRecordOrFailsBecauseThatIsGone(Change change) {
+  void aSessionReadHasTheTokensRecordOrFailsBecauseThatIsLost(Change change) {
     atEveryStep(
         change,
         (cluster, client) -> {
@@ -105,7 +105,10 @@ class FailoverAtEveryStepTest {
     return change == Change.RECREATION ? Reason.TOPIC_REPLACED : Reason.POSITION_LOST;
   }
 
-  /** The log does not start at 0, so a read from its start takes the slow path, through a read point. */
+  /**
+   * The log does not start at 0, so a read from its start takes the slow path, through a read
+   * point.
+   */
   private static void atEveryStep(Change change, BiConsumer<FakeCluster, TidemarkClient> call) {
     AtomicBoolean changed = new AtomicBoolean(true);
     int step = 0;

@@ -16,7 +16,7 @@ class HedgedRequestTest {
   private final List<Integer> timeoutsMs = new ArrayList<>();
 
   @Test
-  void aCopyAnswersForAFrozenBrokerWithTheTimeThatIsLeft() {
+  void aHedgedCopyReplacesAFrozenBrokerWithTheRemainingTime() {
     assertThat(call(10_000, 2, () -> requests.get(1).complete("copy"))).isEqualTo("copy");
     assertThat(timeoutsMs.get(1)).isLessThan(timeoutsMs.get(0));
   }

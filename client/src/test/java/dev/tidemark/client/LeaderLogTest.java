@@ -20,7 +20,7 @@ class LeaderLogTest {
   @AutoClose private final TidemarkClient client = cluster.connect("tidemark.read.wait.ms", 1);
 
   @Test
-  void aRecordThatAnotherHasReplacedIsLostForGood() {
+  void aRecordThatAnotherHasReplacedIsLostPermanently() {
     Token token = log.append("a");
     log.failOver();
     Token other = log.commit("b");

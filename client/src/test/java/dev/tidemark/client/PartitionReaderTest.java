@@ -36,7 +36,7 @@ class PartitionReaderTest {
   }
 
   @Test
-  void aFollowerThatLacksTheTokenIsLeftForTheLeaderAlsoByTheNextRead() {
+  void aFollowerThatLacksTheTokenIsSkippedForTheLeaderAlsoByTheNextRead() {
     cluster.holdFollower();
     Token token = log.commit("a");
 

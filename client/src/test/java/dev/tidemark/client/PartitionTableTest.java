@@ -52,7 +52,7 @@ class PartitionTableTest {
   }
 
   @Test
-  void aLoadReadsOnToTheRecordThatReplacedOneItMissed() {
+  void aLoadContinuesToTheRecordThatReplacedOneItMissed() {
     page(0, "a", "1", 3);
     page(2, "b", "1", 4);
     page(3, "target", "new", 9);

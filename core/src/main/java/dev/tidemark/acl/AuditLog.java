@@ -28,7 +28,7 @@ final class AuditLog {
     this.clock = clock;
   }
 
-  void decided(Check check, String request, boolean allowed) {
+  void logDecision(Check check, String request, boolean allowed) {
     if (!allowed) {
       logOnce(() -> line(check, request, "Denied"));
     } else if (LOG.isDebugEnabled()) {
@@ -36,14 +36,16 @@ final class AuditLog {
     }
   }
 
-  void notLoaded(Check check, String request) {
+  void logNotLoaded(Check check, String request) {
     logOnce(
         () ->
             line(check, request, "Denied")
                 + " because the ACLs are not loaded yet. If this is a node of the cluster, add its principal to super.users.");
   }
 
-  /** One request may be denied thousands of times, so a line is built only while under the limit. */
+  /**
+   * One request may be denied thousands of times, so a line is built only while under the limit.
+   */
   private void logOnce(Supplier<String> text) {
     long nowMs = clock.monotonicMs();
     if (logged.isEmpty() || nowMs - windowStartMs >= WINDOW_MS) {

@@ -33,7 +33,11 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps Kafka's {@link StandardAuthorizer} and keeps it up to date with a node's metadata. Decisions are cached until the ACLs change, so a repeated check costs one hash lookup regardless of the number of ACLs. Owned by one thread; a node without an authorizer has no instance. */
+/**
+ * Wraps Kafka's {@link StandardAuthorizer} and keeps it up to date with a node's metadata.
+ * Decisions are cached until the ACLs change, so a repeated check costs one hash lookup regardless
+ * of the number of ACLs. Owned by one thread; a node without an authorizer has no instance.
+ */
 public final class Authorization {
   /** With the limit on name length, this bounds the cache to about 20 MB. */
   private static final int MAX_CACHED = 50_000;
@@ -51,11 +55,11 @@ public final class Authorization {
   private boolean loaded;
 
   /**
- * Creates and configures the authorizer.
- *
- * @param configs {@code node.id}, {@code super.users} and {@code allow.everyone.if.no.acl.found}
- * @param caughtUp whether {@code metadata} includes everything that was committed at startup
- */
+   * Creates and configures the authorizer.
+   *
+   * @param configs {@code node.id}, {@code super.users} and {@code allow.everyone.if.no.acl.found}
+   * @param caughtUp whether {@code metadata} includes everything that was committed at startup
+   */
   public Authorization(
       Map<String, String> configs,
       Supplier<MetadataImage> metadata,
@@ -84,15 +88,15 @@ public final class Authorization {
   public void refresh() {
     // Read in this order, since the metadata may advance on another thread in between.
     boolean completesLoad = !loaded && caughtUp.getAsBoolean();
-    AclsImage now = metadata.get().acls();
-    if (now != applied) {
+    AclsImage current = metadata.get().acls();
+    if (current != applied) {
       applied.acls().keySet().stream()
-          .filter(id -> !now.acls().containsKey(id))
+          .filter(id -> !current.acls().containsKey(id))
           .forEach(authorizer::removeAcl);
-      now.acls().entrySet().stream()
+      current.acls().entrySet().stream()
           .filter(acl -> !applied.acls().containsKey(acl.getKey()))
           .forEach(acl -> authorizer.addAcl(acl.getKey(), acl.getValue()));
-      applied = now;
+      applied = current;
       decisions.clear();
     }
     if (completesLoad) {
@@ -103,15 +107,15 @@ public final class Authorization {
 
   private boolean decide(Check check, String request) {
     refresh();
-    Boolean known = decisions.get(check);
-    if (known != null) {
-      return known;
+    Boolean cached = decisions.get(check);
+    if (cached != null) {
+      return cached;
     }
     boolean allowed;
     try {
-      allowed = ask(check) == AuthorizationResult.ALLOWED;
+      allowed = authorize(check) == AuthorizationResult.ALLOWED;
     } catch (AuthorizerNotReadyException e) {
-      audit.notLoaded(check, request);
+      audit.logNotLoaded(check, request);
       throw e;
     }
     if (check.name() == null || check.name().length() <= MAX_CACHED_NAME_LENGTH) {
@@ -123,7 +127,7 @@ public final class Authorization {
     return allowed;
   }
 
-  private AuthorizationResult ask(Check check) {
+  private AuthorizationResult authorize(Check check) {
     AuthorizableRequestContext context =
         new RequestContext(
             new RequestHeader(ApiKeys.METADATA, (short) 0, "", 0),
@@ -184,7 +188,7 @@ public final class Authorization {
 
     private boolean audited(Check check) {
       boolean allowed = decision(check);
-      audit.decided(check, request, allowed);
+      audit.logDecision(check, request, allowed);
       return allowed;
     }
 

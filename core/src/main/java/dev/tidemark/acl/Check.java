@@ -22,7 +22,10 @@ record Check(
   private static final Comparator<Check> BY_NAME =
       Comparator.comparing(Check::name, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-  /** Lets a hash map handle names that a client chose to collide. It only breaks ties between equal hashes, so the other components are ignored. */
+  /**
+   * Lets a hash map handle names that a client chose to collide. It only breaks ties between equal
+   * hashes, so the other components are ignored.
+   */
   @Override
   public int compareTo(Check other) {
     return BY_NAME.compare(this, other);

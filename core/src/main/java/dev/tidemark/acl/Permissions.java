@@ -8,21 +8,32 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
-/** The permissions of one request's sender. Every check uses the latest ACLs. Until they are loaded, checks throw {@code AuthorizerNotReadyException} except for super users. */
+/**
+ * The permissions of one request's sender. Every check uses the latest ACLs. Until they are loaded,
+ * checks throw {@code AuthorizerNotReadyException} except for super users.
+ */
 public interface Permissions {
   /** Checks an operation that the caller requested; a denial is logged. */
   boolean allows(AclOperation operation, ResourceType type, String name);
 
-  /** Checks without logging: for filtering a listing, or if another permission would also suffice. */
+  /**
+   * Checks without logging: for filtering a listing, or if another permission would also suffice.
+   */
   boolean has(AclOperation operation, ResourceType type, String name);
 
   /** Whether the operation is allowed on at least one topic; a denial is logged. */
   boolean allowsOnSomeTopic(AclOperation operation);
 
-  /** The topics in the metadata image, to resolve ids: requests may use them, but ACLs use only names. */
+  /**
+   * The topics in the metadata image, to resolve ids: requests may use them, but ACLs use only
+   * names.
+   */
   TopicsImage topics();
 
-  /** Makes each later check repeat its first decision, at the cost of one lookup. A request with many checks can thus run them in advance, over several events. */
+  /**
+   * Makes each later check repeat its first decision, at the cost of one lookup. A request with
+   * many checks can thus run them in advance, over several events.
+   */
   void rememberDecisions();
 
   default boolean allowsOnCluster(AclOperation operation) {

@@ -6,10 +6,13 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The authorized operations of a client, as a bit field (KIP-430). Without an authorizer, every operation that applies to the resource type is allowed. */
+/**
+ * The authorized operations of a client, as a bit field (KIP-430). Without an authorizer, every
+ * operation that applies to the resource type is allowed.
+ */
 public final class AuthorizedOperations {
   /** The value in a response whose request did not include the flag. */
-  public static final int NOT_ASKED = Integer.MIN_VALUE;
+  public static final int OMITTED = Integer.MIN_VALUE;
 
   private static final int TOPIC =
       bits(
@@ -45,22 +48,22 @@ public final class AuthorizedOperations {
 
   private AuthorizedOperations() {}
 
-  public static int topic(boolean asked) {
-    return asked ? TOPIC : NOT_ASKED;
+  public static int topic(boolean requested) {
+    return requested ? TOPIC : OMITTED;
   }
 
-  public static int cluster(boolean asked) {
-    return asked ? CLUSTER : NOT_ASKED;
+  public static int cluster(boolean requested) {
+    return requested ? CLUSTER : OMITTED;
   }
 
-  public static int group(boolean asked) {
-    return asked ? GROUP : NOT_ASKED;
+  public static int group(boolean requested) {
+    return requested ? GROUP : OMITTED;
   }
 
   /** Clears the bits of the operations that the caller may not perform on a resource. */
   public static int granted(int operations, Permissions caller, ResourceType type, String name) {
-    if (operations == NOT_ASKED) {
-      return NOT_ASKED;
+    if (operations == OMITTED) {
+      return OMITTED;
     }
     int granted = 0;
     for (AclOperation operation : AclOperation.values()) {

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates topics on first use. The caller waits for them, whereas Kafka makes the client retry, so a client's first record is written sooner. Owned by the data shard. */
+/**
+ * Creates topics on first use. The caller waits for them, whereas Kafka makes the client retry, so
+ * a client's first record is written sooner. Owned by the data shard.
+ */
 public final class AutoTopicCreation {
   private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
 
@@ -30,7 +33,7 @@ public final class AutoTopicCreation {
   public static final int MAX_TOPICS = 1000;
 
   private final TopicCreator creator;
-  private final SpaceForPartitions room;
+  private final SpaceForPartitions freeSpace;
   private final MetadataView view;
   private final Map<String, List<Runnable>> waiting = new HashMap<>();
   private final Map<String, String> properties;
@@ -38,23 +41,26 @@ public final class AutoTopicCreation {
 
   public AutoTopicCreation(
       TopicCreator creator,
-      SpaceForPartitions room,
+      SpaceForPartitions freeSpace,
       MetadataView view,
       Map<String, String> properties) {
     this.creator = creator;
-    this.room = room;
+    this.freeSpace = freeSpace;
     this.view = view;
     this.properties = properties;
   }
 
-  /** Creates the missing topics with the default configs, and then runs {@code done}. It also runs after a failure, so the caller must check the metadata. */
+  /**
+   * Creates the missing topics with the default configs, and then runs {@code done}. It also runs
+   * after a failure, so the caller must check the metadata.
+   */
   public void create(Collection<String> names, Runnable done) {
-    create(names, this::settings, done);
+    create(names, this::defaultTopic, done);
   }
 
   /** Creates each missing topic with the layout and configs that {@code topicFactory} returns. */
   public void create(
-      Collection<String> names, Function<String, CreatableTopic> settings, Runnable done) {
+      Collection<String> names, Function<String, CreatableTopic> topicFactory, Runnable done) {
     TreeSet<String> missing = new TreeSet<>();
     for (String name : names) {
       if (view.image().topics().getTopic(name) == null && missing.size() < MAX_TOPICS) {
@@ -68,21 +74,21 @@ public final class AutoTopicCreation {
     Countdown countdown = new Countdown(missing.size(), done);
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     for (String name : missing) {
-      List<Runnable> others = waiting.get(name);
-      if (others == null) {
+      List<Runnable> existing = waiting.get(name);
+      if (existing == null) {
         waiting.put(name, new ArrayList<>(List.of(countdown)));
-        request.topics().mustAdd(settings.apply(name));
+        request.topics().mustAdd(topicFactory.apply(name));
       } else {
-        others.add(countdown);
+        existing.add(countdown);
       }
     }
     if (!request.topics().isEmpty()) {
-      Created created = new Created(request);
-      room.check(() -> creator.create(request, created), created::fail);
+      CreationReply reply = new CreationReply(request);
+      freeSpace.check(() -> creator.create(request, reply), reply::fail);
     }
   }
 
-  private CreatableTopic settings(String name) {
+  private CreatableTopic defaultTopic(String name) {
     // This broker's explicit values override the controller's defaults, which -1 selects.
     CreatableTopic topic =
         new CreatableTopic()
@@ -130,26 +136,26 @@ public final class AutoTopicCreation {
   /** Runs an action once all of a caller's topics are done. */
   private static final class Countdown implements Runnable {
     private final Runnable done;
-    private int left;
+    private int remaining;
 
-    Countdown(int left, Runnable done) {
-      this.left = left;
+    Countdown(int remaining, Runnable done) {
+      this.remaining = remaining;
       this.done = done;
     }
 
     @Override
     public void run() {
-      if (--left == 0) {
+      if (--remaining == 0) {
         done.run();
       }
     }
   }
 
   /** Handles the controller's response. */
-  private final class Created implements Reply<CreateTopicsResponseData> {
+  private final class CreationReply implements Reply<CreateTopicsResponseData> {
     private final List<String> names;
 
-    Created(CreateTopicsRequestData request) {
+    CreationReply(CreateTopicsRequestData request) {
       this.names = request.topics().stream().map(CreatableTopic::name).toList();
     }
 

@@ -27,7 +27,10 @@ public record ClusterNodes(
     OfflinePartitions partitions,
     IntSupplier activeController) {
 
-  /** Returns the controller id to advertise: the active controller if clients can reach it, and otherwise this node, which forwards their requests. */
+  /**
+   * Returns the controller id to advertise: the active controller if clients can reach it, and
+   * otherwise this node, which forwards their requests.
+   */
   public int controllerId(ListenerName listener) {
     int id = activeController.getAsInt();
     return alive(id, listener) == null ? nodeId : id;
@@ -58,11 +61,13 @@ public record ClusterNodes(
     return broker == null || broker.fenced() ? null : broker.node(listener.value()).orElse(null);
   }
 
-  /** True if the leader is unfenced and reachable and, if it is this node, the partition is online. */
+  /**
+   * True if the leader is unfenced and reachable and, if it is this node, the partition is online.
+   */
   public boolean isServed(
       String topic, int index, PartitionRegistration partition, ListenerName listener) {
     return alive(partition.leader, listener) != null
-        && (partition.leader != nodeId || partitions.whyOffline(topic, index) == null);
+        && (partition.leader != nodeId || partitions.offlineReason(topic, index) == null);
   }
 
   public List<Integer> offlineReplicas(
@@ -72,7 +77,7 @@ public record ClusterNodes(
       BrokerRegistration broker = image().cluster().broker(replica);
       if (broker == null
           || broker.fenced()
-          || (replica == nodeId && partitions.whyOffline(topic, index) != null)
+          || (replica == nodeId && partitions.offlineReason(topic, index) != null)
           || !broker.listeners().containsKey(listener.value())
           || !broker.hasOnlineDir(partition.directory(replica))) {
         offline.add(replica);

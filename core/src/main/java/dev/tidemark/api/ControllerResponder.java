@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public record ControllerResponder<T extends ApiMessage>(Request request) implements Reply<T> {
   @Override
   public void succeed(T result) {
-    request.answer(result);
+    request.respond(result);
   }
 
   @Override

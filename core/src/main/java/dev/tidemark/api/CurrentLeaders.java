@@ -21,7 +21,11 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the current leader and its address to responses for clients that used the wrong broker or a stale leader epoch, so that they can retry without a metadata refresh or a backoff (KIP-951). Owned by the data shard. */
+/**
+ * Adds the current leader and its address to responses for clients that used the wrong broker or a
+ * stale leader epoch, so that they can retry without a metadata refresh or a backoff (KIP-951).
+ * Owned by the data shard.
+ */
 public final class CurrentLeaders {
   private static final short FIRST_PRODUCE_VERSION = 10;
   private static final short FIRST_FETCH_VERSION = 16;
@@ -29,7 +33,9 @@ public final class CurrentLeaders {
   private final MetadataView view;
   private final int nodeId;
 
-  /** {@code nodeId} is this node, which is never reported because it has just rejected the request. */
+  /**
+   * {@code nodeId} is this node, which is never reported because it has just rejected the request.
+   */
   public CurrentLeaders(MetadataView view, int nodeId) {
     this.view = view;
     this.nodeId = nodeId;
@@ -43,21 +49,21 @@ public final class CurrentLeaders {
   }
 
   /** Adds the current leaders to a Produce response. */
-  public void tell(Request request, ProduceResponseData answer) {
+  public void addTo(Request request, ProduceResponseData response) {
     if (request.version() < FIRST_PRODUCE_VERSION) {
       return;
     }
-    Told told = new Told(request.client().listenerName());
-    for (TopicProduceResponse topic : answer.responses()) {
+    LeaderLookup lookup = new LeaderLookup(request.client().listenerName());
+    for (TopicProduceResponse topic : response.responses()) {
       for (PartitionProduceResponse one : topic.partitionResponses()) {
-        Leader leader = told.leader(one.errorCode(), topic.name(), topic.topicId(), one.index());
+        Leader leader = lookup.leader(one.errorCode(), topic.name(), topic.topicId(), one.index());
         if (leader != null) {
           one.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
         }
       }
     }
-    for (Node node : told.nodes()) {
-      answer
+    for (Node node : lookup.nodes()) {
+      response
           .nodeEndpoints()
           .add(
               new ProduceResponseData.NodeEndpoint()
@@ -69,21 +75,21 @@ public final class CurrentLeaders {
   }
 
   /** Adds the current leaders to a Fetch response. These versions identify topics by id. */
-  public void tell(Request request, FetchResponseData answer) {
+  public void addTo(Request request, FetchResponseData response) {
     if (request.version() < FIRST_FETCH_VERSION) {
       return;
     }
-    Told told = new Told(request.client().listenerName());
-    for (FetchableTopicResponse topic : answer.responses()) {
+    LeaderLookup lookup = new LeaderLookup(request.client().listenerName());
+    for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData one : topic.partitions()) {
-        Leader leader = told.leader(one.errorCode(), "", topic.topicId(), one.partitionIndex());
+        Leader leader = lookup.leader(one.errorCode(), "", topic.topicId(), one.partitionIndex());
         if (leader != null) {
           one.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
         }
       }
     }
-    for (Node node : told.nodes()) {
-      answer
+    for (Node node : lookup.nodes()) {
+      response
           .nodeEndpoints()
           .add(
               new FetchResponseData.NodeEndpoint()
@@ -98,11 +104,11 @@ public final class CurrentLeaders {
   private record Leader(Node node, int epoch) {}
 
   /** Looks up the leaders for one response, and collects their distinct brokers. */
-  private final class Told {
+  private final class LeaderLookup {
     private final ListenerName listener;
     private Map<Integer, Node> nodes = Map.of(); // stays empty for most responses
 
-    Told(ListenerName listener) {
+    LeaderLookup(ListenerName listener) {
       this.listener = listener;
     }
 
@@ -112,10 +118,10 @@ public final class CurrentLeaders {
 
     /** Returns null unless the error is about leadership and the leader is known. */
     @Nullable Leader leader(short error, String topic, Uuid topicId, int index) {
-      boolean isElsewhere =
+      boolean isLeaderError =
           error == Errors.NOT_LEADER_OR_FOLLOWER.code()
               || error == Errors.FENCED_LEADER_EPOCH.code();
-      Leader leader = isElsewhere ? find(topic, topicId, index, listener) : null;
+      Leader leader = isLeaderError ? find(topic, topicId, index, listener) : null;
       if (leader != null) {
         nodes = nodes.isEmpty() ? new TreeMap<>() : nodes;
         nodes.put(leader.node().id(), leader.node());

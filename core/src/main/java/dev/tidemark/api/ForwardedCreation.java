@@ -18,7 +18,10 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 
-/** Forwards topic creation to the active controller, and waits briefly for the topics to appear in this node's metadata. Owned by the data shard. */
+/**
+ * Forwards topic creation to the active controller, and waits briefly for the topics to appear in
+ * this node's metadata. Owned by the data shard.
+ */
 public final class ForwardedCreation implements TopicCreator, MetadataListener {
   /** After this long, the reply is sent even if the topics are not in the local metadata yet. */
   private static final long WAIT_MS = 2_000;
@@ -30,7 +33,7 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
   private final MetadataView view;
   private final Timers timers;
   private final String clientId;
-  private final List<Awaited> waiting = new ArrayList<>();
+  private final List<PendingReply> waiting = new ArrayList<>();
   private int correlationId;
 
   /** {@code local} calls the controller in this process. */
@@ -46,15 +49,15 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
   @Override
   public void create(CreateTopicsRequestData request, Reply<CreateTopicsResponseData> reply) {
     List<String> names = request.topics().stream().map(CreatableTopic::name).toList();
-    forwarder.ask(
+    forwarder.forward(
         new RequestHeader(ApiKeys.CREATE_TOPICS, VERSION, clientId, correlationId++),
         new CreateTopicsRequest.Builder(request).build(VERSION),
-        Forwarder.Asker.SELF,
+        Forwarder.Caller.SELF,
         () -> local.create(request, reply),
         new Reply<>() {
           @Override
           public void succeed(ApiMessage response) {
-            await(new Awaited(names, (CreateTopicsResponseData) response, reply));
+            await(new PendingReply(names, (CreateTopicsResponseData) response, reply));
           }
 
           @Override
@@ -64,17 +67,17 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
         });
   }
 
-  private void await(Awaited awaited) {
-    if (awaited.isThere(view.image())) {
-      awaited.end();
+  private void await(PendingReply pending) {
+    if (pending.isVisibleIn(view.image())) {
+      pending.complete();
     } else {
-      waiting.add(awaited);
+      waiting.add(pending);
       var unused =
           timers.schedule(
               WAIT_MS,
               () -> {
-                if (waiting.remove(awaited)) {
-                  awaited.end();
+                if (waiting.remove(pending)) {
+                  pending.complete();
                 }
               });
     }
@@ -85,29 +88,29 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
     if (waiting.isEmpty()) {
       return;
     }
-    List<Awaited> there = waiting.stream().filter(one -> one.isThere(image)).toList();
-    waiting.removeAll(there);
-    there.forEach(Awaited::end);
+    List<PendingReply> visible = waiting.stream().filter(one -> one.isVisibleIn(image)).toList();
+    waiting.removeAll(visible);
+    visible.forEach(PendingReply::complete);
   }
 
   /** A reply that waits for its topics to appear in the metadata. */
-  private record Awaited(
+  private record PendingReply(
       List<String> names,
       CreateTopicsResponseData response,
       Reply<CreateTopicsResponseData> reply) {
-    boolean isThere(MetadataImage image) {
+    boolean isVisibleIn(MetadataImage image) {
       return names.stream()
-          .allMatch(name -> image.topics().getTopic(name) != null || isRefused(name));
+          .allMatch(name -> image.topics().getTopic(name) != null || isRejected(name));
     }
 
-    private boolean isRefused(String name) {
+    private boolean isRejected(String name) {
       var result = response.topics().find(name);
       return result == null
           || (result.errorCode() != Errors.NONE.code()
               && result.errorCode() != Errors.TOPIC_ALREADY_EXISTS.code());
     }
 
-    void end() {
+    void complete() {
       reply.succeed(response);
     }
   }

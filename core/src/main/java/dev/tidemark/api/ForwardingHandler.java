@@ -19,15 +19,15 @@ public final class ForwardingHandler implements RequestHandler {
 
   @Override
   public void handle(Request request) {
-    forwarder.ask(
+    forwarder.forward(
         request.header(),
         request.body(),
-        asker(request),
-        () -> request.goOn(() -> local.handle(request)),
+        callerOf(request),
+        () -> request.runContinuation(() -> local.handle(request)),
         new Reply<>() {
           @Override
           public void succeed(ApiMessage response) {
-            request.answer(response);
+            request.respond(response);
           }
 
           @Override
@@ -37,8 +37,8 @@ public final class ForwardingHandler implements RequestHandler {
         });
   }
 
-  public static Forwarder.Asker asker(Request request) {
-    return new Forwarder.Asker(
+  public static Forwarder.Caller callerOf(Request request) {
+    return new Forwarder.Caller(
         request.client().principal(), request.client().address(), request::isAbandoned);
   }
 }

@@ -19,7 +19,10 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
   private final Supplier<List<LogDirStatus>> dirs;
   private final Runnable whenFailed;
 
-  /** {@code whenFailed} runs if all checks fail and the last one not for lack of space, since the directories may be offline. */
+  /**
+   * {@code whenFailed} runs if all checks fail and the last one not for lack of space, since the
+   * directories may be offline.
+   */
   public FreeSpaceCheck(int nodeId, Supplier<List<LogDirStatus>> dirs, Runnable whenFailed) {
     this.nodeId = nodeId;
     this.dirs = dirs;
@@ -27,57 +30,57 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
   }
 
   @Override
-  public void check(Runnable ifSo, Consumer<KafkaStorageException> ifNot) {
+  public void check(Runnable onAvailable, Consumer<KafkaStorageException> onUnavailable) {
     List<LogDirStatus> online = dirs.get().stream().filter(LogDirStatus::online).toList();
-    Answers answers = new Answers(online.size(), ifSo, ifNot);
+    Results results = new Results(online.size(), onAvailable, onUnavailable);
     for (LogDirStatus dir : online) {
       dir.work()
           .run(
               "room",
               () -> {
-                LogDirProbe.requireRoom(dir.directory());
+                LogDirProbe.requireFreeSpace(dir.directory());
                 return dir;
               },
-              (found, failure) -> answers.add(failure));
+              (found, failure) -> results.add(failure));
     }
   }
 
   /** Collects the results of the checks. */
-  private final class Answers {
-    private final Runnable ifSo;
-    private final Consumer<KafkaStorageException> ifNot;
-    private final List<String> refusals = new ArrayList<>();
-    private int missing;
-    private boolean told;
+  private final class Results {
+    private final Runnable onAvailable;
+    private final Consumer<KafkaStorageException> onUnavailable;
+    private final List<String> failures = new ArrayList<>();
+    private int remaining;
+    private boolean completed;
 
-    Answers(int missing, Runnable ifSo, Consumer<KafkaStorageException> ifNot) {
-      this.missing = missing;
-      this.ifSo = ifSo;
-      this.ifNot = ifNot;
+    Results(int remaining, Runnable onAvailable, Consumer<KafkaStorageException> onUnavailable) {
+      this.remaining = remaining;
+      this.onAvailable = onAvailable;
+      this.onUnavailable = onUnavailable;
     }
 
     void add(@Nullable Throwable failure) {
-      missing--;
-      if (told) {
+      remaining--;
+      if (completed) {
         return;
       }
       if (failure == null) {
-        told = true;
-        ifSo.run();
+        completed = true;
+        onAvailable.run();
         return;
       }
-      refusals.add(String.valueOf(failure.getMessage()));
-      if (missing == 0) {
-        told = true;
-        String why = String.join("; ", refusals);
-        LOG.warn("Rejected new partitions: {}", why);
-        if (!(failure instanceof LogDirProbe.FolderFull)) {
+      failures.add(String.valueOf(failure.getMessage()));
+      if (remaining == 0) {
+        completed = true;
+        String reason = String.join("; ", failures);
+        LOG.warn("Rejected new partitions: {}", reason);
+        if (!(failure instanceof LogDirProbe.LogDirFullException)) {
           whenFailed.run();
         }
-        ifNot.accept(
+        onUnavailable.accept(
             new KafkaStorageException(
                 "Broker %d has no space for new partitions, so nothing was created: %s"
-                    .formatted(nodeId, why)));
+                    .formatted(nodeId, reason)));
       }
     }
   }

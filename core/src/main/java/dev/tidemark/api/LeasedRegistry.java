@@ -15,10 +15,14 @@ import org.apache.kafka.common.requests.FetchRequest;
 /**
  * Registers the handlers that only a leader or a coordinator may run, behind the lease check.
  *
- * <p>A request that arrives while the lease is expired waits briefly for a renewal. Without one, another node leads by then, and the client gets an error that makes it look for that node. A response that reports local state is sent only if the lease is still held at that moment, because the process may have paused for longer than the lease since the request arrived. A response that depends only on committed records is valid whenever it is sent.
+ * <p>A request that arrives while the lease is expired waits briefly for a renewal. Without one,
+ * another node leads by then, and the client gets an error that makes it look for that node. A
+ * response that reports local state is sent only if the lease is still held at that moment, because
+ * the process may have paused for longer than the lease since the request arrived. A response that
+ * depends only on committed records is valid whenever it is sent.
  */
 public final class LeasedRegistry {
-  private static final short ALL_IN_SYNC = -1;
+  private static final short ACKS_ALL = -1;
 
   private final HandlerRegistry registry;
   private final ServingLease lease;
@@ -28,24 +32,27 @@ public final class LeasedRegistry {
     this.lease = lease;
   }
 
-  /** Registers an API that reads a leader's state. Its handler rejects partitions that this broker does not lead. */
-  public LeasedRegistry leaderTells(ApiKeys api, AccessRule rule, RequestHandler handler) {
+  /**
+   * Registers an API that reads a leader's state. Its handler rejects partitions that this broker
+   * does not lead.
+   */
+  public LeasedRegistry leaderRead(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> true, handler::handle);
   }
 
   /** Registers an API whose change a leader commits on its replicas before it responds. */
-  public LeasedRegistry leaderCommits(ApiKeys api, AccessRule rule, RequestHandler handler) {
+  public LeasedRegistry leaderWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> false, handler::handle);
   }
 
   /** Registers an API that reads a coordinator's state. */
-  public LeasedRegistry coordinatorTells(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> true, LeasedRegistry::isNoCoordinator);
+  public LeasedRegistry coordinatorRead(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, rule, handler, request -> true, LeasedRegistry::rejectAsNotCoordinator);
   }
 
   /** Registers an API whose change a coordinator commits to its log before it responds. */
-  public LeasedRegistry coordinatorCommits(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> false, LeasedRegistry::isNoCoordinator);
+  public LeasedRegistry coordinatorWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, rule, handler, request -> false, LeasedRegistry::rejectAsNotCoordinator);
   }
 
   /** Registers Produce. Unless acks is all, the response depends on the lease. */
@@ -54,11 +61,14 @@ public final class LeasedRegistry {
         ApiKeys.PRODUCE,
         rule,
         handler,
-        request -> request.data(ProduceRequestData.class).acks() != ALL_IN_SYNC,
+        request -> request.data(ProduceRequestData.class).acks() != ACKS_ALL,
         handler::handle);
   }
 
-  /** Registers Fetch. Followers need no lease, because they check the leader epoch. For a consumer, the handler decides whether the response needs the lease. */
+  /**
+   * Registers Fetch. Followers need no lease, because they check the leader epoch. For a consumer,
+   * the handler decides whether the response needs the lease.
+   */
   public LeasedRegistry fetch(AccessRule rule, RequestHandler handler) {
     Consumer<Request> withoutLease = handler::handle;
     registry.add(
@@ -79,20 +89,23 @@ public final class LeasedRegistry {
       ApiKeys api,
       AccessRule rule,
       RequestHandler handler,
-      Predicate<Request> tells,
+      Predicate<Request> needsLeaseToSend,
       Consumer<Request> withoutLease) {
     registry.add(
-        api, rule, request -> lease.serve(request, handler, tells.test(request), withoutLease));
+        api,
+        rule,
+        request -> lease.serve(request, handler, needsLeaseToSend.test(request), withoutLease));
     return this;
   }
 
-  private static void isNoCoordinator(Request request) {
+  private static void rejectAsNotCoordinator(Request request) {
     // A listing has no other coordinator to look for, so clients do not retry NOT_COORDINATOR.
     Errors error =
         request.api() == ApiKeys.LIST_GROUPS || request.api() == ApiKeys.LIST_TRANSACTIONS
             ? Errors.COORDINATOR_NOT_AVAILABLE
             : Errors.NOT_COORDINATOR;
     request.fail(
-        error.exception("the broker's lease has expired: no active controller has acknowledged its heartbeats"));
+        error.exception(
+            "the broker's lease has expired: no active controller has acknowledged its heartbeats"));
   }
 }

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /** Collects the per-partition results of one request, which may arrive in any order. */
 public final class PendingResults {
   private final Runnable whenComplete;
-  private int missing = 1; // one extra, for the call to allRequested
+  private int remaining = 1; // one extra, for the call to allRequested
 
   public PendingResults(Runnable whenComplete) {
     this.whenComplete = whenComplete;
@@ -16,7 +16,7 @@ public final class PendingResults {
   public <T> Consumer<T> nextIn(List<T> results) {
     int index = results.size();
     results.add(null);
-    missing++;
+    remaining++;
     return result -> {
       results.set(index, result);
       countDown();
@@ -29,7 +29,7 @@ public final class PendingResults {
   }
 
   private void countDown() {
-    if (--missing == 0) {
+    if (--remaining == 0) {
       whenComplete.run();
     }
   }

@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Upper bounds on the cost of a regular expression in RE2/J, estimated in one pass over its text. Invalid syntax gets an arbitrary estimate; RE2/J rejects it afterwards. */
+/**
+ * Upper bounds on the cost of a regular expression in RE2/J, estimated in one pass over its text.
+ * Invalid syntax gets an arbitrary estimate; RE2/J rejects it afterwards.
+ */
 final class RegexCost {
   private static final Pattern COUNT = Pattern.compile("\\{(\\d{1,4})(,(\\d{1,4})?)?}");
   private static final Pattern FLAGS = Pattern.compile("\\?([imsU-]*)[:)]");

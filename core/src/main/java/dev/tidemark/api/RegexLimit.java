@@ -3,7 +3,10 @@ package dev.tidemark.api;
 import java.util.Collection;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Bounds a client's regular expression before it reaches RE2/J, which has no limits of its own. All checks throw INVALID_REGULAR_EXPRESSION. */
+/**
+ * Bounds a client's regular expression before it reaches RE2/J, which has no limits of its own. All
+ * checks throw INVALID_REGULAR_EXPRESSION.
+ */
 public final class RegexLimit {
   private static final int MAX_SIZE = 50_000;
 
@@ -36,7 +39,9 @@ public final class RegexLimit {
     return new RegexLimit(cost);
   }
 
-  /** Checks that the text can be matched within the limit, and returns the worst-case step count. */
+  /**
+   * Checks that the text can be matched within the limit, and returns the worst-case step count.
+   */
   public long stepsFor(String text) {
     long steps = ((long) cost.size()) * (text.length() + 1);
     require(
@@ -57,9 +62,9 @@ public final class RegexLimit {
             .formatted(names.size(), MAX_STEPS_FOR_TOPICS));
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw Errors.INVALID_REGULAR_EXPRESSION.exception("The regular expression " + otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw Errors.INVALID_REGULAR_EXPRESSION.exception("The regular expression " + message);
     }
   }
 }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the leader lease to requests. Each data shard has one instance.
  *
- * <p>A request that finds the lease expired waits for up to {@link LeaderLease#renewalWaitMs}, and longer during a controller election. It stops waiting if this broker loses a leadership.
+ * <p>A request that finds the lease expired waits for up to {@link LeaderLease#renewalWaitMs}, and
+ * longer during a controller election. It stops waiting if this broker loses a leadership.
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
@@ -31,7 +32,7 @@ public final class ServingLease implements MetadataListener {
   private final Clock clock;
   private final Timers timers;
   private final BooleanSupplier held = this::isHeld; // shared by all requests
-  private final Set<Waiting> waiting = new LinkedHashSet<>();
+  private final Set<WaitingRequest> waiting = new LinkedHashSet<>();
 
   public ServingLease(LeaderLease lease, int nodeId, ShardCalls<?> shards) {
     Shard shard = shards.shard(shards.here());
@@ -53,23 +54,26 @@ public final class ServingLease implements MetadataListener {
   }
 
   /**
- * Handles a request now, or once the lease is renewed.
- *
- * @param tells whether the response may be sent only while the lease is held
- * @param withoutLease handles the request if the lease is not renewed in time
- */
+   * Handles a request now, or once the lease is renewed.
+   *
+   * @param needsLeaseToSend whether the response may be sent only while the lease is held
+   * @param withoutLease handles the request if the lease is not renewed in time
+   */
   void serve(
-      Request request, RequestHandler handler, boolean tells, Consumer<Request> withoutLease) {
+      Request request,
+      RequestHandler handler,
+      boolean needsLeaseToSend,
+      Consumer<Request> withoutLease) {
     if (isHeld()) {
-      serveHeld(request, handler, tells);
+      serveHeld(request, handler, needsLeaseToSend);
     } else {
-      new Waiting(request, handler, tells, withoutLease).start();
+      new WaitingRequest(request, handler, needsLeaseToSend, withoutLease).start();
     }
   }
 
-  private void serveHeld(Request request, RequestHandler handler, boolean tells) {
-    if (tells) {
-      request.leavesOnlyWhile(held);
+  private void serveHeld(Request request, RequestHandler handler, boolean needsLeaseToSend) {
+    if (needsLeaseToSend) {
+      request.sendOnlyIf(held);
     }
     handler.handle(request);
   }
@@ -83,40 +87,43 @@ public final class ServingLease implements MetadataListener {
   }
 
   private void endAll() {
-    List.copyOf(waiting).forEach(Waiting::end);
+    List.copyOf(waiting).forEach(WaitingRequest::end);
   }
 
   /** A request that waits for a renewal. */
-  private final class Waiting {
+  private final class WaitingRequest {
     private final Request request;
     private final RequestHandler handler;
-    private final boolean tells;
+    private final boolean needsLeaseToSend;
     private final Consumer<Request> withoutLease;
     private final long sinceMs = clock.monotonicMs();
     private Timers.@Nullable Timer timer;
 
-    Waiting(
-        Request request, RequestHandler handler, boolean tells, Consumer<Request> withoutLease) {
+    WaitingRequest(
+        Request request,
+        RequestHandler handler,
+        boolean needsLeaseToSend,
+        Consumer<Request> withoutLease) {
       this.request = request;
       this.handler = handler;
-      this.tells = tells;
+      this.needsLeaseToSend = needsLeaseToSend;
       this.withoutLease = withoutLease;
     }
 
     void start() {
       Probe.LEASE_LAPSED.reached();
       if (waiting.isEmpty()) {
-        grantor.run(0, LeaderLease::want);
+        grantor.run(0, LeaderLease::requestRenewal);
       }
       waiting.add(this);
-      request.takesLonger();
+      request.suspend();
       timer = timers.schedule(lease.renewalWaitMs(sinceMs), this::onTimeout);
     }
 
     private void onTimeout() {
-      long leftMs = lease.electionWaitMs(sinceMs, clock.monotonicMs());
-      if (leftMs > 0) {
-        timer = timers.schedule(leftMs, this::end);
+      long remainingMs = lease.electionWaitMs(sinceMs, clock.monotonicMs());
+      if (remainingMs > 0) {
+        timer = timers.schedule(remainingMs, this::end);
       } else {
         end();
       }
@@ -135,7 +142,7 @@ public final class ServingLease implements MetadataListener {
     private void handle() {
       if (isHeld() && !request.isAbandoned()) {
         Probe.LEASE_RENEWED_IN_TIME.reached();
-        serveHeld(request, handler, tells);
+        serveHeld(request, handler, needsLeaseToSend);
       } else if (!request.isAbandoned()) {
         withoutLease.accept(request);
       }

@@ -14,6 +14,6 @@ public interface TopicCreator {
   /** Calls the controller in this process. */
   static TopicCreator of(ControllerCalls controller) {
     return (request, reply) ->
-        controller.call((decider, answer) -> decider.createTopics(request, answer), reply);
+        controller.call((active, done) -> active.createTopics(request, done), reply);
   }
 }

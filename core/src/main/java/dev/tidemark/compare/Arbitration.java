@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** Resolves a difference between a leader and a follower by comparing both with the other replicas. A side needs more than half of all replicas to win; replicas that are down or behind count for neither. Runs once, on the leader's shard. */
+/**
+ * Resolves a difference between a leader and a follower by comparing both with the other replicas.
+ * A side needs more than half of all replicas to win; replicas that are down or behind count for
+ * neither. Runs once, on the leader's shard.
+ */
 final class Arbitration {
   enum Loser {
     FOLLOWER,
@@ -25,7 +29,7 @@ final class Arbitration {
   private final IntFunction<PeerLane> lanes;
   private final Shard shard;
   private final Consumer<Verdict> callback;
-  private final ArrayDeque<FollowerProof> unasked;
+  private final ArrayDeque<FollowerProof> remainingVoters;
   private final int replicas;
   private final List<FollowerProof> withLeader = new ArrayList<>();
   private final List<FollowerProof> withFollower = new ArrayList<>();
@@ -42,27 +46,30 @@ final class Arbitration {
     this.lanes = lanes;
     this.shard = shard;
     this.callback = callback;
-    this.unasked = new ArrayDeque<>(leader.followerProofs());
-    this.replicas = unasked.size() + 1;
-    unasked.remove(follower);
+    this.remainingVoters = new ArrayDeque<>(leader.followerProofs());
+    this.replicas = remainingVoters.size() + 1;
+    remainingVoters.remove(follower);
     withFollower.add(follower);
   }
 
   /** May call back immediately. */
-  void askNext() {
-    FollowerProof voter = unasked.poll();
+  void checkNextVoter() {
+    FollowerProof voter = remainingVoters.poll();
     if (voter == null) {
       callback.accept(new Verdict(loser(), withLeader, withFollower));
     } else if (!voter.isComparable()
         || leader.followerEndOffset(voter.brokerId()) < difference.query().endOffset()) {
-      askNext();
+      checkNextVoter();
     } else {
-      askIfWithLeader(voter);
+      compareWithLeader(voter);
     }
   }
 
-  /** The follower would discard everything above the difference, so the voter must match the leader on that whole range. */
-  private void askIfWithLeader(FollowerProof voter) {
+  /**
+   * The follower would discard everything above the difference, so the voter must match the leader
+   * on that whole range.
+   */
+  private void compareWithLeader(FollowerProof voter) {
     new Comparison(
             leader,
             voter,
@@ -72,19 +79,19 @@ final class Arbitration {
             leader.followerEndOffset(voter.brokerId()),
             outcome -> {
               if (outcome instanceof Comparison.Difference) {
-                askIfWithFollower(voter);
+                compareWithFollower(voter);
                 return;
               }
               if (outcome instanceof Comparison.Match match
                   && match.startOffset() <= difference.query().startOffset()) {
                 withLeader.add(voter);
               }
-              askNext();
+              checkNextVoter();
             })
         .start();
   }
 
-  private void askIfWithFollower(FollowerProof voter) {
+  private void compareWithFollower(FollowerProof voter) {
     lanes
         .apply(voter.brokerId())
         .call(
@@ -95,11 +102,14 @@ final class Arbitration {
               if (reply.digest().sums().equals(difference.reply().digest().sums())) {
                 withFollower.add(voter);
               }
-              askNext();
+              checkNextVoter();
             });
   }
 
-  /** The same file may be missing on several brokers, so an inconsistent log never wins against a consistent one. */
+  /**
+   * The same file may be missing on several brokers, so an inconsistent log never wins against a
+   * consistent one.
+   */
   private Loser loser() {
     boolean isLeaderWrong = difference.own().isInconsistent();
     boolean isFollowerWrong = difference.reply().digest().isInconsistent();

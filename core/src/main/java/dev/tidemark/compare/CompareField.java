@@ -163,7 +163,9 @@ public final class CompareField {
     return with(new DescribeLogDirsResponseData(), field);
   }
 
-  /** Returns one reply for each of {@code count} calls, even if the field is missing or malformed. */
+  /**
+   * Returns one reply for each of {@code count} calls, even if the field is missing or malformed.
+   */
   static List<PeerCall.Reply> repliesIn(DescribeLogDirsResponseData response, int count) {
     ByteBuffer field = find(response);
     if (field == null) {

@@ -34,9 +34,10 @@ public final class CompareHandler implements RequestHandler {
     }
     CompareField.Calls calls = CompareField.callsIn(data);
     if (calls == null || calls.calls().isEmpty()) {
-      request.answer(new DescribeLogDirsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
+      request.respond(
+          new DescribeLogDirsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
     } else if (!isInterBroker.test(calls.leaderId(), request.client().listenerName().value())) {
-      request.answer(
+      request.respond(
           new DescribeLogDirsResponseData()
               .setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
     } else {
@@ -45,7 +46,7 @@ public final class CompareHandler implements RequestHandler {
   }
 
   private void serve(Request request, CompareField.Calls calls) {
-    request.takesLonger(); // one request per connection, however many it pipelines
+    request.suspend(); // one request per connection, however many it pipelines
     PeerCall.Reply[] replies = new PeerCall.Reply[calls.calls().size()];
     int[] missing = {replies.length};
     for (int i = 0; i < replies.length; i++) {
@@ -57,8 +58,8 @@ public final class CompareHandler implements RequestHandler {
           reply -> {
             replies[index] = reply;
             if (--missing[0] == 0) {
-              request.answer(CompareField.response(List.of(replies)));
-              request.tookIn();
+              request.respond(CompareField.response(List.of(replies)));
+              request.endSuspension();
             }
           },
           request::onHandlerFailure);

@@ -12,17 +12,27 @@ import dev.tidemark.replica.PartitionLeader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a range of a leader's log with one follower's, newest window first, and finds the first difference. It compares batch headers until it reaches a window in which compaction has made them differ, and compares live records from there down. Runs once, on the leader's shard. */
+/**
+ * Compares a range of a leader's log with one follower's, newest window first, and finds the first
+ * difference. It compares batch headers until it reaches a window in which compaction has made them
+ * differ, and compares live records from there down. Runs once, on the leader's shard.
+ */
 final class Comparison {
   private static final int MAX_ATTEMPTS = 6;
-  private static final long FIRST_RETRY_MS = 10;
+  private static final long INITIAL_BACKOFF_MS = 10;
 
-  /** The maximum number of key slices per comparison. If there are more, each comparison picks different ones. */
+  /**
+   * The maximum number of key slices per comparison. If there are more, each comparison picks
+   * different ones.
+   */
   private static final int MAX_SLICES = 16;
 
   sealed interface Outcome {}
 
-  /** The logs match from {@code startOffset} on. Lower offsets were not requested, or one log has deleted them. */
+  /**
+   * The logs match from {@code startOffset} on. Lower offsets were not requested, or one log has
+   * deleted them.
+   */
   record Match(long startOffset) implements Outcome {}
 
   /** The logs first differ at {@code offset}, as the two results of {@code query} show. */
@@ -92,7 +102,7 @@ final class Comparison {
             nextWindow();
           } else if (own.isCompacted() || reply.digest().isCompacted()) {
             Probe.LIVE_RECORDS_COMPARED.reached();
-            beginSlices(0);
+            startSlices(0);
           } else {
             differing = window;
             cursor = window.startOffset();
@@ -107,7 +117,7 @@ final class Comparison {
         1, (double) log.sizeInBytes() / Math.max(1, log.logEndOffset() - log.logStartOffset()));
   }
 
-  private void beginSlices(int keyBits) {
+  private void startSlices(int keyBits) {
     slicesLeft = Math.min(MAX_SLICES, 1 << keyBits);
     nextSlice(keyBits, Math.floorMod(shard.clock().wallMs(), 1 << keyBits));
   }
@@ -120,7 +130,7 @@ final class Comparison {
     // No cleaner has read above what was committed in this or an earlier epoch.
     long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
     Kind kind =
-        leader.log().settings().compact() || wasCleaned
+        leader.log().config().compact() || wasCleaned
             ? Kind.LIVE_RECORDS
             : Kind.LIVE_AND_KEYLESS_RECORDS;
     DigestQuery query = new DigestQuery(kind, startOffset, cursor, horizon, 1, keyBits, slice);
@@ -129,9 +139,9 @@ final class Comparison {
         () -> nextSlice(keyBits, slice),
         (own, reply) -> {
           if (kind == Kind.LIVE_AND_KEYLESS_RECORDS && wasCleaned) {
-            beginSlices(keyBits);
+            startSlices(keyBits);
           } else if (own.firstDifference(reply.digest()) >= 0) {
-            narrow(query.within(0));
+            narrow(query.forPart(0));
           } else {
             slicesLeft--;
             nextSlice(keyBits, (slice + 1) % (1 << keyBits));
@@ -143,11 +153,14 @@ final class Comparison {
     if (differing == null) {
       callback.accept(new Match(startOffset));
     } else {
-      narrow(differing.within(0));
+      narrow(differing.forPart(0));
     }
   }
 
-  /** Narrows the difference down to one offset. Fails if a log changes meanwhile; the next comparison starts over. */
+  /**
+   * Narrows the difference down to one offset. Fails if a log changes meanwhile; the next
+   * comparison starts over.
+   */
   private void narrow(DigestQuery query) {
     compare(
         query,
@@ -159,7 +172,7 @@ final class Comparison {
               || (!query.kind().isOfRecords() && (own.isCompacted() || theirs.isCompacted()))) {
             fail(Status.UNAVAILABLE, -1, -1);
           } else if (query.endOffset() - query.startOffset() > 1) {
-            narrow(query.within(part));
+            narrow(query.forPart(part));
           } else {
             long offset =
                 Math.min(query.startOffset(), Math.min(own.firstOffset(), theirs.firstOffset()));
@@ -169,10 +182,10 @@ final class Comparison {
   }
 
   /**
- * Gets the leader's and the follower's digest.
- *
- * @param requery rebuilds the query after a log has changed
- */
+   * Gets the leader's and the follower's digest.
+   *
+   * @param requery rebuilds the query after a log has changed
+   */
   private void compare(DigestQuery query, Runnable requery, PeerLane.Callback onDigests) {
     long offsets = query.endOffset() - query.startOffset();
     long bytes =
@@ -217,7 +230,7 @@ final class Comparison {
       requery.run();
     } else if (digest.status() == Status.TOO_MANY_KEYS
         && query.keyBits() < DigestQuery.MAX_KEY_BITS) {
-      beginSlices(query.keyBits() + 2);
+      startSlices(query.keyBits() + 2);
     } else {
       fail(digest.status(), brokerId, digest.firstOffset());
     }
@@ -227,7 +240,7 @@ final class Comparison {
     if (++attempts == MAX_ATTEMPTS) {
       fail(Status.UNAVAILABLE, -1, -1);
     } else {
-      shard.timers().schedule(FIRST_RETRY_MS << attempts, attempt);
+      shard.timers().schedule(INITIAL_BACKOFF_MS << attempts, attempt);
     }
   }
 

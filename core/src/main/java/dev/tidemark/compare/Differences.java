@@ -53,12 +53,12 @@ final class Differences {
       Probe.REPLICA_DIFFERS.reached();
       found++;
     }
-    ReplicaDifference now =
+    ReplicaDifference updated =
         new ReplicaDifference(
             id.topic(), id.partition(), brokerId, nodeId, offset, state, clock.wallMs());
     LOG.atLevel(state == State.REPAIRED ? Level.WARN : Level.ERROR)
-        .log("[Partition {}] {} Run 'tidemark doctor'", id, now.describe());
-    listed.put(key, now);
+        .log("[Partition {}] {} Run 'tidemark doctor'", id, updated.describe());
+    listed.put(key, updated);
     if (listed.size() > MAX_LISTED) {
       listed.remove(listed.keySet().iterator().next());
     }
@@ -95,7 +95,10 @@ final class Differences {
     return List.copyOf(listed.values());
   }
 
-  /** Drops stale entries. After a leader change, the new leader finds and lists an unresolved difference again. */
+  /**
+   * Drops stale entries. After a leader change, the new leader finds and lists an unresolved
+   * difference again.
+   */
   void removeObsolete() {
     listed.entrySet().removeIf(entry -> isObsolete(entry.getKey(), entry.getValue()));
   }

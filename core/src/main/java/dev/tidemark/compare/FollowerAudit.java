@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * again when the replica is about to rejoin, so only its verified offset must be stored.
  */
 final class FollowerAudit {
-  private static final long FIRST_RETRY_MS = 250;
-  private static final long MAX_RETRY_MS = 15_000;
+  private static final long INITIAL_BACKOFF_MS = 250;
+  private static final long MAX_BACKOFF_MS = 15_000;
 
   /** The reason for an audit, which determines its range and throttling. */
   enum Purpose {
@@ -67,7 +67,7 @@ final class FollowerAudit {
   private final FollowerProof follower;
   private final Purpose purpose;
   private final LogId id;
-  private long retryMs = FIRST_RETRY_MS;
+  private long backoffMs = INITIAL_BACKOFF_MS;
 
   FollowerAudit(Owner owner, PartitionLeader leader, FollowerProof follower, Purpose purpose) {
     this.owner = owner;
@@ -154,7 +154,7 @@ final class FollowerAudit {
                 correctFollower(difference, verdict.loser() == Arbitration.Loser.FOLLOWER);
               }
             })
-        .askNext();
+        .checkNextVoter();
   }
 
   private void correctFollower(Comparison.Difference difference, boolean hasMajority) {
@@ -169,19 +169,25 @@ final class FollowerAudit {
     }
   }
 
-  /** The follower must not rejoin while a Discard may still reach it. A reply proves that all sent copies are obsolete. */
-  private void discard(PeerCall.Discard order) {
+  /**
+   * The follower must not rejoin while a Discard may still reach it. A reply proves that all sent
+   * copies are obsolete.
+   */
+  private void discard(PeerCall.Discard request) {
     follower.setAwaitsDiscard(true);
     call(
         follower,
-        order,
+        request,
         reply -> {
           follower.setAwaitsDiscard(!reply.hasArrived());
-          retry(reply.hasArrived() ? this::start : () -> discard(order));
+          retry(reply.hasArrived() ? this::start : () -> discard(request));
         });
   }
 
-  /** A replica of the majority must succeed this leader, so one is admitted to the ISR if none is in it. */
+  /**
+   * A replica of the majority must succeed this leader, so one is admitted to the ISR if none is in
+   * it.
+   */
   private void stepDown(long offset, Arbitration.Verdict verdict) {
     leader.marks().onDifference(offset);
     owner.onMarksChanged(id);
@@ -225,9 +231,9 @@ final class FollowerAudit {
 
   private void call(
       FollowerProof to, PeerCall.Operation operation, Consumer<PeerCall.Reply> callback) {
-    Purpose pace = operation instanceof PeerCall.Confirm ? purpose : Purpose.JOIN;
+    Purpose lanePurpose = operation instanceof PeerCall.Confirm ? purpose : Purpose.JOIN;
     owner
-        .lane(to.brokerId(), pace)
+        .lane(to.brokerId(), lanePurpose)
         .call(
             leader,
             operation,
@@ -245,7 +251,7 @@ final class FollowerAudit {
         .shard()
         .timers()
         .schedule(
-            retryMs,
+            backoffMs,
             () -> {
               if (leader.isCurrent(follower)) {
                 step.run();
@@ -253,7 +259,7 @@ final class FollowerAudit {
                 end();
               }
             });
-    retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
+    backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
   }
 
   private void end() {

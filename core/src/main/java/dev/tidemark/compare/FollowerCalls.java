@@ -35,7 +35,7 @@ public final class FollowerCalls {
       callback.accept(PeerCall.Reply.none(Status.UNAVAILABLE));
     } else if (!(call.operation() instanceof PeerCall.Digest digest)) {
       apply(follower, call.operation());
-      partitions.noteChanged(follower.log().id());
+      partitions.markChanged(follower.log().id());
       callback.accept(reply(follower, RangeDigest.of(Status.OK)));
     } else if (follower.isTruncating()) {
       callback.accept(PeerCall.Reply.none(Status.UNAVAILABLE));

@@ -15,10 +15,16 @@ record PeerCall(LogId id, int leaderEpoch, Operation operation) {
   /** Reports that the logs match. */
   record Confirm(MatchedRange range) implements Operation {}
 
-  /** Reports that the log differs from {@code offset} on, and whether the replica must leave the ISR and ELR. */
+  /**
+   * Reports that the log differs from {@code offset} on, and whether the replica must leave the ISR
+   * and ELR.
+   */
   record Differs(long offset, boolean withdraws) implements Operation {}
 
-  /** Makes a replica that is outside the ISR and ELR truncate to {@code offset}, where it differs from a majority. */
+  /**
+   * Makes a replica that is outside the ISR and ELR truncate to {@code offset}, where it differs
+   * from a majority.
+   */
   record Discard(long offset, int generation) implements Operation {}
 
   /**

@@ -18,7 +18,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Sends calls to one follower broker, with many partitions per request and one request at a time. For a digest call it also computes the leader's digest. Calls are served in order and are bounded in size, so a long log does not starve the others. Owned by the data shard. */
+/**
+ * Sends calls to one follower broker, with many partitions per request and one request at a time.
+ * For a digest call it also computes the leader's digest. Calls are served in order and are bounded
+ * in size, so a long log does not starve the others. Owned by the data shard.
+ */
 final class PeerLane {
   /** The log bytes that one request covers, unless its first call covers more. */
   static final long MAX_BYTES = 32 << 20;
@@ -30,11 +34,14 @@ final class PeerLane {
 
   /** Computes the delay before the next request. */
   @FunctionalInterface
-  interface Pause {
-    long afterMs(long elapsedMs, long bytesRead, int calls);
+  interface Throttle {
+    long delayMs(long elapsedMs, long bytesRead, int calls);
   }
 
-  /** The dependencies shared by a shard's lanes. {@code listener} is the inter-broker listener's name. */
+  /**
+   * The dependencies shared by a shard's lanes. {@code listener} is the inter-broker listener's
+   * name.
+   */
   record Context(
       int nodeId,
       Shard shard,
@@ -43,7 +50,10 @@ final class PeerLane {
       String listener,
       LocalDigests local) {}
 
-  /** Receives the reply and the leader's digest, which is {@code UNAVAILABLE} unless a digest was requested. */
+  /**
+   * Receives the reply and the leader's digest, which is {@code UNAVAILABLE} unless a digest was
+   * requested.
+   */
   @FunctionalInterface
   interface Callback {
     void onReply(RangeDigest own, PeerCall.Reply reply);
@@ -67,7 +77,7 @@ final class PeerLane {
 
   private final Context context;
   private final int brokerId;
-  private final Pause pause;
+  private final Throttle throttle;
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
   private @Nullable PeerConnection connection;
   private List<Pending> inFlight = List.of();
@@ -76,10 +86,10 @@ final class PeerLane {
   private boolean isBusy;
   private boolean isStopped;
 
-  PeerLane(Context context, int brokerId, Pause pause) {
+  PeerLane(Context context, int brokerId, Throttle throttle) {
     this.context = context;
     this.brokerId = brokerId;
-    this.pause = pause;
+    this.throttle = throttle;
   }
 
   /**
@@ -152,7 +162,7 @@ final class PeerLane {
         CompareField.VERSION,
         CompareField.request(new CompareField.Calls(context.nodeId, calls)),
         timeoutMs,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             Iterator<PeerCall.Reply> replies =
@@ -178,11 +188,17 @@ final class PeerLane {
     inFlight = List.of();
     long bytesRead = done.stream().mapToLong(one -> one.own.bytesRead()).sum();
     long elapsedMs = context.shard.clock().monotonicMs() - sentMs;
-    context.shard.timers().schedule(pause.afterMs(elapsedMs, bytesRead, done.size()), this::send);
+    context
+        .shard
+        .timers()
+        .schedule(throttle.delayMs(elapsedMs, bytesRead, done.size()), this::send);
     done.forEach(one -> one.callback.onReply(one.own, one.reply));
   }
 
-  /** Fails the connection after the broker's registration has changed, since its old process may never respond. */
+  /**
+   * Fails the connection after the broker's registration has changed, since its old process may
+   * never respond.
+   */
   void onBrokerChanged() {
     PeerConnection old = connection;
     connection = null;
@@ -193,9 +209,9 @@ final class PeerLane {
 
   private @Nullable PeerConnection connect() {
     BrokerRegistration broker = context.view.image().cluster().broker(brokerId);
-    Endpoint at =
+    Endpoint endpoint =
         broker == null || broker.fenced() ? null : broker.listeners().get(context.listener);
-    if (at == null) {
+    if (endpoint == null) {
       disconnect();
     } else if (connection == null) {
       connection =
@@ -203,8 +219,8 @@ final class PeerLane {
               context.dialer,
               context.shard.timers(),
               "broker-" + context.nodeId + CompareField.CLIENT_ID_SUFFIX,
-              at.host(),
-              at.port());
+              endpoint.host(),
+              endpoint.port());
     }
     return connection;
   }

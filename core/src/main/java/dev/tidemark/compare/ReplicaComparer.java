@@ -30,10 +30,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Schedules the {@link FollowerAudit}s of one shard's leaders. Owned by that shard. */
 public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
-  /** The delay of the first full pass after an election or a follower's restart; the same as the scrubber's. */
+  /**
+   * The delay of the first full pass after an election or a follower's restart; the same as the
+   * scrubber's.
+   */
   private static final long FIRST_PASS_MS = 600_000;
 
-  /** The minimum size charged for a call of a full pass, so that many small logs are throttled too. */
+  /**
+   * The minimum size charged for a call of a full pass, so that many small logs are throttled too.
+   */
   private static final long MIN_CALL_BYTES = 32 << 10;
 
   private record LaneKey(int brokerId, Purpose purpose) {}
@@ -92,7 +97,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
                   intervalMs,
                   () -> {
                     start();
-                    partitions.lookAtEachReplica(this::auditFollowers);
+                    partitions.visitReplicas(this::auditFollowers);
                   });
     }
   }
@@ -168,7 +173,10 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     return calls;
   }
 
-  /** The differences that this shard's leaders have found, including those repaired within the last day. */
+  /**
+   * The differences that this shard's leaders have found, including those repaired within the last
+   * day.
+   */
   public List<ReplicaDifference> differences() {
     return differences.all();
   }
@@ -189,7 +197,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     }
   }
 
-  private PeerLane.Pause pause(Purpose purpose) {
+  private PeerLane.Throttle throttle(Purpose purpose) {
     int shards = partitions.share().placement().count();
     return switch (purpose) {
       case JOIN -> (elapsedMs, bytesRead, count) -> 0;
@@ -210,7 +218,8 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     @Override
     public PeerLane lane(int brokerId, Purpose purpose) {
       return lanes.computeIfAbsent(
-          new LaneKey(brokerId, purpose), key -> new PeerLane(context, brokerId, pause(purpose)));
+          new LaneKey(brokerId, purpose),
+          key -> new PeerLane(context, brokerId, throttle(purpose)));
     }
 
     @Override
@@ -230,7 +239,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
 
     @Override
     public void onMarksChanged(LogId id) {
-      partitions.noteChanged(id);
+      partitions.markChanged(id);
     }
 
     @Override

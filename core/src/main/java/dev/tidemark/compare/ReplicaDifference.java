@@ -1,7 +1,8 @@
 package dev.tidemark.compare;
 
 /**
- * A replica that a leader's comparison found to differ or could not read. Component names are part of the wire format.
+ * A replica that a leader's comparison found to differ or could not read. Component names are part
+ * of the wire format.
  *
  * @param brokerId the replica's broker
  * @param offset the first offset that differs or cannot be read

@@ -11,7 +11,10 @@ import java.util.Map;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** Sends batched requests to the controller to remove online replicas from the ISR and ELR. It does not retry; a caller that still needs the withdrawal adds it again. Owned by the data shard. */
+/**
+ * Sends batched requests to the controller to remove online replicas from the ISR and ELR. It does
+ * not retry; a caller that still needs the withdrawal adds it again. Owned by the data shard.
+ */
 final class Withdrawals {
   private static final int MAX_PER_REQUEST = 5_000;
 
@@ -36,7 +39,10 @@ final class Withdrawals {
         && (Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId));
   }
 
-  /** Queues a withdrawal. It also ends {@code leaderEpoch}, so that the leader discards its state for the replica. A leader withdraws {@code peers} together with itself. */
+  /**
+   * Queues a withdrawal. It also ends {@code leaderEpoch}, so that the leader discards its state
+   * for the replica. A leader withdraws {@code peers} together with itself.
+   */
   void add(LogId id, int leaderEpoch, List<Integer> peers) {
     if (pending.size() < MAX_PER_REQUEST) {
       pending.put(id, new WithdrawalRequest(leaderEpoch, false, peers));

@@ -2,11 +2,11 @@ package dev.tidemark.config;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.quorum.SnapshotSettings;
+import dev.tidemark.quorum.SnapshotConfig;
 import dev.tidemark.replica.LagRule;
-import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
-import dev.tidemark.replica.fetch.ServingSettings;
+import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import dev.tidemark.replica.fetch.ReplicaSessionConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,10 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The validated, immutable contents of server.properties. Sizes are in bytes and times in milliseconds unless a name says otherwise. Ranges and defaults are in {@link SupportedConfigs}. */
+/**
+ * The validated, immutable contents of server.properties. Sizes are in bytes and times in
+ * milliseconds unless a name says otherwise. Ranges and defaults are in {@link SupportedConfigs}.
+ */
 public final class BrokerConfig implements ConfigValues {
   /** Without followers, a checkpoint only shortens recovery after a crash. */
   private static final long STANDALONE_CHECKPOINT_INTERVAL_MS = 60_000;
@@ -37,7 +40,10 @@ public final class BrokerConfig implements ConfigValues {
     this.security = parsed.security();
   }
 
-  /** Parses and validates server.properties. Throws {@link InvalidConfigException} for the first invalid value; lesser problems are reported in {@link #warnings()}. */
+  /**
+   * Parses and validates server.properties. Throws {@link InvalidConfigException} for the first
+   * invalid value; lesser problems are reported in {@link #warnings()}.
+   */
   public static BrokerConfig parse(Map<String, String> properties) {
     return parse(properties, HeapBudget.UNLIMITED);
   }
@@ -74,8 +80,8 @@ public final class BrokerConfig implements ConfigValues {
 
   /** The log directories; the first one also holds the metadata log. */
   public List<String> logDirs() {
-    List<String> several = find(SupportedConfigs.LOG_DIRS);
-    return several == null ? get(SupportedConfigs.LOG_DIR) : several;
+    List<String> dirs = find(SupportedConfigs.LOG_DIRS);
+    return dirs == null ? get(SupportedConfigs.LOG_DIR) : dirs;
   }
 
   /** The listeners for clients and brokers, in order, without the controller listeners. */
@@ -83,7 +89,10 @@ public final class BrokerConfig implements ConfigValues {
     return listeners.clients();
   }
 
-  /** The advertised address of each of {@link #listeners()}, in the same order. An empty host means this machine's name, and port 0 the port that the listener is bound to. */
+  /**
+   * The advertised address of each of {@link #listeners()}, in the same order. An empty host means
+   * this machine's name, and port 0 the port that the listener is bound to.
+   */
   public List<ListenerAddress> advertisedListeners() {
     return listeners.advertised();
   }
@@ -198,32 +207,33 @@ public final class BrokerConfig implements ConfigValues {
   }
 
   /**
- * Returns the replication configs.
- *
- * @param listener the name of the inter-broker listener
- */
+   * Returns the replication configs.
+   *
+   * @param listener the name of the inter-broker listener
+   */
   public ReplicationConfig replication(String listener) {
     return new ReplicationConfig(
         listener,
-        new FetcherSettings(
+        new ReplicaFetcherConfig(
             get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS),
             get(SupportedConfigs.REPLICA_FETCH_MIN_BYTES),
             get(SupportedConfigs.REPLICA_FETCH_RESPONSE_MAX_BYTES),
             get(SupportedConfigs.REPLICA_FETCH_MAX_BYTES),
             get(SupportedConfigs.REPLICA_FETCH_BACKOFF_MS),
             get(SupportedConfigs.REPLICA_SOCKET_TIMEOUT_MS)),
-        new ServingSettings(get(SupportedConfigs.TIDEMARK_REPLICA_HW_LINGER_MS), fetchMaxBytes()),
+        new ReplicaSessionConfig(
+            get(SupportedConfigs.TIDEMARK_REPLICA_HW_LINGER_MS), fetchMaxBytes()),
         new QuotaWindow(
             get(SupportedConfigs.REPLICATION_QUOTA_WINDOW_NUM),
             get(SupportedConfigs.REPLICATION_QUOTA_WINDOW_SIZE_SECONDS) * 1_000L),
         new LagRule(
             get(SupportedConfigs.REPLICA_LAG_TIME_MAX_MS),
             get(SupportedConfigs.TIDEMARK_REPLICA_LAG_MAX_OFFSETS)),
-        cluster().isAlone()
+        cluster().isStandalone()
             ? STANDALONE_CHECKPOINT_INTERVAL_MS
             : get(SupportedConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
         get(SupportedConfigs.TIDEMARK_LOST_TAIL_MAX_BYTES),
-        cluster().isAlone());
+        cluster().isStandalone());
   }
 
   /** True if consumers are directed to a replica in their rack (KIP-392). */
@@ -233,8 +243,8 @@ public final class BrokerConfig implements ConfigValues {
   }
 
   /** When to take a snapshot of the metadata log. */
-  public SnapshotSettings metadataSnapshots() {
-    return new SnapshotSettings(
+  public SnapshotConfig metadataSnapshots() {
+    return new SnapshotConfig(
         get(SupportedConfigs.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
         get(SupportedConfigs.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS));
   }
@@ -244,14 +254,14 @@ public final class BrokerConfig implements ConfigValues {
   }
 
   @Override
-  public <T> T get(ConfigDefinition<T> setting) {
-    return requireNonNull(find(setting), setting.name());
+  public <T> T get(ConfigDefinition<T> definition) {
+    return requireNonNull(find(definition), definition.name());
   }
 
   /** The value of a key, or null if it has neither a value nor a default. */
   @SuppressWarnings("unchecked") // each value is stored under the definition that parsed it
-  public <T> @Nullable T find(ConfigDefinition<T> setting) {
-    Object value = values.get(setting.name());
-    return value == null ? setting.defaultValue() : (T) value;
+  public <T> @Nullable T find(ConfigDefinition<T> definition) {
+    Object value = values.get(definition.name());
+    return value == null ? definition.defaultValue() : (T) value;
   }
 }

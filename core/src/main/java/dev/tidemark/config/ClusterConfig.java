@@ -2,7 +2,7 @@ package dev.tidemark.config;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.QuorumVoter;
@@ -18,41 +18,43 @@ public final class ClusterConfig {
   private static final String ON = "on";
   private static final long MS_PER_SECOND = 1000;
 
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
 
-  ClusterConfig(BrokerConfig settings) {
-    this.settings = settings;
+  ClusterConfig(BrokerConfig config) {
+    this.config = config;
   }
 
   public boolean isBroker() {
-    return settings.get(SupportedConfigs.PROCESS_ROLES).contains("broker");
+    return config.get(SupportedConfigs.PROCESS_ROLES).contains("broker");
   }
 
   public boolean isController() {
-    return settings.get(SupportedConfigs.PROCESS_ROLES).contains("controller");
+    return config.get(SupportedConfigs.PROCESS_ROLES).contains("controller");
   }
 
-  /** True for a combined node without a controller listener, which is therefore the whole cluster. */
-  public boolean isAlone() {
-    return isBroker() && isController() && settings.allListeners().controllers().isEmpty();
+  /**
+   * True for a combined node without a controller listener, which is therefore the whole cluster.
+   */
+  public boolean isStandalone() {
+    return isBroker() && isController() && config.allListeners().controllers().isEmpty();
   }
 
   /** The name of the controller listener; empty on a standalone node. */
   public String controllerListener() {
-    return settings.allListeners().controllerName();
+    return config.allListeners().controllerName();
   }
 
   /** The name of the inter-broker listener; empty on a controller-only node. */
   public String interBrokerListener() {
-    return settings.allListeners().interBrokerName();
+    return config.allListeners().interBrokerName();
   }
 
   /** The addresses through which to discover the quorum; may be empty on its only voter. */
   public List<QuorumAddress> bootstrapServers() {
-    if (settings.get(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).isEmpty()) {
+    if (config.get(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).isEmpty()) {
       return staticVoters().stream().map(voter -> requireNonNull(voter.address())).toList();
     }
-    return settings.get(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).stream()
+    return config.get(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).stream()
         .map(HostPort::parse)
         .map(server -> new QuorumAddress(server.host(), server.port()))
         .toList();
@@ -61,38 +63,38 @@ public final class ClusterConfig {
   /** controller.quorum.voters, without directory ids; empty if it names no other node. */
   public List<QuorumVoter> staticVoters() {
     List<QuorumVoter> voters = new ArrayList<>();
-    StaticVoters.parse(settings.get(SupportedConfigs.CONTROLLER_QUORUM_VOTERS))
+    StaticVoters.parse(config.get(SupportedConfigs.CONTROLLER_QUORUM_VOTERS))
         .forEach(
             (id, address) ->
                 voters.add(
                     new QuorumVoter(
                         id, Uuid.ZERO_UUID, new QuorumAddress(address.host(), address.port()))));
-    return voters.stream().allMatch(voter -> voter.nodeId() == settings.nodeId())
+    return voters.stream().allMatch(voter -> voter.nodeId() == config.nodeId())
         ? List.of()
         : voters;
   }
 
   public QuorumTimeouts quorumTimeouts() {
-    int fetchTimeoutMs = settings.get(SupportedConfigs.CONTROLLER_QUORUM_FETCH_TIMEOUT_MS);
+    int fetchTimeoutMs = config.get(SupportedConfigs.CONTROLLER_QUORUM_FETCH_TIMEOUT_MS);
     return new QuorumTimeouts(
-        settings.get(SupportedConfigs.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS),
-        settings.get(SupportedConfigs.CONTROLLER_QUORUM_ELECTION_BACKOFF_MAX_MS),
+        config.get(SupportedConfigs.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS),
+        config.get(SupportedConfigs.CONTROLLER_QUORUM_ELECTION_BACKOFF_MAX_MS),
         fetchTimeoutMs,
-        settings.get(SupportedConfigs.CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS),
-        settings.get(SupportedConfigs.CONTROLLER_QUORUM_RETRY_BACKOFF_MS),
+        config.get(SupportedConfigs.CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS),
+        config.get(SupportedConfigs.CONTROLLER_QUORUM_RETRY_BACKOFF_MS),
         Math.max(1, Math.min(MAX_FETCH_WAIT_MS, fetchTimeoutMs / 2)));
   }
 
   /** The configs with which the controller manages brokers. */
-  public BrokerControlSettings brokerControl(String clusterId) {
-    return new BrokerControlSettings(
+  public BrokerControlConfig brokerControl(String clusterId) {
+    return new BrokerControlConfig(
         clusterId,
         sessionTimeoutMs(),
         maxSessionTimeoutMs(),
-        settings.get(SupportedConfigs.TIDEMARK_FENCING_FAST).equals(ON),
-        settings.get(SupportedConfigs.AUTO_LEADER_REBALANCE_ENABLE),
-        settings.get(SupportedConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * MS_PER_SECOND,
-        isAlone());
+        config.get(SupportedConfigs.TIDEMARK_FENCING_FAST).equals(ON),
+        config.get(SupportedConfigs.AUTO_LEADER_REBALANCE_ENABLE),
+        config.get(SupportedConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * MS_PER_SECOND,
+        isStandalone());
   }
 
   /** The configs for the broker's session with the controller. */
@@ -103,33 +105,39 @@ public final class ClusterConfig {
         heartbeatIntervalMs(),
         registrationTimeoutMs(),
         interBrokerListener(),
-        isAlone());
+        isStandalone());
   }
 
   /** broker.session.timeout.ms: a broker is fenced after this long without a heartbeat. */
   public int sessionTimeoutMs() {
-    return settings.get(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS);
+    return config.get(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS);
   }
 
-  /** broker.session.timeout.ms if it is set, otherwise Kafka's default. Tidemark's shorter default detects missing heartbeats; a broker that responds but needs time, as in a handover, gets this long. */
+  /**
+   * broker.session.timeout.ms if it is set, otherwise Kafka's default. Tidemark's shorter default
+   * detects missing heartbeats; a broker that responds but needs time, as in a handover, gets this
+   * long.
+   */
   public int maxSessionTimeoutMs() {
-    return settings.texts().containsKey(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name())
+    return config.texts().containsKey(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name())
         ? sessionTimeoutMs()
-        : BrokerControlSettings.KAFKA_SESSION_TIMEOUT_MS;
+        : BrokerControlConfig.KAFKA_SESSION_TIMEOUT_MS;
   }
 
   /** broker.heartbeat.interval.ms. */
   public int heartbeatIntervalMs() {
-    return settings.get(SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS);
+    return config.get(SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS);
   }
 
-  /** initial.broker.registration.timeout.ms: startup fails unless the broker registers in this time. */
+  /**
+   * initial.broker.registration.timeout.ms: startup fails unless the broker registers in this time.
+   */
   public int registrationTimeoutMs() {
-    return settings.get(SupportedConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS);
+    return config.get(SupportedConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS);
   }
 
   /** tidemark.leader.lease: whether leaders serve only while they hold a lease. */
   public boolean leaderLease() {
-    return settings.get(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals(ON);
+    return config.get(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals(ON);
   }
 }

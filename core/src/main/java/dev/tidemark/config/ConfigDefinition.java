@@ -6,7 +6,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A config key with its type, default and range. Building Kafka's own definitions, about 300 keys with their documentation, takes longer than the rest of startup. The supported keys are therefore redefined with this class, and a test compares each with Kafka's.
+ * A config key with its type, default and range. Building Kafka's own definitions, about 300 keys
+ * with their documentation, takes longer than the rest of startup. The supported keys are therefore
+ * redefined with this class, and a test compares each with Kafka's.
  *
  * @param name Kafka's name, or one that starts with {@code tidemark.}
  * @param defaultValue the value if the key is absent; null for none

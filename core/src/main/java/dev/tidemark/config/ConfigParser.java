@@ -2,7 +2,7 @@ package dev.tidemark.config;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.DynamicOnlyKeys;
 import dev.tidemark.metadata.GroupConfigs;
@@ -93,13 +93,13 @@ public final class ConfigParser {
             && (key.startsWith("ssl.")
                 || key.startsWith(
                     SecurityConfigs.prefixOf(SecurityConfigs.HTTP_LISTENER) + "ssl."));
-    String why = isForHttps ? null : SecurityConfigs.whyIgnored(key, listeners);
-    if (why != null) {
-      warnings.add(key + " is ignored: " + why + ".");
+    String reason = isForHttps ? null : SecurityConfigs.ignoreReason(key, listeners);
+    if (reason != null) {
+      warnings.add(key + " is ignored: " + reason + ".");
     }
     // The HTTP listener can use the general SASL keys on a node without a SASL listener.
     boolean mayApply =
-        why == null
+        reason == null
             || (key.startsWith("sasl.") && value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) != null);
     if (mayApply && !Placeholders.isPemKey(key)) {
       Placeholders.requireNone(key, text);
@@ -124,9 +124,9 @@ public final class ConfigParser {
   }
 
   private void parseOne(String name, String text) {
-    ConfigDefinition<?> honoured = SupportedConfigs.find(name);
-    if (honoured != null) {
-      Object value = honoured.parse(text);
+    ConfigDefinition<?> supported = SupportedConfigs.find(name);
+    if (supported != null) {
+      Object value = supported.parse(text);
       values.put(name, value);
       texts.put(name, text.trim());
       return;
@@ -182,7 +182,7 @@ public final class ConfigParser {
 
   private static String unknown(String name) {
     List<String> known = new ArrayList<>();
-    SupportedConfigs.all().forEach(setting -> known.add(setting.name()));
+    SupportedConfigs.all().forEach(definition -> known.add(definition.name()));
     known.addAll(BrokerKeys.keys().keySet());
     String nearest = NearestName.find(name, known);
     return "Unknown key "
@@ -190,13 +190,15 @@ public final class ConfigParser {
         + (nearest == null ? "; it is ignored." : "; it is ignored. Did you mean " + nearest + "?");
   }
 
-  /** A file that raises only the heartbeat interval was written for Kafka's default session timeout. */
+  /**
+   * A file that raises only the heartbeat interval was written for Kafka's default session timeout.
+   */
   private void fitSessionToHeartbeats() {
     ConfigDefinition<Integer> interval = SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS;
     String session = SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name();
     if (!values.containsKey(session)
         && number(interval) > requireNonNull(interval.defaultValue())) {
-      parseOne(session, String.valueOf(BrokerControlSettings.KAFKA_SESSION_TIMEOUT_MS));
+      parseOne(session, String.valueOf(BrokerControlConfig.KAFKA_SESSION_TIMEOUT_MS));
     }
   }
 
@@ -211,11 +213,11 @@ public final class ConfigParser {
       warnings.add(
           "delete.topic.enable=false has no effect on a broker-only node; set it on the controllers.");
     }
-    List<String> folders = value(SupportedConfigs.LOG_DIRS);
-    if (folders == null) {
-      folders = value(SupportedConfigs.LOG_DIR);
+    List<String> dirs = value(SupportedConfigs.LOG_DIRS);
+    if (dirs == null) {
+      dirs = value(SupportedConfigs.LOG_DIR);
     }
-    if (folders == null || folders.isEmpty()) {
+    if (dirs == null || dirs.isEmpty()) {
       throw InvalidConfigException.of(
           SupportedConfigs.LOG_DIRS.name(), "", "must name at least one log directory");
     }
@@ -243,8 +245,8 @@ public final class ConfigParser {
           "a broker-only node needs the controllers' addresses, as HOST:PORT,HOST:PORT");
     }
     List<String> names = orEmpty(value(SupportedConfigs.CONTROLLER_LISTENER_NAMES));
-    boolean isOfCluster = namesOthers || !names.isEmpty(); // otherwise the node is standalone
-    if (roles.contains("controller") && isOfCluster && listeners.controllers().isEmpty()) {
+    boolean isClustered = namesOthers || !names.isEmpty(); // otherwise the node is standalone
+    if (roles.contains("controller") && isClustered && listeners.controllers().isEmpty()) {
       throw InvalidConfigException.of(
           SupportedConfigs.LISTENERS.name(),
           String.join(",", orEmpty(value(SupportedConfigs.LISTENERS))),
@@ -261,8 +263,8 @@ public final class ConfigParser {
     }
   }
 
-  private int number(ConfigDefinition<Integer> setting) {
-    Integer value = value(setting);
+  private int number(ConfigDefinition<Integer> definition) {
+    Integer value = value(definition);
     return value == null ? 0 : value;
   }
 
@@ -271,8 +273,8 @@ public final class ConfigParser {
   }
 
   @SuppressWarnings("unchecked") // each value is stored under the definition that parsed it
-  private <T> @Nullable T value(ConfigDefinition<T> setting) {
-    Object value = values.get(setting.name());
-    return value == null ? setting.defaultValue() : (T) value;
+  private <T> @Nullable T value(ConfigDefinition<T> definition) {
+    Object value = values.get(definition.name());
+    return value == null ? definition.defaultValue() : (T) value;
   }
 }

@@ -4,5 +4,5 @@ package dev.tidemark.config;
 @FunctionalInterface
 public interface ConfigValues {
   /** Returns the value of a config that has a default. */
-  <T> T get(ConfigDefinition<T> setting);
+  <T> T get(ConfigDefinition<T> definition);
 }

@@ -13,7 +13,10 @@ public final class EditedText {
 
   private EditedText() {}
 
-  /** Returns the text with LF line endings and without byte order marks. Unless a mark indicates UTF-16, each line is decoded as UTF-8 if it is valid UTF-8, and as Latin-1 otherwise. */
+  /**
+   * Returns the text with LF line endings and without byte order marks. Unless a mark indicates
+   * UTF-16, each line is decoded as UTF-8 if it is valid UTF-8, and as Latin-1 otherwise.
+   */
   public static String decode(byte[] bytes) {
     boolean utf16 = startsWithUtf16Mark(bytes);
     StringJoiner text = new StringJoiner("\n");

@@ -1,7 +1,8 @@
 package dev.tidemark.config;
 
 /**
- * Divides the heap among the kinds of state that clients and configs can grow. An eighth remains for metadata, partitions and requests.
+ * Divides the heap among the kinds of state that clients and configs can grow. An eighth remains
+ * for metadata, partitions and requests.
  *
  * @param maxBytes the size of the heap
  */

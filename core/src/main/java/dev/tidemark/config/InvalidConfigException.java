@@ -1,6 +1,9 @@
 package dev.tidemark.config;
 
-/** Thrown for a value in server.properties that prevents startup. The message is one line that names the key, the value and the valid values. */
+/**
+ * Thrown for a value in server.properties that prevents startup. The message is one line that names
+ * the key, the value and the valid values.
+ */
 public final class InvalidConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

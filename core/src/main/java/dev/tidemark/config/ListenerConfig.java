@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's listeners and their advertised addresses, which are in the same order. In an advertised address, an empty host means this machine's name, and port 0 the port that the listener is bound to.
+ * A node's listeners and their advertised addresses, which are in the same order. In an advertised
+ * address, an empty host means this machine's name, and port 0 the port that the listener is bound
+ * to.
  *
  * @param clients the broker's listeners, in order
  * @param advertised the advertised address of each broker listener
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param advertisedControllers the advertised address of each controller listener
  * @param controllerName the first of controller.listener.names; empty without one
  * @param interBrokerName the inter-broker listener; empty on a controller-only node
- * @param protocols the security protocol of each listener that this node has or connects to, by name
+ * @param protocols the security protocol of each listener that this node has or connects to, by
+ *     name
  */
 public record ListenerConfig(
     List<ListenerAddress> clients,
@@ -39,7 +42,7 @@ public record ListenerConfig(
 
   /** A source of config values. */
   interface Values {
-    <T> @Nullable T value(ConfigDefinition<T> setting);
+    <T> @Nullable T value(ConfigDefinition<T> definition);
   }
 
   /** Parses only the listener configs; throws {@link InvalidConfigException}. */
@@ -47,9 +50,9 @@ public record ListenerConfig(
     return parse(
         new Values() {
           @Override
-          public <T> @Nullable T value(ConfigDefinition<T> setting) {
-            String text = properties.get(setting.name());
-            return text == null ? setting.defaultValue() : setting.parse(text);
+          public <T> @Nullable T value(ConfigDefinition<T> definition) {
+            String text = properties.get(definition.name());
+            return text == null ? definition.defaultValue() : definition.parse(text);
           }
         });
   }
@@ -73,7 +76,7 @@ public record ListenerConfig(
             .flatMap(name -> all.stream().filter(one -> one.name().equals(name)))
             .toList();
     check(values, roles, clients, controllers, controllerNames);
-    Map<String, ListenerAddress> told = advertised(values, protocols, all, controllerNames);
+    Map<String, ListenerAddress> explicit = advertised(values, protocols, all, controllerNames);
     String interBroker = interBrokerName(values, clients);
     Map<String, String> used = new TreeMap<>();
     all.forEach(listener -> used.put(listener.name(), listener.securityProtocol()));
@@ -81,9 +84,9 @@ public record ListenerConfig(
     controllerNames.forEach(name -> used.put(name, protocols.of(namesKey, name, name)));
     return new ListenerConfig(
         clients,
-        told(clients, told),
+        advertisedFor(clients, explicit),
         controllers,
-        told(controllers, told),
+        advertisedFor(controllers, explicit),
         controllerNames.isEmpty() ? "" : controllerNames.get(0),
         interBroker,
         Collections.unmodifiableMap(used));
@@ -94,7 +97,7 @@ public record ListenerConfig(
     String key = SupportedConfigs.LISTENERS.name();
     for (String text : orEmpty(values.value(SupportedConfigs.LISTENERS))) {
       ListenerAddress listener = ListenerAddress.parse(key, text, protocols);
-      refuseTaken(all, listener);
+      requireUnique(all, listener);
       all.add(listener);
     }
     return all;
@@ -135,7 +138,7 @@ public record ListenerConfig(
       List<ListenerAddress> all,
       List<String> controllerNames) {
     String key = SupportedConfigs.ADVERTISED_LISTENERS.name();
-    Map<String, ListenerAddress> told = new TreeMap<>();
+    Map<String, ListenerAddress> explicit = new TreeMap<>();
     for (String text : orEmpty(values.value(SupportedConfigs.ADVERTISED_LISTENERS))) {
       ListenerAddress address = ListenerAddress.parse(key, text, protocols);
       if (all.stream().anyMatch(known -> known.name().equals(address.name()))) {
@@ -143,20 +146,20 @@ public record ListenerConfig(
           throw InvalidConfigException.of(
               key, text, "must be an address that clients can connect to");
         }
-        told.put(address.name(), address);
+        explicit.put(address.name(), address);
       } else if (!controllerNames.contains(address.name())) {
         throw InvalidConfigException.of(
             key, text, "there is no listener of that name in listeners");
       }
     }
-    return told;
+    return explicit;
   }
 
-  private static List<ListenerAddress> told(
-      List<ListenerAddress> listeners, Map<String, ListenerAddress> told) {
+  private static List<ListenerAddress> advertisedFor(
+      List<ListenerAddress> listeners, Map<String, ListenerAddress> explicit) {
     List<ListenerAddress> advertised = new ArrayList<>();
     for (ListenerAddress listener : listeners) {
-      ListenerAddress address = told.get(listener.name());
+      ListenerAddress address = explicit.get(listener.name());
       if (address == null) {
         address = isAnyAddress(listener.host()) ? listener.withHost("") : listener;
       }
@@ -165,7 +168,10 @@ public record ListenerConfig(
     return List.copyOf(advertised);
   }
 
-  /** Uses inter.broker.listener.name if it is set. Otherwise picks the listener that is named after security.inter.broker.protocol, as Kafka does, or else the first one with that protocol. */
+  /**
+   * Uses inter.broker.listener.name if it is set. Otherwise picks the listener that is named after
+   * security.inter.broker.protocol, as Kafka does, or else the first one with that protocol.
+   */
   private static String interBrokerName(Values values, List<ListenerAddress> clients) {
     String named = values.value(SupportedConfigs.INTER_BROKER_LISTENER_NAME);
     if (clients.isEmpty()) {
@@ -208,7 +214,7 @@ public record ListenerConfig(
         "there is no listener of that name in listeners");
   }
 
-  private static void refuseTaken(List<ListenerAddress> earlier, ListenerAddress listener) {
+  private static void requireUnique(List<ListenerAddress> earlier, ListenerAddress listener) {
     for (ListenerAddress other : earlier) {
       boolean samePort = listener.port() != 0 && listener.port() == other.port();
       if (other.name().equals(listener.name())

@@ -39,7 +39,10 @@ public record ListenerProtocols(Map<String, String> byListener) {
     return protocol;
   }
 
-  /** As in Kafka, a controller listener that the map omits is PLAINTEXT, unless the node has a secured listener. In that case the omission would accidentally leave the cluster open. */
+  /**
+   * As in Kafka, a controller listener that the map omits is PLAINTEXT, unless the node has a
+   * secured listener. In that case the omission would accidentally leave the cluster open.
+   */
   ListenerProtocols withControllers(List<String> controllerNames, List<String> listeners) {
     boolean secured =
         listeners.stream()

@@ -19,15 +19,15 @@ public record LogCleanerConfig(
 
   private static final Logger LOG = LoggerFactory.getLogger(LogCleanerConfig.class);
 
-  public static LogCleanerConfig of(ConfigValues settings) {
+  public static LogCleanerConfig of(ConfigValues values) {
     return new LogCleanerConfig(
-        settings.get(SupportedConfigs.LOG_CLEANER_ENABLE),
-        settings.get(SupportedConfigs.LOG_CLEANER_BACKOFF_MS),
-        settings.get(SupportedConfigs.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND),
+        values.get(SupportedConfigs.LOG_CLEANER_ENABLE),
+        values.get(SupportedConfigs.LOG_CLEANER_BACKOFF_MS),
+        values.get(SupportedConfigs.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND),
         new CleanerBounds(
-            Math.max(1024, settings.get(SupportedConfigs.LOG_CLEANER_DEDUPE_BUFFER_SIZE)),
-            settings.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_LOAD_FACTOR),
-            settings.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_SIZE)));
+            Math.max(1024, values.get(SupportedConfigs.LOG_CLEANER_DEDUPE_BUFFER_SIZE)),
+            values.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_LOAD_FACTOR),
+            values.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_SIZE)));
   }
 
   /** Caps the buffers to fit the heap. Smaller buffers only make compaction take more passes. */

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 public final class NearestName {
   private NearestName() {}
 
-  /** Returns the first candidate with the smallest edit distance to {@code name}, or null if none is within two edits or a third of its length. */
+  /**
+   * Returns the first candidate with the smallest edit distance to {@code name}, or null if none is
+   * within two edits or a third of its length.
+   */
   public static @Nullable String find(String name, Collection<String> candidates) {
     String nearest = null;
     int limit = Math.max(2, name.length() / 3) + 1;

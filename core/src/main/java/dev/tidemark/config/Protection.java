@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A config key that makes a node more secure, and must therefore never be silently ignored.
  *
- * @param asks whether a value, in lower case, is stricter than the default
+ * @param enabledBy whether a value, in lower case, is stricter than the default
  * @param aliases names that other products use for it
  */
-record Protection(String key, Kind kind, Predicate<String> asks, List<String> aliases) {
+record Protection(String key, Kind kind, Predicate<String> enabledBy, List<String> aliases) {
   enum Kind {
     /** Applies to the whole node. */
     NODE,
@@ -87,8 +87,9 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
   /** Names of at least this length may have three typos rather than two. */
   private static final int LONG_NAME = 20;
 
-  private static Protection of(String key, Kind kind, Predicate<String> asks, String... aliases) {
-    return new Protection(key, kind, asks, List.of(aliases));
+  private static Protection of(
+      String key, Kind kind, Predicate<String> enabledBy, String... aliases) {
+    return new Protection(key, kind, enabledBy, List.of(aliases));
   }
 
   private static Predicate<String> matching(String regex) {
@@ -99,7 +100,11 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
     return ALL.stream().filter(one -> one.key.equals(key)).findFirst().orElse(null);
   }
 
-  /** Returns the protection that an unknown key probably means, or null. Case, separators and prefixes that refer to this node are ignored. Other prefixes, such as {@code zookeeper.}, configure the clients of other components. */
+  /**
+   * Returns the protection that an unknown key probably means, or null. Case, separators and
+   * prefixes that refer to this node are ignored. Other prefixes, such as {@code zookeeper.},
+   * configure the clients of other components.
+   */
   static @Nullable Protection resembling(String unknownKey) {
     String dotted =
         unknownKey
@@ -107,10 +112,10 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
             .replaceAll("[^a-z0-9]+", ".")
             .replace("tls.", "ssl.")
             .replaceFirst("^\\.?((kafka|cfg|server|broker)\\.)*", "");
-    List<String> readings = new ArrayList<>(List.of(dotted));
+    List<String> variants = new ArrayList<>(List.of(dotted));
     if (dotted.matches("(list\\w*|plain|scram|oauth\\w*)\\..*")) {
       for (int dot = dotted.indexOf('.'); dot >= 0; dot = dotted.indexOf('.', dot + 1)) {
-        readings.add(dotted.substring(dot + 1));
+        variants.add(dotted.substring(dot + 1));
       }
     }
     Protection nearest = null;
@@ -119,10 +124,10 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
       List<String> names = new ArrayList<>(candidate.aliases);
       names.add(candidate.key);
       for (String name : names) {
-        for (String reading : readings) {
-          int slips = NearestName.distance(name.replace(".", ""), reading.replace(".", ""));
-          if (slips <= (name.length() < LONG_NAME ? 2 : 3) && slips < least) {
-            least = slips;
+        for (String variant : variants) {
+          int typos = NearestName.distance(name.replace(".", ""), variant.replace(".", ""));
+          if (typos <= (name.length() < LONG_NAME ? 2 : 3) && typos < least) {
+            least = typos;
             nearest = candidate;
           }
         }
@@ -131,26 +136,30 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
     return nearest;
   }
 
-  /** Returns the protections whose lines have become part of another key's value, after a trailing backslash or a word such as {@code export}. Those that only restrict are excluded, because a JAAS config has options with the same names. */
+  /**
+   * Returns the protections whose lines have become part of another key's value, after a trailing
+   * backslash or a word such as {@code export}. Those that only restrict are excluded, because a
+   * JAAS config has options with the same names.
+   */
   static List<Protection> swallowedBy(String value) {
     if (value.indexOf('=') < 0) {
       return List.of();
     }
     String uncommented = value.split("\\s#", 2)[0];
     return ALL.stream()
-        .filter(one -> !one.kind.onlyRestricts() && one.isAskedWithin(uncommented))
+        .filter(one -> !one.kind.onlyRestricts() && one.isEnabledWithin(uncommented))
         .toList();
   }
 
-  private boolean isAskedWithin(String text) {
+  private boolean isEnabledWithin(String text) {
     String variable = "KAFKA_\\w*" + key.toUpperCase(Locale.ROOT).replace('.', '_');
     Matcher line =
         Pattern.compile("(?:" + Pattern.quote(key) + "|" + variable + ")\\s*=[\\s\"']*([^\\s\"']*)")
             .matcher(text);
-    return line.find() && isAskedBy(line.group(1));
+    return line.find() && isEnabledBy(line.group(1));
   }
 
-  boolean isAskedBy(String value) {
-    return asks.test(value.strip().toLowerCase(Locale.ROOT));
+  boolean isEnabledBy(String value) {
+    return enabledBy.test(value.strip().toLowerCase(Locale.ROOT));
   }
 }

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Fails startup if a key enables a {@link Protection} that would not be applied, either because the key is misspelled or because it applies to no listener that can provide it. */
+/**
+ * Fails startup if a key enables a {@link Protection} that would not be applied, either because the
+ * key is misspelled or because it applies to no listener that can provide it.
+ */
 final class ProtectionCheck {
   private static final String CLIENT_AUTH = "ssl.client.auth";
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
@@ -66,12 +69,12 @@ final class ProtectionCheck {
     Protection exact =
         Protection.named(bare.equals("sasl.mechanism") ? "sasl.enabled.mechanisms" : bare);
     if (exact != null) {
-      if (exact.isAskedBy(value) && (nodeMeets(exact.kind()) || isDemand(exact, listener))) {
+      if (exact.isEnabledBy(value) && (nodeMeets(exact.kind()) || isMandatory(exact, listener))) {
         if (listener != null && !bare.equals(plain) && exact.kind() != Kind.RESTRICTS_SASL) {
           String prefix = exact.kind() == Kind.NODE ? "" : SecurityConfigs.prefixOf(listener);
           throw unmet(key, "it cannot be set for one mechanism", "Set " + prefix + bare);
         }
-        checkReach(key, exact, listener);
+        checkApplies(key, exact, listener);
       }
     } else if (key.equals("security.protocol")) {
       checkClientProtocol(key, value.strip().toUpperCase(Locale.ROOT));
@@ -82,7 +85,7 @@ final class ProtectionCheck {
 
   private void checkSwallowedLines(String key, String value) {
     for (Protection swallowed : Protection.swallowedBy(value)) {
-      if (!swallowed.isAskedBy(properties.getOrDefault(swallowed.key(), ""))) {
+      if (!swallowed.isEnabledBy(properties.getOrDefault(swallowed.key(), ""))) {
         throw new InvalidConfigException(
             "The value of %s contains a line for %s, which would not be applied. Start that line with its key, and remove any backslash at the end of the line before it."
                 .formatted(key, swallowed.key()));
@@ -90,7 +93,10 @@ final class ProtectionCheck {
     }
   }
 
-  /** Whether all client listeners are protected anyway, so that a key for another node's listener is harmless even if it was meant for this node. */
+  /**
+   * Whether all client listeners are protected anyway, so that a key for another node's listener is
+   * harmless even if it was meant for this node.
+   */
   private boolean coversAllClients(Protection protection) {
     return clients.stream().allMatch(listener -> covers(protection, listener));
   }
@@ -104,14 +110,17 @@ final class ProtectionCheck {
       return kind.onlyRestricts();
     }
     String prefixed = SecurityConfigs.prefixOf(listener.name()) + protection.key();
-    boolean heedsGeneral =
+    boolean usesGeneral =
         kind != Kind.REQUIRES_TLS || !ListenerProtocols.usesSasl(listener.securityProtocol());
-    String general = heedsGeneral ? properties.getOrDefault(protection.key(), "") : "";
-    return protection.isAskedBy(properties.getOrDefault(prefixed, general));
+    String general = usesGeneral ? properties.getOrDefault(protection.key(), "") : "";
+    return protection.isEnabledBy(properties.getOrDefault(prefixed, general));
   }
 
-  /** Whether the key must take effect. Listing users for one listener implies that it requires a login. */
-  private static boolean isDemand(Protection protection, @Nullable String listener) {
+  /**
+   * Whether the key must take effect. Listing users for one listener implies that it requires a
+   * login.
+   */
+  private static boolean isMandatory(Protection protection, @Nullable String listener) {
     return !protection.kind().onlyRestricts() || (listener != null && listsLogins(protection));
   }
 
@@ -124,7 +133,7 @@ final class ProtectionCheck {
         || (http != null && kind.isMetBy(http) && !kind.isMetBy("SASL_PLAINTEXT"));
   }
 
-  private void checkReach(String key, Protection protection, @Nullable String listener) {
+  private void checkApplies(String key, Protection protection, @Nullable String listener) {
     Kind kind = protection.kind();
     if (listener == null) {
       if (!nodeMeets(kind)) {
@@ -151,12 +160,15 @@ final class ProtectionCheck {
           key,
           "this node has no listener " + listener,
           "Name one of " + String.join(", ", own.keySet()));
-    } else if (!kind.isMetBy(protocol) && isDemand(protection, listener)) {
+    } else if (!kind.isMetBy(protocol) && isMandatory(protection, listener)) {
       throw unmet(key, "listener " + listener + " is " + protocol, protocolRemedy(kind));
     }
   }
 
-  /** Only warns, because Kafka behaves the same (KIP-684) and such a listener still requires a login. */
+  /**
+   * Only warns, because Kafka behaves the same (KIP-684) and such a listener still requires a
+   * login.
+   */
   private void warnOfSaslListeners() {
     own.forEach(
         (name, protocol) -> {
@@ -182,7 +194,7 @@ final class ProtectionCheck {
   private void checkNearMiss(String key, String value) {
     Protection meant = Protection.resembling(key);
     if (meant != null
-        && meant.isAskedBy(value)
+        && meant.isEnabledBy(value)
         && (nodeMeets(meant.kind()) || !meant.kind().onlyRestricts())
         && !value.strip().equals(properties.getOrDefault(meant.key(), "").strip())) {
       throw new InvalidConfigException(
@@ -205,9 +217,9 @@ final class ProtectionCheck {
         .formatted(kind.isMetBy("SSL") ? "SSL" : "SASL_PLAINTEXT");
   }
 
-  private static InvalidConfigException unmet(String key, String why, String remedy) {
+  private static InvalidConfigException unmet(String key, String reason, String remedy) {
     return new InvalidConfigException(
         "%s asks for a protection that would not be applied: %s. %s, or remove the key."
-            .formatted(key, why, remedy));
+            .formatted(key, reason, remedy));
   }
 }

@@ -1,9 +1,9 @@
 package dev.tidemark.config;
 
 import dev.tidemark.replica.LagRule;
-import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
-import dev.tidemark.replica.fetch.ServingSettings;
+import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import dev.tidemark.replica.fetch.ReplicaSessionConfig;
 
 /**
  * A broker's replication configs.
@@ -14,13 +14,14 @@ import dev.tidemark.replica.fetch.ServingSettings;
  * @param throttling the measurement window of the replication throttles
  * @param lag when a follower counts as in sync
  * @param checkpointIntervalMs {@code replica.high.watermark.checkpoint.interval.ms}
- * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many bytes of truncated records are kept per partition
+ * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many bytes of truncated records
+ *     are kept per partition
  * @param standalone whether this node is the whole cluster, so that no partition has followers
  */
 public record ReplicationConfig(
     String listener,
-    FetcherSettings fetching,
-    ServingSettings serving,
+    ReplicaFetcherConfig fetching,
+    ReplicaSessionConfig serving,
     QuotaWindow throttling,
     LagRule lag,
     long checkpointIntervalMs,

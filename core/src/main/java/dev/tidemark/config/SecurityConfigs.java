@@ -8,7 +8,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's security configs from server.properties. They hold secrets, so they are kept separate from {@link BrokerConfig#texts}. A config that restricts access in Kafka but is unsupported here fails startup, because ignoring it would leave the broker open. */
+/**
+ * Kafka's security configs from server.properties. They hold secrets, so they are kept separate
+ * from {@link BrokerConfig#texts}. A config that restricts access in Kafka but is unsupported here
+ * fails startup, because ignoring it would leave the broker open.
+ */
 public final class SecurityConfigs {
 
   /** Keys that, as in Kafka, have no effect without a secured listener or an authorizer. */
@@ -38,7 +42,10 @@ public final class SecurityConfigs {
     return texts;
   }
 
-  /** Returns a listener's security configs: the unprefixed keys, overridden by those with {@code listener.name.NAME.}. That prefix is removed, but a SASL mechanism's prefix is kept. */
+  /**
+   * Returns a listener's security configs: the unprefixed keys, overridden by those with {@code
+   * listener.name.NAME.}. That prefix is removed, but a SASL mechanism's prefix is kept.
+   */
   public Map<String, String> ofListener(String listener) {
     String prefix = prefixOf(listener);
     Map<String, String> values = new TreeMap<>(texts);
@@ -118,7 +125,7 @@ public final class SecurityConfigs {
   }
 
   /** Returns why a key that {@link #isDetail} has no effect on this node, or null if it has one. */
-  static @Nullable String whyIgnored(String key, ListenerConfig listeners) {
+  static @Nullable String ignoreReason(String key, ListenerConfig listeners) {
     String plain = withoutListener(key);
     List<String> protocols =
         listeners.protocols().entrySet().stream()

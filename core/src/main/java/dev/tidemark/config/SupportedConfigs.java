@@ -8,13 +8,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that have an effect in Tidemark, except for the group coordinator's, which are passed through to it ({@link BrokerKeys#isForGroups}). docs/configuration.md lists the same keys; a test compares the two, and each key with Kafka's definition. */
+/**
+ * The keys that have an effect in Tidemark, except for the group coordinator's, which are passed
+ * through to it ({@link BrokerKeys#isForGroups}). docs/configuration.md lists the same keys; a test
+ * compares the two, and each key with Kafka's definition.
+ */
 public final class SupportedConfigs {
   private static final Map<String, ConfigDefinition<?>> ALL = new LinkedHashMap<>();
 
   private static final int ANY = Integer.MIN_VALUE;
 
-  /** Kafka's selector that makes consumers read from the leader, which is also the default behavior. */
+  /**
+   * Kafka's selector that makes consumers read from the leader, which is also the default behavior.
+   */
   public static final String LEADER_SELECTOR = "org.apache.kafka.common.replica.LeaderSelector";
 
   /** Kafka's selector that lets consumers read from a replica in their rack (KIP-392). */
@@ -30,7 +36,7 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofInt("node.id", 1, 0));
   public static final ConfigDefinition<Integer> BROKER_ID =
       add(ConfigDefinition.ofInt("broker.id", -1, ANY, Integer.MAX_VALUE));
-  public static final ConfigDefinition<String> BROKER_RACK = text("broker.rack");
+  public static final ConfigDefinition<String> BROKER_RACK = optionalText("broker.rack");
   public static final ConfigDefinition<List<String>> LOG_DIR =
       add(ConfigDefinition.ofList("log.dir", List.of("/tmp/tidemark-logs")));
   public static final ConfigDefinition<List<String>> LOG_DIRS =
@@ -53,7 +59,7 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<List<String>> CONTROLLER_LISTENER_NAMES =
       add(ConfigDefinition.ofList("controller.listener.names", List.of()));
   public static final ConfigDefinition<String> INTER_BROKER_LISTENER_NAME =
-      text("inter.broker.listener.name");
+      optionalText("inter.broker.listener.name");
   public static final ConfigDefinition<String> SECURITY_INTER_BROKER_PROTOCOL =
       add(ConfigDefinition.ofText("security.inter.broker.protocol", "PLAINTEXT"));
   public static final ConfigDefinition<Integer> SOCKET_REQUEST_MAX_BYTES =
@@ -126,7 +132,7 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Integer> NUM_PARTITIONS =
       add(ConfigDefinition.ofInt("num.partitions", 1, 1));
   public static final ConfigDefinition<Integer> DEFAULT_REPLICATION_FACTOR =
-      integer("default.replication.factor");
+      optionalInt("default.replication.factor");
   public static final ConfigDefinition<Integer> MIN_INSYNC_REPLICAS =
       add(ConfigDefinition.ofInt("min.insync.replicas", 1, 1));
   public static final ConfigDefinition<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
@@ -211,15 +217,16 @@ public final class SupportedConfigs {
   // Log defaults
   public static final ConfigDefinition<Integer> LOG_SEGMENT_BYTES =
       add(ConfigDefinition.ofInt("log.segment.bytes", 1_073_741_824, 1_048_576));
-  public static final ConfigDefinition<Long> LOG_ROLL_MS = whole("log.roll.ms");
+  public static final ConfigDefinition<Long> LOG_ROLL_MS = optionalLong("log.roll.ms");
   public static final ConfigDefinition<Integer> LOG_ROLL_HOURS =
       add(ConfigDefinition.ofInt("log.roll.hours", 168, 1));
-  public static final ConfigDefinition<Long> LOG_ROLL_JITTER_MS = whole("log.roll.jitter.ms");
+  public static final ConfigDefinition<Long> LOG_ROLL_JITTER_MS =
+      optionalLong("log.roll.jitter.ms");
   public static final ConfigDefinition<Integer> LOG_ROLL_JITTER_HOURS =
       add(ConfigDefinition.ofInt("log.roll.jitter.hours", 0, 0));
-  public static final ConfigDefinition<Long> LOG_RETENTION_MS = whole("log.retention.ms");
+  public static final ConfigDefinition<Long> LOG_RETENTION_MS = optionalLong("log.retention.ms");
   public static final ConfigDefinition<Integer> LOG_RETENTION_MINUTES =
-      integer("log.retention.minutes");
+      optionalInt("log.retention.minutes");
   public static final ConfigDefinition<Integer> LOG_RETENTION_HOURS =
       add(ConfigDefinition.ofInt("log.retention.hours", 168, ANY));
   public static final ConfigDefinition<Long> LOG_RETENTION_BYTES =
@@ -256,7 +263,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofInt("log.index.interval.bytes", 4096, 0));
   public static final ConfigDefinition<Long> LOG_FLUSH_INTERVAL_MESSAGES =
       add(ConfigDefinition.ofLong("log.flush.interval.messages", Long.MAX_VALUE, 1));
-  public static final ConfigDefinition<Long> LOG_FLUSH_INTERVAL_MS = whole("log.flush.interval.ms");
+  public static final ConfigDefinition<Long> LOG_FLUSH_INTERVAL_MS =
+      optionalLong("log.flush.interval.ms");
   public static final ConfigDefinition<Long> LOG_FLUSH_SCHEDULER_INTERVAL_MS =
       add(
           ConfigDefinition.ofLong(
@@ -307,20 +315,20 @@ public final class SupportedConfigs {
     return ALL.get(name);
   }
 
-  private static <T> ConfigDefinition<T> add(ConfigDefinition<T> setting) {
-    ALL.put(setting.name(), setting);
-    return setting;
+  private static <T> ConfigDefinition<T> add(ConfigDefinition<T> definition) {
+    ALL.put(definition.name(), definition);
+    return definition;
   }
 
-  private static ConfigDefinition<Long> whole(String name) {
+  private static ConfigDefinition<Long> optionalLong(String name) {
     return add(ConfigDefinition.ofLong(name, null, Long.MIN_VALUE));
   }
 
-  private static ConfigDefinition<Integer> integer(String name) {
+  private static ConfigDefinition<Integer> optionalInt(String name) {
     return add(ConfigDefinition.ofInt(name, null, ANY, Integer.MAX_VALUE));
   }
 
-  private static ConfigDefinition<String> text(String name) {
+  private static ConfigDefinition<String> optionalText(String name) {
     return add(ConfigDefinition.ofText(name, null));
   }
 }

@@ -9,7 +9,10 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Appends a NoOpRecord for the heartbeats that wait for a commit, unless another record is appended first. One record covers all waiting heartbeats, so the earliest deadline applies to all of them. */
+/**
+ * Appends a NoOpRecord for the heartbeats that wait for a commit, unless another record is appended
+ * first. One record covers all waiting heartbeats, so the earliest deadline applies to all of them.
+ */
 final class AckRecords {
   private final DecisionLoop loop;
   private final HeartbeatAcks acks;
@@ -27,7 +30,7 @@ final class AckRecords {
   }
 
   /** Makes sure that a record is appended for the waiting heartbeats within {@code delayMs}. */
-  void within(long delayMs) {
+  void appendWithin(long delayMs) {
     long atMs = clock.monotonicMs() + delayMs;
     if (atMs >= dueMs) {
       return;
@@ -40,7 +43,7 @@ final class AckRecords {
   }
 
   /** The shortest delay that keeps these records {@link ClusterControl#ACK_TICK_MS} apart. */
-  long earliestInMs() {
+  long minDelayMs() {
     long nowMs = clock.monotonicMs();
     return Math.max(nowMs, nextTickMs) - nowMs;
   }
@@ -56,7 +59,7 @@ final class AckRecords {
                     List.of(new ApiMessageAndVersion(new NoOpRecord(), (short) 0)), true)
                 : Decision.of(true);
     if (acks.needsRecord()) {
-      loop.decide(noOp, new ClusterControl.Logged<>());
+      loop.decide(noOp, new ClusterControl.LoggingReply<>());
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.Randomness;
 import dev.tidemark.metadata.RandomIds;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -41,7 +41,10 @@ final class AclChanges {
   /** Per request, as in Kafka. */
   static final int MAX_CHANGES = 10_000;
 
-  /** The limit on the total length of the names in a request, so that its records fit into one batch. */
+  /**
+   * The limit on the total length of the names in a request, so that its records fit into one
+   * batch.
+   */
   private static final int MAX_CHARACTERS = 2_000_000;
 
   /** Every filter lists its matches, so overlapping filters could produce a huge response. */
@@ -75,7 +78,7 @@ final class AclChanges {
           ApiMessage record = new StandardAclWithId(RandomIds.next(randomness), acl).toRecord();
           records.add(new ApiMessageAndVersion(record, (short) 0));
         }
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
       response.results().add(result);
@@ -112,7 +115,7 @@ final class AclChanges {
 
   private static void validateCidr(String host, MetadataVersion version) {
     if (!version.isCidrAclSupported()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.UNSUPPORTED_VERSION,
           "Hosts in CIDR notation need metadata.version %s."
               .formatted(MetadataVersion.IBP_4_4_IV1));
@@ -186,13 +189,13 @@ final class AclChanges {
 
   private record Stored(Uuid id, AclBinding acl) {}
 
-  private static Refusal tooManyDeletions() {
+  private static RejectedException tooManyDeletions() {
     return invalid(
         "A request may delete at most %d ACLs; use fewer or narrower filters."
             .formatted(MAX_CHANGES));
   }
 
-  private static Refusal invalid(String message) {
-    return new Refusal(Errors.INVALID_REQUEST, message);
+  private static RejectedException invalid(String message) {
+    return new RejectedException(Errors.INVALID_REQUEST, message);
   }
 }

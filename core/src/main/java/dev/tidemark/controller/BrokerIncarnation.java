@@ -24,12 +24,13 @@ public record BrokerIncarnation(
   }
 
   /**
- * Builds this incarnation's BrokerRegistration request.
- *
- * @param previousBrokerEpoch the epoch of the previous incarnation if none of its writes were lost, otherwise -1
- */
+   * Builds this incarnation's BrokerRegistration request.
+   *
+   * @param previousBrokerEpoch the epoch of the previous incarnation if none of its writes were
+   *     lost, otherwise -1
+   */
   public BrokerRegistrationRequestData registration(String clusterId, long previousBrokerEpoch) {
-    return BrokerRegistering.request(this, previousBrokerEpoch).setClusterId(clusterId);
+    return RegistrationDecision.request(this, previousBrokerEpoch).setClusterId(clusterId);
   }
 
   /**

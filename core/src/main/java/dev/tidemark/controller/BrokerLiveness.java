@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,16 +10,19 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active controller's in-memory state per broker: its last heartbeat, the end of its lease and its applied metadata offset. The state is not replicated, so a new active controller gives every broker a full session. Times are from the monotonic clock.
+ * The active controller's in-memory state per broker: its last heartbeat, the end of its lease and
+ * its applied metadata offset. The state is not replicated, so a new active controller gives every
+ * broker a full session. Times are from the monotonic clock.
  *
- * <p>A broker counts its lease from when it sent a heartbeat. The controller counts from when the heartbeat arrived, which is later, so it never considers a valid lease expired.
+ * <p>A broker counts its lease from when it sent a heartbeat. The controller counts from when the
+ * heartbeat arrived, which is later, so it never considers a valid lease expired.
  */
 final class BrokerLiveness {
   private static final long UNKNOWN = -1;
   private static final long NEVER = Long.MIN_VALUE;
 
   /** A heartbeat is urgent if it arrives within this fraction of a session after a response. */
-  private static final int HASTE_DIVISOR = 9;
+  private static final int URGENT_DIVISOR = 9;
 
   private final long minSessionMs;
   private final long maxSessionMs;
@@ -28,13 +31,15 @@ final class BrokerLiveness {
   private final Map<Integer, Long> recoveringUntilMs = new TreeMap<>();
   private long inheritedLeaseEndMs;
 
-  BrokerLiveness(BrokerControlSettings settings, RecentRemovals removals) {
+  BrokerLiveness(BrokerControlConfig config, RecentRemovals removals) {
     this.removals = removals;
-    this.minSessionMs = settings.sessionTimeoutMs();
-    this.maxSessionMs = settings.maxSessionTimeoutMs();
+    this.minSessionMs = config.sessionTimeoutMs();
+    this.maxSessionMs = config.maxSessionTimeoutMs();
   }
 
-  /** The broker's session timeout. A broker that registered a longer one may send fewer heartbeats. */
+  /**
+   * The broker's session timeout. A broker that registered a longer one may send fewer heartbeats.
+   */
   long sessionMs(BrokerRegistration broker) {
     return Math.max(minSessionMs, Math.min(maxSessionMs, RegisteredSession.timeoutMs(broker)));
   }
@@ -70,12 +75,14 @@ final class BrokerLiveness {
     recoveringUntilMs.values().removeIf(untilMs -> nowMs >= untilMs);
     Contact contact = contacts.get(brokerId);
     if (contact != null && contact.epoch == brokerEpoch) {
-      contact.lastMs = nowMs;
+      contact.lastHeartbeatMs = nowMs;
       contact.metadataOffset = Math.max(contact.metadataOffset, metadataOffset);
     }
   }
 
-  /** Extends the lease, before the response to the heartbeat from {@code arrivedMs} can grant it. */
+  /**
+   * Extends the lease, before the response to the heartbeat from {@code arrivedMs} can grant it.
+   */
   void onGrant(BrokerRegistration broker, long arrivedMs) {
     Contact contact = contacts.get(broker.id());
     if (contact != null) {
@@ -93,29 +100,33 @@ final class BrokerLiveness {
   }
 
   /** Records that the response to the heartbeat from {@code arrivedMs} has granted a lease. */
-  void onAnswered(int brokerId, long arrivedMs, long nowMs) {
+  void onResponseSent(int brokerId, long arrivedMs, long nowMs) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
       contact.grantedMs = arrivedMs;
-      contact.answeredMs = nowMs;
+      contact.respondedMs = nowMs;
     }
   }
 
   /** Assumes that the broker did not receive its last heartbeat response. */
-  void forgetAnswer(int brokerId) {
+  void forgetResponse(int brokerId) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
-      contact.answeredMs = NEVER;
+      contact.respondedMs = NEVER;
     }
   }
 
-  /** Whether the broker's heartbeat response can be delayed: the heartbeat that last granted it a lease arrived less than half a lease ago, and the new one is not urgent. False until this active controller has sent the broker a response. */
-  boolean isAtRest(int brokerId, long nowMs) {
+  /**
+   * Whether the broker's heartbeat response can be delayed: the heartbeat that last granted it a
+   * lease arrived less than half a lease ago, and the new one is not urgent. False until this
+   * active controller has sent the broker a response.
+   */
+  boolean canDelayResponse(int brokerId, long nowMs) {
     Contact contact = contacts.get(brokerId);
     return contact != null
-        && contact.answeredMs != NEVER
-        && nowMs - contact.answeredMs >= contact.sessionMs / HASTE_DIVISOR
-        && nowMs - contact.grantedMs < BrokerControlSettings.leaseMs(contact.sessionMs) / 2;
+        && contact.respondedMs != NEVER
+        && nowMs - contact.respondedMs >= contact.sessionMs / URGENT_DIVISOR
+        && nowMs - contact.grantedMs < BrokerControlConfig.leaseMs(contact.sessionMs) / 2;
   }
 
   /** Records that the broker has registered after a power loss, with topics that it synced. */
@@ -143,18 +154,18 @@ final class BrokerLiveness {
   }
 
   /** Whether the broker has sent no heartbeat for a whole session. */
-  boolean isSilent(int brokerId, long nowMs) {
+  boolean isSessionExpired(int brokerId, long nowMs) {
     Contact contact = contacts.get(brokerId);
-    return contact == null || (!contact.isLocal && nowMs >= silentFromMs(contact));
+    return contact == null || (!contact.isLocal && nowMs >= sessionEndMs(contact));
   }
 
   /** A lease from an earlier controller may outlast this one's session timeout. */
-  private long silentFromMs(Contact contact) {
-    return Math.max(contact.lastMs + contact.sessionMs, contact.leaseEndMs);
+  private long sessionEndMs(Contact contact) {
+    return Math.max(contact.lastHeartbeatMs + contact.sessionMs, contact.leaseEndMs);
   }
 
   /** Whether the broker's last lease has expired. Also works for an unregistered broker. */
-  boolean hasLeaseEnded(int brokerId, long nowMs) {
+  boolean isLeaseExpired(int brokerId, long nowMs) {
     return nowMs >= leaseEndMs(brokerId);
   }
 
@@ -165,25 +176,25 @@ final class BrokerLiveness {
   }
 
   /** The unfenced brokers whose session has expired, sorted by id. */
-  List<Integer> silent(MetadataImage image, long nowMs) {
-    List<Integer> silent = new ArrayList<>();
+  List<Integer> expiredSessions(MetadataImage image, long nowMs) {
+    List<Integer> expired = new ArrayList<>();
     for (int id : contacts.keySet()) {
       BrokerRegistration broker = image.cluster().broker(id);
-      if (broker != null && !broker.fenced() && isSilent(id, nowMs)) {
-        silent.add(id);
+      if (broker != null && !broker.fenced() && isSessionExpired(id, nowMs)) {
+        expired.add(id);
       }
     }
-    return silent;
+    return expired;
   }
 
   /** When the next session of an unfenced broker expires; null if none can. */
-  @Nullable Long nextSilenceMs(MetadataImage image) {
+  @Nullable Long nextSessionEndMs(MetadataImage image) {
     Long next = null;
     for (Map.Entry<Integer, Contact> entry : contacts.entrySet()) {
       BrokerRegistration broker = image.cluster().broker(entry.getKey());
       if (broker != null && !broker.fenced() && !entry.getValue().isLocal) {
-        long silentMs = silentFromMs(entry.getValue());
-        next = next == null ? silentMs : Math.min(next, silentMs);
+        long endMs = sessionEndMs(entry.getValue());
+        next = next == null ? endMs : Math.min(next, endMs);
       }
     }
     return next;
@@ -201,7 +212,10 @@ final class BrokerLiveness {
     return lowest;
   }
 
-  /** Records that the metadata up to {@code offset} fences the broker or moves one of its leaderships. */
+  /**
+   * Records that the metadata up to {@code offset} fences the broker or moves one of its
+   * leaderships.
+   */
   void onDeposed(int brokerId, long offset) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
@@ -209,7 +223,11 @@ final class BrokerLiveness {
     }
   }
 
-  /** The metadata offset that a broker must apply before it gets a lease, so that the lease covers no partition that another broker may lead. A new active controller does not know which leaderships its predecessor moved, so it requires all committed metadata. */
+  /**
+   * The metadata offset that a broker must apply before it gets a lease, so that the lease covers
+   * no partition that another broker may lead. A new active controller does not know which
+   * leaderships its predecessor moved, so it requires all committed metadata.
+   */
   long neededOffset(int brokerId) {
     Contact contact = contacts.get(brokerId);
     return contact == null ? UNKNOWN : contact.neededOffset;
@@ -237,10 +255,13 @@ final class BrokerLiveness {
         .anyMatch(id -> appliedOffset(id) < offset && !hasStopped(image, id, nowMs));
   }
 
-  /** Whether the lease has expired and the fencing has committed; until then a heartbeat could renew the lease. */
+  /**
+   * Whether the lease has expired and the fencing has committed; until then a heartbeat could renew
+   * the lease.
+   */
   boolean hasStopped(MetadataImage image, int brokerId, long nowMs) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
-    return hasLeaseEnded(brokerId, nowMs) && (broker == null || broker.fenced());
+    return isLeaseExpired(brokerId, nowMs) && (broker == null || broker.fenced());
   }
 
   /** Whether an incarnation with this id, other than that of {@code epoch}, may hold a lease. */
@@ -254,16 +275,19 @@ final class BrokerLiveness {
     return List.copyOf(contacts.keySet());
   }
 
-  /** Records the offset at which a broker in controlled shutdown has no leaderships left. Only the first call counts. */
-  void onLeadsNothing(int brokerId, long offset) {
+  /**
+   * Records the offset at which a broker in controlled shutdown has no leaderships left. Only the
+   * first call counts.
+   */
+  void onLeadershipsMoved(int brokerId, long offset) {
     Contact contact = contacts.get(brokerId);
     if (contact != null && contact.shutdownOffset == UNKNOWN) {
       contact.shutdownOffset = offset;
     }
   }
 
-  /** Whether all other unfenced brokers have applied the offset of {@link #onLeadsNothing}. */
-  boolean maySafelyStop(MetadataImage image, int brokerId) {
+  /** Whether all other unfenced brokers have applied the offset of {@link #onLeadershipsMoved}. */
+  boolean isSafeToShutDown(MetadataImage image, int brokerId) {
     Contact contact = contacts.get(brokerId);
     return contact != null
         && contact.shutdownOffset != UNKNOWN
@@ -274,7 +298,7 @@ final class BrokerLiveness {
   private static final class Contact {
     final long epoch;
     long sessionMs;
-    long lastMs;
+    long lastHeartbeatMs;
     long leaseEndMs;
     long metadataOffset = UNKNOWN;
     long shutdownOffset = UNKNOWN;
@@ -282,13 +306,13 @@ final class BrokerLiveness {
     long dueOffset = Long.MIN_VALUE;
     long dueSinceMs;
     long grantedMs = NEVER;
-    long answeredMs = NEVER;
+    long respondedMs = NEVER;
     boolean isLocal;
 
     Contact(long epoch, long sessionMs, long nowMs, long leaseEndMs) {
       this.epoch = epoch;
       this.sessionMs = sessionMs;
-      this.lastMs = nowMs;
+      this.lastHeartbeatMs = nowMs;
       this.leaseEndMs = leaseEndMs;
     }
   }

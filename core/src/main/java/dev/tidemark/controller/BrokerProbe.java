@@ -20,7 +20,10 @@ public interface BrokerProbe {
     UNCLEAR
   }
 
-  /** A probe for networks where a refused connection proves nothing: behind a proxy, NAT or firewall. */
+  /**
+   * A probe for networks where a refused connection proves nothing: behind a proxy, NAT or
+   * firewall.
+   */
   static BrokerProbe none() {
     return (broker, whenDone) -> whenDone.accept(Outcome.UNCLEAR);
   }

@@ -1,11 +1,15 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** Decides UnregisterBroker: removes the registration and takes the broker's replicas out of the ISR. If the broker is alive, its partitions get new leaders only after its lease has expired. A live broker registers again by itself, except a standalone one, which registers only at startup. */
+/**
+ * Decides UnregisterBroker: removes the registration and takes the broker's replicas out of the
+ * ISR. If the broker is alive, its partitions get new leaders only after its lease has expired. A
+ * live broker registers again by itself, except a standalone one, which registers only at startup.
+ */
 final class BrokerRemoval {
   private BrokerRemoval() {}
 
@@ -13,11 +17,11 @@ final class BrokerRemoval {
   static Decision<Integer> decide(MetadataImage image, ElectionContext context, int brokerId) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.BROKER_ID_NOT_REGISTERED, "Broker %d is not registered.".formatted(brokerId));
     }
     if (context.liveness().isLocal(brokerId)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "Broker %d is a standalone node and cannot be unregistered; to retire it, stop it."
               .formatted(brokerId));

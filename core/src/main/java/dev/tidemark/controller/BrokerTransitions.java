@@ -14,7 +14,11 @@ import org.apache.kafka.metadata.BrokerRegistrationInControlledShutdownChange;
 import org.apache.kafka.metadata.LeaderConstants;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** The state changes of a broker and their effect on its partitions. The cost is proportional to the broker's partitions. A method returns false if the batch filled up before the broker's own record was added; the caller must then call it again on the image after that batch. */
+/**
+ * The state changes of a broker and their effect on its partitions. The cost is proportional to the
+ * broker's partitions. A method returns false if the batch filled up before the broker's own record
+ * was added; the caller must then call it again on the image after that batch.
+ */
 final class BrokerTransitions {
   /** The BrokerRegistrationChangeRecord version with fencing and controlled shutdown. */
   private static final short STATE_VERSION = 1;
@@ -26,11 +30,13 @@ final class BrokerTransitions {
 
   /** Fences a broker that is proven to have stopped, or that has given up its leaderships. */
   static boolean fence(MetadataDraft draft, BrokerRegistration broker) {
-    draft.noteStopped(broker.id());
+    draft.markStopped(broker.id());
     return fenceUnproven(draft, broker);
   }
 
-  /** Fences a broker that may still serve. Its partitions get new leaders after its lease expires. */
+  /**
+   * Fences a broker that may still serve. Its partitions get new leaders after its lease expires.
+   */
   static boolean fenceUnproven(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), with(broker, Optional.of(true), Optional.empty()));
     if (!leaveIsrs(draft, broker.id())) {
@@ -62,7 +68,7 @@ final class BrokerTransitions {
   }
 
   /** Starts a controlled shutdown: the broker leaves all ISRs and gives up its leaderships. */
-  static boolean beginShutdown(MetadataDraft draft, BrokerRegistration broker) {
+  static boolean startControlledShutdown(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), with(broker, Optional.empty(), Optional.of(true)));
     if (!leaveIsrs(draft, broker.id())) {
       return false;
@@ -90,7 +96,10 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** Clears the broker as last known leader: its log directories may be an old copy, so having led last says nothing about its logs. */
+  /**
+   * Clears the broker as last known leader: its log directories may be an old copy, so having led
+   * last says nothing about its logs.
+   */
   static boolean forgetLastLeader(MetadataDraft draft, int brokerId) {
     for (PartitionKey key : draft.index().of(brokerId)) {
       if (draft.isLastLeader(key, brokerId)) {
@@ -115,9 +124,12 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** Handles the failure of all log directories: the broker serves nothing and may have lost records. */
+  /**
+   * Handles the failure of all log directories: the broker serves nothing and may have lost
+   * records.
+   */
   static boolean loseAllDirectories(MetadataDraft draft, BrokerRegistration broker) {
-    draft.noteStopped(broker.id());
+    draft.markStopped(broker.id());
     draft.setBroker(broker.id(), with(broker, Optional.of(true), Optional.empty()));
     return stopUncleanly(draft, broker.id(), key -> true)
         && (broker.fenced() || fence(draft, broker));
@@ -158,7 +170,7 @@ final class BrokerTransitions {
       return false;
     }
     PartitionRegistration committed = draft.committed(key);
-    return draft.keepsEligible()
+    return draft.isElrEnabled()
         || draft.leader(key) == brokerId
         || (committed != null && committed.isr.length > 1);
   }

@@ -6,11 +6,11 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
-import dev.tidemark.metadata.BrokerControlSettings;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.BrokerControlConfig;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.protocol.ConfirmationField;
-import dev.tidemark.protocol.SessionField;
+import dev.tidemark.protocol.SessionTimeoutField;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -25,18 +25,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Manages brokers on the active controller: registration, heartbeats, session expiry, fencing probes, and the elections that wait for an old leader to stop. Runs on the control shard. Sets no timer on a standalone node. */
+/**
+ * Manages brokers on the active controller: registration, heartbeats, session expiry, fencing
+ * probes, and the elections that wait for an old leader to stop. Runs on the control shard. Sets no
+ * timer on a standalone node.
+ */
 final class ClusterControl {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterControl.class);
 
   /** How long a heartbeat that needs a record waits for other heartbeats to share that record. */
   static final long ACK_TICK_MS = 20;
 
-  /** The longest such wait of a heartbeat that is not urgent. Brokers send at about the same time. */
-  static final long PATIENT_MS = 100;
+  /**
+   * The longest such wait of a heartbeat that is not urgent. Brokers send at about the same time.
+   */
+  static final long MAX_ACK_DELAY_MS = 100;
 
   /** The longer wait is at most this fraction of the margin between lease and session timeout. */
-  private static final int PATIENT_DIVISOR = 4;
+  private static final int ACK_DELAY_DIVISOR = 4;
 
   /** The backoff after an election whose record could not be written. */
   private static final long RETRY_MS = 500;
@@ -46,7 +52,7 @@ final class ClusterControl {
 
   private final DecisionLoop loop;
   private final ElectionContext context;
-  private final BrokerControlSettings settings;
+  private final BrokerControlConfig config;
   private final LongSupplier nextOffset;
   private final Clock clock;
   private final Timers timers;
@@ -61,37 +67,40 @@ final class ClusterControl {
   ClusterControl(
       DecisionLoop loop,
       ElectionContext context,
-      BrokerControlSettings settings,
+      BrokerControlConfig config,
       BrokerProbe probe,
       LongSupplier nextOffset,
       Shard control) {
     this.loop = loop;
     this.context = context;
-    this.settings = settings;
+    this.config = config;
     this.nextOffset = nextOffset;
     this.clock = control.clock();
     this.timers = control.timers();
     this.ackRecords = new AckRecords(loop, acks, clock, timers);
     this.probes =
         new FencingProbes(
-            settings.fastFencing() ? probe : BrokerProbe.none(), timers, this::onProvenDead);
+            config.fastFencing() ? probe : BrokerProbe.none(), timers, this::onProvenDead);
   }
 
   HeartbeatAcks acks() {
     return acks;
   }
 
-  /** Called on becoming the active controller. Every broker gets a full session, and probes find the dead ones sooner. */
+  /**
+   * Called on becoming the active controller. Every broker gets a full session, and probes find the
+   * dead ones sooner.
+   */
   void onActive() {
     long nowMs = clock.monotonicMs();
     MetadataImage image = loop.image();
     context.liveness().onActive(image, nowMs);
     context.handovers().onActive(image, context.index().leaderless(), context.liveness().brokers());
-    context.floors().onActive(image);
-    probes.forgetAll();
+    context.minIsrChanges().onActive(image);
+    probes.cancelAll();
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
       if (!broker.fenced()) {
-        probes.begin(broker);
+        probes.start(broker);
       }
     }
     scheduleCheck();
@@ -104,27 +113,27 @@ final class ClusterControl {
       check = null;
     }
     checkAtMs = Long.MAX_VALUE;
-    probes.forgetAll();
+    probes.cancelAll();
     acks.onResigned();
   }
 
   /** The reply is the broker epoch. */
   void register(BrokerRegistrationRequestData request, Reply<Long> reply) {
     long nowMs = clock.monotonicMs();
-    if (settings.standalone()) {
+    if (config.standalone()) {
       // The elections in this decision must not wait for the local broker's lease.
       context.liveness().onRegistered(request.brokerId(), -1, true, nowMs);
     }
     loop.decide(
         image -> {
-          if (!settings.clusterId().isEmpty()) {
-            RegistrationRules.checkCluster(request, settings.clusterId());
+          if (!config.clusterId().isEmpty()) {
+            RegistrationRules.checkCluster(request, config.clusterId());
           }
-          return settings.standalone()
-              ? BrokerRegistering.decideLocal(
-                  image, context, request, now -> nextOffset.getAsLong())
-              : BrokerRegistering.decide(
-                  image, context, request, now -> nextOffset.getAsLong(), nowMs);
+          return config.standalone()
+              ? RegistrationDecision.decideLocal(
+                  image, context, request, current -> nextOffset.getAsLong())
+              : RegistrationDecision.decide(
+                  image, context, request, current -> nextOffset.getAsLong(), nowMs);
         },
         new OnRegistered(request.brokerId(), reply));
   }
@@ -137,7 +146,7 @@ final class ClusterControl {
       wasFenced =
           HeartbeatDecision.registration(loop.image(), request.brokerId(), request.brokerEpoch())
               .fenced();
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       reply.fail(e.toApiException());
       return;
     }
@@ -155,8 +164,8 @@ final class ClusterControl {
   void onConnectionLost(int brokerId, long brokerEpoch) {
     BrokerRegistration broker = loop.image().cluster().broker(brokerId);
     if (loop.isActive() && broker != null && broker.epoch() == brokerEpoch && !broker.fenced()) {
-      context.liveness().forgetAnswer(brokerId);
-      probes.begin(broker);
+      context.liveness().forgetResponse(brokerId);
+      probes.start(broker);
     }
   }
 
@@ -184,23 +193,26 @@ final class ClusterControl {
     return draft.decision(brokerIds);
   }
 
-  private void noteStopped(int brokerId) {
+  private void markStopped(int brokerId) {
     context.liveness().onStopped(brokerId, clock.monotonicMs());
     context.handovers().onStopped(brokerId);
   }
 
-  /** Fences brokers with expired sessions, runs the elections that are ready, and schedules the next check. */
+  /**
+   * Fences brokers with expired sessions, runs the elections that are ready, and schedules the next
+   * check.
+   */
   private void check() {
     check = null;
     checkAtMs = Long.MAX_VALUE;
     long nowMs = clock.monotonicMs();
-    List<Integer> silent = context.liveness().silent(loop.image(), nowMs);
-    if (!silent.isEmpty()) {
+    List<Integer> expired = context.liveness().expiredSessions(loop.image(), nowMs);
+    if (!expired.isEmpty()) {
       Probe.FENCED_BY_SILENCE.reached();
-      LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", silent);
+      LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", expired);
       // Check again in the decision: a heartbeat may arrive while the decision is queued.
       loop.decide(
-          image -> fence(image, context.liveness().silent(image, clock.monotonicMs())),
+          image -> fence(image, context.liveness().expiredSessions(image, clock.monotonicMs())),
           new OnStopped());
     }
     for (int id : context.handovers().brokers()) {
@@ -228,16 +240,16 @@ final class ClusterControl {
         return Decision.first(draft.records(), this::electReady);
       }
       if (draft.committed(key) == null) {
-        context.handovers().onNobodyElected(key);
+        context.handovers().onNoCandidate(key);
         continue;
       }
       PartitionChange change = draft.change(key);
       change.electIfNeeded();
-      if (!change.hasLeader() && context.handovers().isUncleanWished(key)) {
+      if (!change.hasLeader() && context.handovers().isUncleanRequested(key)) {
         change.electUncleanly();
       }
       if (!change.hasLeader()) {
-        context.handovers().onNobodyElected(key);
+        context.handovers().onNoCandidate(key);
       }
     }
     return draft.decision(true);
@@ -245,7 +257,7 @@ final class ClusterControl {
 
   private void scheduleCheck() {
     long nowMs = clock.monotonicMs();
-    Long next = context.liveness().nextSilenceMs(loop.image());
+    Long next = context.liveness().nextSessionEndMs(loop.image());
     long atMs = next == null ? Long.MAX_VALUE : next;
     for (int id : context.handovers().brokers()) {
       atMs = Math.min(atMs, context.liveness().leaseEndMs(id));
@@ -266,7 +278,7 @@ final class ClusterControl {
   /** Called after each commit, which may have started a handover or a controlled shutdown. */
   void onCommitted(MetadataDelta delta) {
     if (delta.clusterDelta() != null) {
-      delta.clusterDelta().changedBrokers().keySet().forEach(this::noteFenced);
+      delta.clusterDelta().changedBrokers().keySet().forEach(this::recordFencing);
     }
     PartitionDeltas.forEach(
         delta,
@@ -279,12 +291,12 @@ final class ClusterControl {
             context.liveness().onDeposed(before.leader, loop.image().offset());
           }
         });
-    noteShutdowns();
+    recordShutdownOffsets();
     acks.onCommitted();
     scheduleCheck();
   }
 
-  private void noteFenced(int brokerId) {
+  private void recordFencing(int brokerId) {
     MetadataImage image = loop.image();
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker != null && broker.fenced()) {
@@ -293,26 +305,28 @@ final class ClusterControl {
   }
 
   /** Records the offset that other brokers must apply before a controlled shutdown can finish. */
-  private void noteShutdowns() {
+  private void recordShutdownOffsets() {
     MetadataImage image = loop.image();
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
       if (broker.inControlledShutdown()
           && !broker.fenced()
           && context.index().leaderships(broker.id()) == 0
           && !context.handovers().isWaitedFor(broker.id())) {
-        context.liveness().onLeadsNothing(broker.id(), image.provenance().lastContainedOffset());
+        context
+            .liveness()
+            .onLeadershipsMoved(broker.id(), image.provenance().lastContainedOffset());
       }
     }
   }
 
   /** How long this heartbeat waits for other heartbeats to share its record. */
-  private long patienceMs(BrokerHeartbeatRequestData request, long nowMs) {
+  private long ackDelayMs(BrokerHeartbeatRequestData request, long nowMs) {
     if (ConfirmationField.isRequested(request)) {
-      return ackRecords.earliestInMs();
+      return ackRecords.minDelayMs();
     }
     MetadataImage image = loop.image();
     BrokerRegistration broker = image.cluster().broker(request.brokerId());
-    boolean isPatient =
+    boolean canWait =
         broker != null
             && !broker.fenced()
             && !broker.inControlledShutdown()
@@ -321,21 +335,21 @@ final class ClusterControl {
             // A lagging broker gets no long delay: its next heartbeat may release a handover, and
             // cannot be sent before this response.
             && request.currentMetadataOffset() >= image.provenance().lastContainedOffset()
-            && context.liveness().isAtRest(request.brokerId(), nowMs);
-    return isPatient ? Math.max(ACK_TICK_MS, longestPatienceMs()) : ACK_TICK_MS;
+            && context.liveness().canDelayResponse(request.brokerId(), nowMs);
+    return canWait ? Math.max(ACK_TICK_MS, maxAckDelayMs()) : ACK_TICK_MS;
   }
 
-  private long longestPatienceMs() {
-    long sessionMs = settings.sessionTimeoutMs();
-    long marginMs = sessionMs - BrokerControlSettings.leaseMs(sessionMs);
-    return Math.min(PATIENT_MS, marginMs / PATIENT_DIVISOR);
+  private long maxAckDelayMs() {
+    long sessionMs = config.sessionTimeoutMs();
+    long marginMs = sessionMs - BrokerControlConfig.leaseMs(sessionMs);
+    return Math.min(MAX_ACK_DELAY_MS, marginMs / ACK_DELAY_DIVISOR);
   }
 
   /** Schedules another record for the heartbeats that waited for the failed append. */
   void onAppendFailed() {
     acks.onFailed();
     if (acks.needsRecord()) {
-      ackRecords.within(ACK_TICK_MS);
+      ackRecords.appendWithin(ACK_TICK_MS);
     }
   }
 
@@ -360,10 +374,10 @@ final class ClusterControl {
     @Override
     public void succeed(Boolean recorded) {
       if (recorded) {
-        answer();
+        respond();
       } else {
         acks.await(this);
-        ackRecords.within(patienceMs(request, clock.monotonicMs()));
+        ackRecords.appendWithin(ackDelayMs(request, clock.monotonicMs()));
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       boolean isCurrent = broker != null && broker.epoch() == request.brokerEpoch();
@@ -371,22 +385,22 @@ final class ClusterControl {
       boolean knowsFencing = HeartbeatDecision.knowsSuccessors(context, request);
       if (isCurrent && wasFenced && broker.fenced() && request.wantFence() && knowsFencing) {
         // A fenced broker that asks to stay fenced has stopped leading.
-        noteStopped(request.brokerId());
+        markStopped(request.brokerId());
       }
       electReady();
       scheduleCheck();
     }
 
     @Override
-    public void answer() {
-      BrokerHeartbeatResponseData answer;
+    public void respond() {
+      BrokerHeartbeatResponseData response;
       try {
-        answer = HeartbeatDecision.answer(loop.image(), request);
-      } catch (Refusal e) {
+        response = HeartbeatDecision.response(loop.image(), request);
+      } catch (RejectedException e) {
         reply.fail(e.toApiException());
         return;
       }
-      if (!answer.isFenced()) {
+      if (!response.isFenced()) {
         if (!HeartbeatDecision.knowsSuccessors(context, request)) {
           // An error grants no lease, and makes brokers of every release retry soon.
           reply.fail(
@@ -397,16 +411,16 @@ final class ClusterControl {
                           context.liveness().neededOffset(request.brokerId()))));
           return;
         }
-        context.liveness().onAnswered(request.brokerId(), arrivedMs, clock.monotonicMs());
+        context.liveness().onResponseSent(request.brokerId(), arrivedMs, clock.monotonicMs());
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
-      SessionField.put(answer, context.liveness().sessionMs(requireNonNull(broker)));
-      ConfirmationField.respond(request, answer, loop.image().offset());
-      reply.succeed(answer);
+      SessionTimeoutField.put(response, context.liveness().sessionMs(requireNonNull(broker)));
+      ConfirmationField.respond(request, response, loop.image().offset());
+      reply.succeed(response);
     }
 
     @Override
-    public void giveUp() {
+    public void abort() {
       reply.fail(DecisionLoop.notActive());
     }
 
@@ -417,7 +431,7 @@ final class ClusterControl {
   }
 
   /** Completes a registration, which proves that the previous incarnation has stopped. */
-  private final class OnRegistered implements Reply<BrokerRegistering.Registered> {
+  private final class OnRegistered implements Reply<RegistrationDecision.Registered> {
     private final int brokerId;
     private final Reply<Long> reply;
 
@@ -427,12 +441,10 @@ final class ClusterControl {
     }
 
     @Override
-    public void succeed(BrokerRegistering.Registered registered) {
+    public void succeed(RegistrationDecision.Registered registered) {
       long epoch = registered.brokerEpoch();
       if (registered.isNew()) {
-        context
-            .liveness()
-            .onRegistered(brokerId, epoch, settings.standalone(), clock.monotonicMs());
+        context.liveness().onRegistered(brokerId, epoch, config.standalone(), clock.monotonicMs());
         context.handovers().onStopped(brokerId);
       }
       reply.succeed(epoch);
@@ -449,7 +461,7 @@ final class ClusterControl {
   private final class OnStopped implements Reply<List<Integer>> {
     @Override
     public void succeed(List<Integer> brokerIds) {
-      brokerIds.forEach(ClusterControl.this::noteStopped);
+      brokerIds.forEach(ClusterControl.this::markStopped);
       electReady();
     }
 
@@ -461,7 +473,7 @@ final class ClusterControl {
   }
 
   /** The reply for decisions that the controller starts itself; it only logs failures. */
-  static final class Logged<T> implements Reply<T> {
+  static final class LoggingReply<T> implements Reply<T> {
     @Override
     public void succeed(T result) {}
 

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.metadata.CommitConfig;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the commit rules that one request sets, and derives the topic configs to store. Throws
- * {@link Refusal}.
+ * {@link RejectedException}.
  */
 final class CommitConfigRules {
   private static final String MIN_ISR = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
@@ -39,7 +39,10 @@ final class CommitConfigRules {
     }
   }
 
-  /** Checks a change and rewrites {@code proposed}: turning quorum commit off only starts the draining. */
+  /**
+   * Checks a change and rewrites {@code proposed}: turning quorum commit off only starts the
+   * draining.
+   */
   void onAlter(
       TopicImage topic, Map<String, String> current, Map<String, @Nullable String> proposed) {
     rejectDraining(proposed.get(CommitConfig.DRAINING), current.get(CommitConfig.DRAINING));
@@ -90,7 +93,7 @@ final class CommitConfigRules {
     if (Topic.isInternal(topic)) {
       throw invalid("The internal topic " + topic + " cannot use quorum commit.");
     }
-    if (!PartitionPolicy.keepsEligible(image)) {
+    if (!PartitionPolicy.isElrEnabled(image)) {
       throw invalid(
           "Quorum commit needs eligible leader replicas: raise the feature %s to 1."
               .formatted(EligibleLeaderReplicasVersion.FEATURE_NAME));
@@ -152,7 +155,7 @@ final class CommitConfigRules {
   /** The config and the new leader epochs must fit into one metadata batch. */
   private void countSwitch(TopicImage topic) {
     if (switchedPartitions + topic.partitions().size() > MetadataDraft.MAX_CHANGES) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.POLICY_VIOLATION,
           "A request may switch the commit rule of up to %d partitions: switch fewer topics at once, or copy a larger topic to a new one."
               .formatted(MetadataDraft.MAX_CHANGES));
@@ -160,7 +163,7 @@ final class CommitConfigRules {
     switchedPartitions += topic.partitions().size();
   }
 
-  private static Refusal invalid(String message) {
-    return new Refusal(Errors.INVALID_CONFIG, message);
+  private static RejectedException invalid(String message) {
+    return new RejectedException(Errors.INVALID_CONFIG, message);
   }
 }

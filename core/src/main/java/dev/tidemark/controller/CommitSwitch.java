@@ -15,7 +15,9 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /**
  * Switches a topic between the ISR rule and quorum commit.
  *
- * <p>Every change of the rule starts new leader epochs in the same metadata batch. A leader therefore has one rule per epoch, and a leader with stale metadata can neither change the ISR nor report for the new rule.
+ * <p>Every change of the rule starts new leader epochs in the same metadata batch. A leader
+ * therefore has one rule per epoch, and a leader with stale metadata can neither change the ISR nor
+ * report for the new rule.
  */
 final class CommitSwitch {
   private static final List<String> KEYS = List.of(CommitConfig.SLACK, CommitConfig.DRAINING);
@@ -47,7 +49,7 @@ final class CommitSwitch {
     for (int partition : new TreeSet<>(topic.partitions().keySet())) {
       PartitionChange change = draft.change(new PartitionKey(topic.id(), partition));
       change.renewEpoch();
-      change.reviewEligible();
+      change.updateElr();
     }
   }
 

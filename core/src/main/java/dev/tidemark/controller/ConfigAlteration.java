@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.RequestText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +26,10 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all configs of a resource. */
+/**
+ * Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all configs
+ * of a resource.
+ */
 final class ConfigAlteration {
   /** Kafka's limit on the records of one request; each resource is validated as a whole. */
   private static final int MAX_RESOURCES = 10_000;
@@ -41,23 +44,23 @@ final class ConfigAlteration {
 
   Decision<IncrementalAlterConfigsResponseData> decide(
       MetadataImage image, IncrementalAlterConfigsRequestData request) {
-    checkNumber(request.resources().size());
+    checkResourceCount(request.resources().size());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
     CommitConfigRules commit = new CommitConfigRules(image, policy);
-    for (AlterConfigsResource asked : request.resources()) {
-      ConfigResource resource = resource(asked.resourceType(), asked.resourceName());
+    for (AlterConfigsResource requested : request.resources()) {
+      ConfigResource resource = resource(requested.resourceType(), requested.resourceName());
       AlterConfigsResourceResponse result =
           new AlterConfigsResourceResponse()
-              .setResourceType(asked.resourceType())
-              .setResourceName(asked.resourceName());
+              .setResourceType(requested.resourceType())
+              .setResourceName(requested.resourceName());
       try {
-        refuseTwice(seen, resource);
+        rejectDuplicate(seen, resource);
         Map<String, String> current = image.configs().configMapForResource(resource);
-        Map<String, @Nullable String> proposed = changed(resource, current, asked);
+        Map<String, @Nullable String> proposed = changed(resource, current, requested);
         records.addAll(decideOne(image, commit, resource, current, proposed));
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
       response.responses().add(result);
@@ -66,26 +69,26 @@ final class ConfigAlteration {
   }
 
   Decision<AlterConfigsResponseData> decide(MetadataImage image, AlterConfigsRequestData request) {
-    checkNumber(request.resources().size());
+    checkResourceCount(request.resources().size());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
     CommitConfigRules commit = new CommitConfigRules(image, policy);
-    for (AlterConfigsRequestData.AlterConfigsResource asked : request.resources()) {
-      ConfigResource resource = resource(asked.resourceType(), asked.resourceName());
+    for (AlterConfigsRequestData.AlterConfigsResource requested : request.resources()) {
+      ConfigResource resource = resource(requested.resourceType(), requested.resourceName());
       AlterConfigsResponseData.AlterConfigsResourceResponse result =
           new AlterConfigsResponseData.AlterConfigsResourceResponse()
-              .setResourceType(asked.resourceType())
-              .setResourceName(asked.resourceName());
+              .setResourceType(requested.resourceType())
+              .setResourceName(requested.resourceName());
       try {
-        refuseTwice(seen, resource);
+        rejectDuplicate(seen, resource);
         Map<String, String> current = image.configs().configMapForResource(resource);
         Map<String, @Nullable String> proposed = new TreeMap<>();
-        for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
+        for (AlterConfigsRequestData.AlterableConfig config : requested.configs()) {
           proposed.put(config.name(), notNull(config.name(), config.value()));
         }
         records.addAll(decideOne(image, commit, resource, current, proposed));
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
       response.responses().add(result);
@@ -93,9 +96,9 @@ final class ConfigAlteration {
     return request.validateOnly() ? Decision.of(response) : new Decision<>(records, response);
   }
 
-  private static void checkNumber(int resources) {
+  private static void checkResourceCount(int resources) {
     if (resources > MAX_RESOURCES) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.POLICY_VIOLATION,
           "A request may alter up to %d resources; send several requests."
               .formatted(MAX_RESOURCES));
@@ -106,9 +109,9 @@ final class ConfigAlteration {
     return new ConfigResource(ConfigResource.Type.forId(type), name);
   }
 
-  private static void refuseTwice(Set<ConfigResource> seen, ConfigResource resource) {
+  private static void rejectDuplicate(Set<ConfigResource> seen, ConfigResource resource) {
     if (!seen.add(resource)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "Each resource must appear at most once; %s appears twice.".formatted(resource));
     }
@@ -140,7 +143,7 @@ final class ConfigAlteration {
 
   static ApiMessageAndVersion record(ConfigResource resource, String key, @Nullable String value) {
     if (value != null && !RequestText.fits(value)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           "The value of %s would exceed the limit of %d bytes. Remove entries from it."
               .formatted(key, Short.MAX_VALUE));
@@ -156,13 +159,14 @@ final class ConfigAlteration {
 
   /** The resource's configs after the requested changes, sorted by key. */
   private Map<String, @Nullable String> changed(
-      ConfigResource resource, Map<String, String> current, AlterConfigsResource asked) {
+      ConfigResource resource, Map<String, String> current, AlterConfigsResource requested) {
     Map<String, @Nullable String> proposed = new TreeMap<>(current);
     Set<String> keys = new HashSet<>();
-    for (AlterableConfig config : asked.configs()) {
+    for (AlterableConfig config : requested.configs()) {
       String key = config.name();
       if (!keys.add(key)) {
-        throw new Refusal(Errors.INVALID_REQUEST, "Error due to duplicate config keys: " + key);
+        throw new RejectedException(
+            Errors.INVALID_REQUEST, "Error due to duplicate config keys: " + key);
       }
       OpType operation = operation(config);
       switch (operation) {
@@ -182,7 +186,8 @@ final class ConfigAlteration {
             proposed.put(key, String.join(",", parts));
           }
         }
-        default -> throw new Refusal(Errors.INVALID_REQUEST, "Unknown operation " + operation);
+        default ->
+            throw new RejectedException(Errors.INVALID_REQUEST, "Unknown operation " + operation);
       }
     }
     if (keys.contains(CommitConfig.SLACK) && !keys.contains(CommitConfig.DRAINING)) {
@@ -195,7 +200,7 @@ final class ConfigAlteration {
   private static OpType operation(AlterableConfig config) {
     OpType operation = OpType.forId(config.configOperation());
     if (operation == null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "Unknown operation %d on %s.".formatted(config.configOperation(), config.name()));
     }
@@ -205,7 +210,7 @@ final class ConfigAlteration {
   private List<String> listParts(
       ConfigResource resource, Map<String, String> current, String key, OpType operation) {
     if (!rules.isList(resource.type(), key)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           "Can't %s to key %s because its type is not LIST.".formatted(operation, key));
     }
@@ -215,7 +220,7 @@ final class ConfigAlteration {
 
   private static String notNull(String key, @Nullable String value) {
     if (value == null) {
-      throw new Refusal(Errors.INVALID_REQUEST, "Null value not supported for: " + key);
+      throw new RejectedException(Errors.INVALID_REQUEST, "Null value not supported for: " + key);
     }
     return value;
   }

@@ -13,7 +13,11 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Adds the partition changes that follow from changed configs to the same batch. With a lower min.insync.replicas the high watermark may advance without the ELR members, so they leave the ELR (KIP-966). If unclean elections become allowed, leaderless partitions get a leader. */
+/**
+ * Adds the partition changes that follow from changed configs to the same batch. With a lower
+ * min.insync.replicas the high watermark may advance without the ELR members, so they leave the ELR
+ * (KIP-966). If unclean elections become allowed, leaderless partitions get a leader.
+ */
 final class ConfigEffects {
   private final ElectionContext context;
 
@@ -21,27 +25,30 @@ final class ConfigEffects {
     this.context = context;
   }
 
-  /** Returns {@code decision} with its effects added. {@code redo} repeats the decision if they need more than one batch. */
+  /**
+   * Returns {@code decision} with its effects added. {@code redo} repeats the decision if they need
+   * more than one batch.
+   */
   <T> Decision<T> with(
       MetadataImage image,
       Decision<T> decision,
       java.util.function.Function<MetadataImage, Decision<T>> redo) {
-    Topics floors = new Topics(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-    Topics elections = new Topics(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+    Topics minIsrTopics = new Topics(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+    Topics uncleanTopics = new Topics(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
     for (ApiMessageAndVersion record : decision.records()) {
       if (record.message() instanceof ConfigRecord config) {
-        floors.note(config);
-        elections.note(config);
+        minIsrTopics.addIfAffected(config);
+        uncleanTopics.addIfAffected(config);
       }
     }
     Set<String> switched = CommitSwitch.topicsIn(decision.records());
-    if (floors.isEmpty() && elections.isEmpty() && switched.isEmpty()) {
+    if (minIsrTopics.isEmpty() && uncleanTopics.isEmpty() && switched.isEmpty()) {
       return decision;
     }
     MetadataDraft draft = context.draft(after(image, decision.records()));
     boolean done =
-        review(draft, floors, context.index().withEligible())
-            && review(draft, elections, context.index().leaderless());
+        review(draft, minIsrTopics, context.index().withEligible())
+            && review(draft, uncleanTopics, context.index().leaderless());
     if (!done) {
       // These records are safe before the config change too: they only shrink ELRs or elect leaders
       // that the new config allows.
@@ -64,7 +71,7 @@ final class ConfigEffects {
         if (draft.isFull()) {
           return false;
         }
-        draft.change(key).reviewEligible();
+        draft.change(key).updateElr();
       }
     }
     return true;
@@ -86,7 +93,7 @@ final class ConfigEffects {
       this.key = key;
     }
 
-    void note(ConfigRecord config) {
+    void addIfAffected(ConfigRecord config) {
       if (!config.name().equals(key)) {
         return;
       }

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Shard;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataBootstrap;
@@ -56,15 +56,19 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 import org.jspecify.annotations.Nullable;
 
-/** The controller: turns requests into changes of the cluster metadata. Owned by the control shard, where every method runs. A reply is called on the control shard after its records are durable and handed to the data shard, so a task that the reply submits to the data shard sees them. */
+/**
+ * The controller: turns requests into changes of the cluster metadata. Owned by the control shard,
+ * where every method runs. A reply is called on the control shard after its records are durable and
+ * handed to the data shard, so a task that the reply submits to the data shard sees them.
+ */
 public final class Controller {
   private final MetadataLog log;
   private final MetadataView view;
-  private final ControllerConfig settings;
+  private final ControllerConfig config;
   private final Shard data;
   private final DecisionLoop loop;
   private final ElectionContext context;
-  private final ClusterControl lifecycle;
+  private final ClusterControl clusterControl;
   private final LeaderBalance balance;
   private final ElectionAlarms alarms;
   private final TopicNames names = new TopicNames();
@@ -74,9 +78,9 @@ public final class Controller {
   private final PartitionAddition partitionAddition;
   private final ConfigAlteration configAlteration;
   private final ConfigEffects configEffects;
-  private final DelayedElectLeaders electionAnswers;
+  private final DelayedElectLeaders delayedElections;
   private final Shard control;
-  private Consumer<Leadership> leaderListener = now -> {};
+  private Consumer<Leadership> leaderListener = current -> {};
   private List<ApiMessageAndVersion> bootstrapRecords = List.of();
   private @Nullable Throwable bootstrapFailure;
 
@@ -85,47 +89,50 @@ public final class Controller {
       MetadataView view,
       Shard control,
       Shard data,
-      ControllerConfig settings,
-      BrokerControlSettings brokerSettings,
+      ControllerConfig config,
+      BrokerControlConfig brokerConfig,
       BrokerProbe probe) {
     this.log = log;
     this.view = view;
-    this.settings = settings;
+    this.config = config;
     this.data = data;
     this.control = control;
-    EffectiveConfigs configs = new EffectiveConfigs(settings.nodeId(), settings.properties());
-    RecentRemovals removals = new RecentRemovals(brokerSettings, control.clock());
-    this.loop = new DecisionLoop(log, removals, new Batches());
+    EffectiveConfigs configs = new EffectiveConfigs(config.nodeId(), config.properties());
+    RecentRemovals removals = new RecentRemovals(brokerConfig, control.clock());
+    this.loop = new DecisionLoop(log, removals, new LoopListener());
     this.context =
         new ElectionContext(
             new PartitionPolicy(configs),
             new PartitionIndex(),
-            new BrokerLiveness(brokerSettings, removals),
+            new BrokerLiveness(brokerConfig, removals),
             new LeadershipHandovers(),
             new MinIsrChanges(),
             new ReplicaReports(),
             new LateReports(control.timers(), this::retryElection));
     this.alarms = new ElectionAlarms(loop, context, control.timers());
-    this.lifecycle =
+    this.clusterControl =
         new ClusterControl(
-            loop, context, brokerSettings, probe, () -> log.state().logEndOffset(), control);
-    this.balance = new LeaderBalance(loop, context, brokerSettings, control.timers());
-    this.electionAnswers = new DelayedElectLeaders(control.timers());
-    this.placement = new TopicPlacement(control.randomness().fork("placement"), settings);
+            loop, context, brokerConfig, probe, () -> log.state().logEndOffset(), control);
+    this.balance = new LeaderBalance(loop, context, brokerConfig, control.timers());
+    this.delayedElections = new DelayedElectLeaders(control.timers());
+    this.placement = new TopicPlacement(control.randomness().fork("placement"), config);
     TopicCreation creation =
         new TopicCreation(control.randomness().fork("topic-ids"), names, placement, configs);
     this.topicCreations =
         new DelayedTopicCreations(loop, creation, removals, context.liveness(), control);
-    this.topicDeletion = new TopicDeletion(settings.deleteTopicEnable());
+    this.topicDeletion = new TopicDeletion(config.deleteTopicEnable());
     this.partitionAddition = new PartitionAddition(placement);
     this.configAlteration =
-        new ConfigAlteration(new ConfigRules(settings.properties()), context.policy());
+        new ConfigAlteration(new ConfigRules(config.properties()), context.policy());
     this.configEffects = new ConfigEffects(context);
   }
 
-  /** Sets the listener for changes of the active controller, called on the control shard. Call before {@link #start}. */
-  public void onLeaderChange(Consumer<Leadership> hearer) {
-    leaderListener = hearer;
+  /**
+   * Sets the listener for changes of the active controller, called on the control shard. Call
+   * before {@link #start}.
+   */
+  public void onLeaderChange(Consumer<Leadership> listener) {
+    leaderListener = listener;
   }
 
   /** Adds to the bootstrap records of a new cluster. Call before {@link #start}. */
@@ -134,10 +141,12 @@ public final class Controller {
   }
 
   /**
- * Joins the quorum, replays the metadata log and publishes the resulting image to the data shard. Requests fail with NOT_CONTROLLER unless this node is the active controller. A single voter becomes active before this method returns.
- *
- * @throws IOException also if the bootstrap records of a new log cannot be written
- */
+   * Joins the quorum, replays the metadata log and publishes the resulting image to the data shard.
+   * Requests fail with NOT_CONTROLLER unless this node is the active controller. A single voter
+   * becomes active before this method returns.
+   *
+   * @throws IOException also if the bootstrap records of a new log cannot be written
+   */
   public void start() throws IOException {
     loop.start();
     Throwable failure = bootstrapFailure;
@@ -152,9 +161,8 @@ public final class Controller {
       return;
     }
     loop.decide(
-        now ->
-            new Decision<>(
-                MetadataBootstrap.records(settings.properties(), bootstrapRecords), true),
+        current ->
+            new Decision<>(MetadataBootstrap.records(config.properties(), bootstrapRecords), true),
         new Reply<>() {
           @Override
           public void succeed(Boolean done) {}
@@ -167,41 +175,53 @@ public final class Controller {
         });
   }
 
-  /** Registers a new incarnation of a broker (KIP-631), fenced until its heartbeats show that it has caught up. The broker of a standalone node is unfenced at once; unless it shut down cleanly, its partitions start a new leader epoch. The reply is the broker epoch. Fails with Kafka's exceptions for DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION and UNSUPPORTED_VERSION. */
+  /**
+   * Registers a new incarnation of a broker (KIP-631), fenced until its heartbeats show that it has
+   * caught up. The broker of a standalone node is unfenced at once; unless it shut down cleanly,
+   * its partitions start a new leader epoch. The reply is the broker epoch. Fails with Kafka's
+   * exceptions for DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION and
+   * UNSUPPORTED_VERSION.
+   */
   public void registerBroker(BrokerRegistrationRequestData request, Reply<Long> reply) {
-    lifecycle.register(request, reply);
+    clusterControl.register(request, reply);
   }
 
   /**
- * Handles a BrokerHeartbeat (KIP-631). The response is sent once a record appended after this call has committed. It grants a lease only if it has no error and says that the broker is unfenced. Fails with Kafka's exceptions for BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH and NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may be unaware of a leader that has replaced it.
- *
- * <p>The controller relies on three promises of the broker: it leads no partition while it sends {@code wantFence}, it has applied all metadata up to the reported offset, and it serves nothing from the log directories that it reports as offline.
- */
+   * Handles a BrokerHeartbeat (KIP-631). The response is sent once a record appended after this
+   * call has committed. It grants a lease only if it has no error and says that the broker is
+   * unfenced. Fails with Kafka's exceptions for BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH and
+   * NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may be unaware of a leader that
+   * has replaced it.
+   *
+   * <p>The controller relies on three promises of the broker: it leads no partition while it sends
+   * {@code wantFence}, it has applied all metadata up to the reported offset, and it serves nothing
+   * from the log directories that it reports as offline.
+   */
   public void heartbeat(
       BrokerHeartbeatRequestData request, Reply<BrokerHeartbeatResponseData> reply) {
-    lifecycle.heartbeat(request, reply);
+    clusterControl.heartbeat(request, reply);
   }
 
   /** Probes a broker whose heartbeat connection has closed, and fences it if it is dead. */
   public void onConnectionLost(int brokerId, long brokerEpoch) {
-    lifecycle.onConnectionLost(brokerId, brokerEpoch);
+    clusterControl.onConnectionLost(brokerId, brokerEpoch);
   }
 
   /** Unregisters a broker. The reply is its id; fails with BROKER_ID_NOT_REGISTERED. */
   public void unregisterBroker(int brokerId, Reply<Integer> reply) {
-    loop.decide(now -> BrokerRemoval.decide(now, context, brokerId), reply);
+    loop.decide(current -> BrokerRemoval.decide(current, context, brokerId), reply);
   }
 
   /** Applies the ISR changes that a leader proposes (KIP-497); fails with STALE_BROKER_EPOCH. */
   public void alterPartition(
       AlterPartitionRequestData request, Reply<AlterPartitionResponseData> reply) {
-    loop.decide(now -> IsrAlteration.decide(now, context, request), reply);
+    loop.decide(current -> IsrAlteration.decide(current, context, request), reply);
   }
 
   /** Records the log directories of a broker's replicas; fails with STALE_BROKER_EPOCH. */
   public void assignReplicasToDirs(
       AssignReplicasToDirsRequestData request, Reply<AssignReplicasToDirsResponseData> reply) {
-    loop.decide(now -> DirectoryAssignment.decide(now, context, request), reply);
+    loop.decide(current -> DirectoryAssignment.decide(current, context, request), reply);
   }
 
   /** Creates topics. Waits while a broker may still serve a deleted topic with one of the names. */
@@ -210,42 +230,42 @@ public final class Controller {
   }
 
   public void deleteTopics(DeleteTopicsRequestData request, Reply<DeleteTopicsResponseData> reply) {
-    loop.decide(now -> topicDeletion.decide(now, request), reply);
+    loop.decide(current -> topicDeletion.decide(current, request), reply);
   }
 
   public void createPartitions(
       CreatePartitionsRequestData request, Reply<CreatePartitionsResponseData> reply) {
-    loop.decide(now -> partitionAddition.decide(now, request), reply);
+    loop.decide(current -> partitionAddition.decide(current, request), reply);
   }
 
   public void incrementalAlterConfigs(
       IncrementalAlterConfigsRequestData request,
       Reply<IncrementalAlterConfigsResponseData> reply) {
-    decideConfigs(now -> configAlteration.decide(now, request), reply);
+    decideConfigs(current -> configAlteration.decide(current, request), reply);
   }
 
   public void alterConfigs(AlterConfigsRequestData request, Reply<AlterConfigsResponseData> reply) {
-    decideConfigs(now -> configAlteration.decide(now, request), reply);
+    decideConfigs(current -> configAlteration.decide(current, request), reply);
   }
 
   /**
- * Finalizes new feature levels.
- *
- * @param version the request version
- */
+   * Finalizes new feature levels.
+   *
+   * @param version the request version
+   */
   public void updateFeatures(
       UpdateFeaturesRequestData request, short version, Reply<UpdateFeaturesResponseData> reply) {
-    loop.decide(now -> FeatureUpdate.decide(now, request, version), reply);
+    loop.decide(current -> FeatureUpdate.decide(current, request, version), reply);
   }
 
   /** Elects leaders. Responds once the partitions have leaders or the request times out. */
   public void electLeaders(ElectLeadersRequestData request, Reply<ElectLeadersResponseData> reply) {
     loop.decide(
-        now -> LeaderElection.decide(now, context, request),
+        current -> LeaderElection.decide(current, context, request),
         new Reply<LeaderElection.Outcome>() {
           @Override
           public void succeed(LeaderElection.Outcome outcome) {
-            electionAnswers.await(outcome, request.timeoutMs(), reply);
+            delayedElections.await(outcome, request.timeoutMs(), reply);
           }
 
           @Override
@@ -258,49 +278,51 @@ public final class Controller {
   public void alterPartitionReassignments(
       AlterPartitionReassignmentsRequestData request,
       Reply<AlterPartitionReassignmentsResponseData> reply) {
-    loop.decide(now -> PartitionReassignment.decide(now, context, placement, request), reply);
+    loop.decide(
+        current -> PartitionReassignment.decide(current, context, placement, request), reply);
   }
 
   /** Lists the ongoing reassignments, after all earlier decisions have committed. */
   public void listPartitionReassignments(
       ListPartitionReassignmentsRequestData request,
       Reply<ListPartitionReassignmentsResponseData> reply) {
-    loop.decide(now -> new Decision<>(List.of(), OngoingReassignments.list(now, request)), reply);
+    loop.decide(
+        current -> new Decision<>(List.of(), OngoingReassignments.list(current, request)), reply);
   }
 
   public void createAcls(CreateAclsRequestData request, Reply<CreateAclsResponseData> reply) {
-    loop.decide(now -> AclChanges.create(now, request, control.randomness()), reply);
+    loop.decide(current -> AclChanges.create(current, request, control.randomness()), reply);
   }
 
   public void deleteAcls(List<AclBindingFilter> filters, Reply<DeleteAclsResponseData> reply) {
-    loop.decide(now -> AclChanges.delete(now, filters), reply);
+    loop.decide(current -> AclChanges.delete(current, filters), reply);
   }
 
   public void alterUserScramCredentials(
       AlterUserScramCredentialsRequestData request,
       Reply<AlterUserScramCredentialsResponseData> reply) {
-    loop.decide(now -> ScramAlteration.decide(now, request), reply);
+    loop.decide(current -> ScramAlteration.decide(current, request), reply);
   }
 
   public void alterClientQuotas(
       AlterClientQuotasRequestData request, Reply<AlterClientQuotasResponseData> reply) {
-    loop.decide(now -> QuotaAlteration.decide(now, request), reply);
+    loop.decide(current -> QuotaAlteration.decide(current, request), reply);
   }
 
   /** Reserves producer ids that no other broker hands out. */
   public void allocateProducerIds(int brokerId, long brokerEpoch, Reply<ProducerIdsBlock> reply) {
-    loop.decide(now -> ProducerIdBlocks.decide(now, brokerId, brokerEpoch), reply);
+    loop.decide(current -> ProducerIdBlocks.decide(current, brokerId, brokerEpoch), reply);
   }
 
   private void retryElection(PartitionKey key) {
     if (loop.isActive()) {
       context.handovers().ready().add(key);
-      lifecycle.electReady();
+      clusterControl.electReady();
     }
   }
 
   private <T> void decideConfigs(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
-    loop.decide(now -> withEffects(now, decider), reply);
+    loop.decide(current -> withEffects(current, decider), reply);
   }
 
   private <T> Decision<T> withEffects(
@@ -324,7 +346,7 @@ public final class Controller {
   }
 
   /** Updates the state that is derived from the metadata. */
-  private final class Batches implements DecisionLoop.Listener {
+  private final class LoopListener implements DecisionLoop.Listener {
     @Override
     public void logInBackground(Runnable logging) {
       Background.Work<Boolean> work =
@@ -337,7 +359,7 @@ public final class Controller {
 
     @Override
     public void onAppend() {
-      lifecycle.acks().onAppend();
+      clusterControl.acks().onAppend();
     }
 
     @Override
@@ -351,9 +373,9 @@ public final class Controller {
       }
       data.execute(() -> view.publish(delta, image));
       if (loop.isActive()) {
-        context.floors().onMetadataUpdate(delta, image);
-        electionAnswers.onMetadataUpdate(delta);
-        lifecycle.onCommitted(delta);
+        context.minIsrChanges().onMetadataUpdate(delta, image);
+        delayedElections.onMetadataUpdate(delta);
+        clusterControl.onCommitted(delta);
         alarms.onCommitted(delta);
         balance.onCommitted();
       }
@@ -361,31 +383,31 @@ public final class Controller {
 
     @Override
     public void onAppendFailed() {
-      lifecycle.onAppendFailed();
+      clusterControl.onAppendFailed();
     }
 
     @Override
     public void onReplayed() {
-      Set<Uuid> deleted = loop.deletedBefore();
-      data.execute(() -> view.noteDeletedBefore(deleted));
+      Set<Uuid> deleted = loop.replayedDeletions();
+      data.execute(() -> view.setDeletedBefore(deleted));
     }
 
     @Override
     public void onActive() {
       bootstrap();
-      lifecycle.onActive();
+      clusterControl.onActive();
       balance.onCommitted();
     }
 
     @Override
     public void onResigned() {
-      lifecycle.onResigned();
-      electionAnswers.onResigned();
+      clusterControl.onResigned();
+      delayedElections.onResigned();
     }
 
     @Override
-    public void onLeadership(Leadership now) {
-      leaderListener.accept(now);
+    public void onLeadership(Leadership current) {
+      leaderListener.accept(current);
     }
 
     @Override

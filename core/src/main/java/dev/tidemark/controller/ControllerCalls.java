@@ -11,7 +11,7 @@ public final class ControllerCalls {
   private final Controller controller;
   private final Shard control;
   private final Consumer<Runnable> data;
-  private Runnable whenStorageFails = () -> {};
+  private Runnable storageFailureHandler = () -> {};
 
   public ControllerCalls(Controller controller, Shard control, Shard data) {
     this(controller, control, (Consumer<Runnable>) data::execute);
@@ -26,17 +26,20 @@ public final class ControllerCalls {
 
   /** Sets the action to run on the data shard when the controller fails to write its log. */
   public void onStorageFailure(Runnable action) {
-    whenStorageFails = action;
+    storageFailureHandler = action;
   }
 
-  /** Runs {@code call} on the control shard. {@code reply} is called on the data shard, after the resulting metadata is published there. */
+  /**
+   * Runs {@code call} on the control shard. {@code reply} is called on the data shard, after the
+   * resulting metadata is published there.
+   */
   public <T> void call(BiConsumer<Controller, Reply<T>> call, Reply<T> reply) {
     control.execute(() -> call.accept(controller, new OnData<>(reply)));
   }
 
   /** Runs a call that has no reply on the control shard. */
-  public void tell(Consumer<Controller> news) {
-    control.execute(() -> news.accept(controller));
+  public void execute(Consumer<Controller> call) {
+    control.execute(() -> call.accept(controller));
   }
 
   private final class OnData<T> implements Reply<T> {
@@ -56,7 +59,7 @@ public final class ControllerCalls {
       data.accept(
           () -> {
             if (cause instanceof KafkaStorageException) {
-              whenStorageFails.run();
+              storageFailureHandler.run();
             }
             reply.fail(cause);
           });

@@ -7,9 +7,11 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a controller operation: records that commit atomically, and the response to send once they are durable.
+ * The result of a controller operation: records that commit atomically, and the response to send
+ * once they are durable.
  *
- * @param next continues the operation on the image after these records, before any other operation; null if {@code response} is final
+ * @param next continues the operation on the image after these records, before any other operation;
+ *     null if {@code response} is final
  */
 record Decision<T>(
     List<ApiMessageAndVersion> records,

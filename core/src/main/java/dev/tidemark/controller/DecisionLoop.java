@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs controller operations one at a time, each on the committed metadata image. Only one batch is in flight; operations that arrive meanwhile are queued. Owned by the control shard. */
+/**
+ * Runs controller operations one at a time, each on the committed metadata image. Only one batch is
+ * in flight; operations that arrive meanwhile are queued. Owned by the control shard.
+ */
 final class DecisionLoop {
   private static final Logger LOG = LoggerFactory.getLogger(DecisionLoop.class);
 
@@ -53,10 +56,15 @@ final class DecisionLoop {
     /** This node has stopped being the active controller. */
     void onResigned();
 
-    /** The known active controller has changed, possibly to none. Called after the other methods. */
-    default void onLeadership(Leadership now) {}
+    /**
+     * The known active controller has changed, possibly to none. Called after the other methods.
+     */
+    default void onLeadership(Leadership current) {}
 
-    /** The startup replay has begun after {@code start} returned, because the log first had to learn its committed offset. The listener must call {@link DecisionLoop#endReplay} in a later event. */
+    /**
+     * The startup replay has begun after {@code start} returned, because the log first had to learn
+     * its committed offset. The listener must call {@link DecisionLoop#endReplay} in a later event.
+     */
     default void onLateReplay() {}
 
     /** Runs logging that is too slow for the control shard. */
@@ -70,7 +78,7 @@ final class DecisionLoop {
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private @Nullable MetadataDelta replayed = delta(MetadataImage.EMPTY);
   private MetadataProvenance replayedTo = MetadataProvenance.EMPTY;
-  private final Set<Uuid> deletedBefore = new HashSet<>();
+  private final Set<Uuid> replayedDeletions = new HashSet<>();
   private boolean inFlight;
   private boolean isRunningWaiting;
   private Leadership leadership = Leadership.UNKNOWN;
@@ -90,14 +98,18 @@ final class DecisionLoop {
     return image;
   }
 
-  /** Joins the quorum. The existing log is replayed as one delta. A single voter does so, and becomes active, before this method returns; other nodes do so once they know the committed offset. */
+  /**
+   * Joins the quorum. The existing log is replayed as one delta. A single voter does so, and
+   * becomes active, before this method returns; other nodes do so once they know the committed
+   * offset.
+   */
   void start() throws IOException {
     if (isStarted) {
       throw new IllegalStateException("The controller is already started");
     }
-    log.start(new FromLog());
+    log.start(new LogListener());
     isStarted = true;
-    if (leadership.isActive() || log.tellsAllAtStart()) {
+    if (leadership.isActive() || log.replaysDuringStart()) {
       endReplay();
     }
   }
@@ -122,8 +134,8 @@ final class DecisionLoop {
   }
 
   /** The ids of the topics deleted in the startup replay. The set does not change after it. */
-  Set<Uuid> deletedBefore() {
-    return deletedBefore;
+  Set<Uuid> replayedDeletions() {
+    return replayedDeletions;
   }
 
   /** Becomes active or resigns, according to the log's last leader change. */
@@ -174,7 +186,7 @@ final class DecisionLoop {
     try {
       decision = decider.apply(image);
       RecordLimits.check(decision.records());
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       reply.fail(e.toApiException());
       return;
     } catch (RuntimeException e) {
@@ -182,7 +194,7 @@ final class DecisionLoop {
       return;
     }
     if (decision.records().isEmpty()) {
-      end(decision, reply);
+      complete(decision, reply);
       return;
     }
     inFlight = true;
@@ -190,7 +202,7 @@ final class DecisionLoop {
     log.append(decision.records(), new Commit<>(decision, reply));
   }
 
-  private <T> void end(Decision<T> decision, Reply<T> reply) {
+  private <T> void complete(Decision<T> decision, Reply<T> reply) {
     Function<MetadataImage, Decision<T>> next = decision.next();
     T response = decision.response();
     if (next != null) {
@@ -223,16 +235,17 @@ final class DecisionLoop {
     if (inFlight || !log.isSnapshotDue() || !removals.unregisteredBrokers().isEmpty()) {
       return;
     }
-    MetadataImage now = image;
+    MetadataImage current = image;
     try {
-      log.takeSnapshot(to -> now.write(to, new ImageWriterOptions.Builder(now).build()));
+      log.takeSnapshot(to -> current.write(to, new ImageWriterOptions.Builder(current).build()));
     } catch (IOException | RuntimeException e) {
-      LOG.error("Failed to take a snapshot, so the metadata log keeps growing: {}", e.getMessage(), e);
+      LOG.error(
+          "Failed to take a snapshot, so the metadata log keeps growing: {}", e.getMessage(), e);
     }
   }
 
   /** Handles the metadata log's events. */
-  private final class FromLog implements MetadataLog.Listener {
+  private final class LogListener implements MetadataLog.Listener {
     @Override
     public void onCommit(MetadataBatch batch) {
       MetadataDelta starting = replayed;
@@ -241,53 +254,53 @@ final class DecisionLoop {
       MetadataReplay.replay(delta, batch.records());
       if (starting == null) {
         MetadataImage before = image;
-        if (MetadataLines.areManyAcls(batch.records())) {
-          listener.logInBackground(() -> MetadataLines.tell(batch.records(), before));
+        if (MetadataChangeLogger.hasManyAcls(batch.records())) {
+          listener.logInBackground(() -> MetadataChangeLogger.log(batch.records(), before));
         } else {
-          MetadataLines.tell(batch.records(), before);
+          MetadataChangeLogger.log(batch.records(), before);
         }
         publish(delta, provenance(batch));
         takeSnapshotIfDue();
       } else {
-        noteDeletions(batch);
+        recordDeletions(batch);
         replayedTo = provenance(batch);
         endReplayLater();
       }
     }
 
-    private void noteDeletions(MetadataBatch batch) {
+    private void recordDeletions(MetadataBatch batch) {
       for (ApiMessageAndVersion record : batch.records()) {
         if (record.message() instanceof RemoveTopicRecord removal) {
-          deletedBefore.add(removal.topicId());
+          replayedDeletions.add(removal.topicId());
         }
       }
     }
 
     /** Replaces the whole image. */
     @Override
-    public void onSnapshot(MetadataBatch everything) {
+    public void onSnapshot(MetadataBatch snapshot) {
       MetadataDelta delta = replayed == null ? delta(image) : delta(MetadataImage.EMPTY);
-      MetadataReplay.replay(delta, everything.records());
+      MetadataReplay.replay(delta, snapshot.records());
       delta.finishSnapshot();
-      removals.onSnapshot(everything.lastOffset());
+      removals.onSnapshot(snapshot.lastOffset());
       if (replayed == null) {
-        publish(delta, provenance(everything));
+        publish(delta, provenance(snapshot));
       } else {
         replayed = delta;
-        replayedTo = provenance(everything);
+        replayedTo = provenance(snapshot);
         endReplayLater();
       }
     }
 
     @Override
-    public void onLeaderChange(Leadership now) {
-      leadership = now;
-      if (replayed != null && isStarted && now.isActive()) {
+    public void onLeaderChange(Leadership current) {
+      leadership = current;
+      if (replayed != null && isStarted && current.isActive()) {
         endReplay(); // an active node has received all committed records
       } else if (replayed == null) {
         applyLeadership();
       }
-      listener.onLeadership(now);
+      listener.onLeadership(current);
     }
 
     private MetadataProvenance provenance(MetadataBatch batch) {
@@ -319,7 +332,7 @@ final class DecisionLoop {
     public void onCommitted(long lastOffset) {
       inFlight = false;
       checkBrokerEpoch(lastOffset - decision.records().size() + 1);
-      end(decision, reply);
+      complete(decision, reply);
       runWaiting();
       takeSnapshotIfDue();
     }

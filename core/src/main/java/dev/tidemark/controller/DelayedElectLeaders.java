@@ -16,7 +16,10 @@ import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Holds ElectLeaders responses until the partitions have leaders or the request times out, so that the client's next Metadata request agrees with the response. */
+/**
+ * Holds ElectLeaders responses until the partitions have leaders or the request times out, so that
+ * the client's next Metadata request agrees with the response.
+ */
 final class DelayedElectLeaders {
   private final Timers timers;
   private final List<Waiting> waiting = new ArrayList<>();
@@ -32,18 +35,18 @@ final class DelayedElectLeaders {
       reply.succeed(outcome.response());
       return;
     }
-    Waiting one = new Waiting(outcome, reply);
-    waiting.add(one);
-    one.timer = timers.schedule(Math.max(0, timeoutMs), () -> timeOut(one));
+    Waiting pending = new Waiting(outcome, reply);
+    waiting.add(pending);
+    pending.timer = timers.schedule(Math.max(0, timeoutMs), () -> timeOut(pending));
   }
 
   void onMetadataUpdate(MetadataDelta delta) {
     if (waiting.isEmpty() || delta.topicsDelta() == null) {
       return;
     }
-    for (Waiting one : List.copyOf(waiting)) {
+    for (Waiting pending : List.copyOf(waiting)) {
       for (Uuid deleted : delta.topicsDelta().deletedTopicIds()) {
-        one.moving.keySet().removeIf(key -> key.topicId().equals(deleted));
+        pending.moving.keySet().removeIf(key -> key.topicId().equals(deleted));
       }
       for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
         topic
@@ -51,12 +54,12 @@ final class DelayedElectLeaders {
             .forEach(
                 (index, state) -> {
                   if (state.hasLeader()) {
-                    one.onElected(new PartitionKey(topic.id(), index), state);
+                    pending.onElected(new PartitionKey(topic.id(), index), state);
                   }
                 });
       }
-      if (one.moving.isEmpty()) {
-        answer(one);
+      if (pending.moving.isEmpty()) {
+        respond(pending);
       }
     }
   }
@@ -66,23 +69,25 @@ final class DelayedElectLeaders {
     List.copyOf(waiting).forEach(this::timeOut);
   }
 
-  private void timeOut(Waiting one) {
-    one.moving
+  private void timeOut(Waiting pending) {
+    pending
+        .moving
         .values()
         .forEach(
             result ->
                 result
                     .setErrorCode(Errors.REQUEST_TIMED_OUT.code())
-                    .setErrorMessage("The old leader has not stopped yet; the election continues."));
-    answer(one);
+                    .setErrorMessage(
+                        "The old leader has not stopped yet; the election continues."));
+    respond(pending);
   }
 
-  private void answer(Waiting one) {
-    if (waiting.remove(one)) {
-      if (one.timer != null) {
-        one.timer.cancel();
+  private void respond(Waiting pending) {
+    if (waiting.remove(pending)) {
+      if (pending.timer != null) {
+        pending.timer.cancel();
       }
-      one.reply.succeed(one.response);
+      pending.reply.succeed(pending.response);
     }
   }
 

@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,11 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 
-/** Delays CreateTopics while a broker may still serve a deleted topic of the same name. Clients address partitions by name, so the new topic would have a second leader. The wait ends when every broker has acknowledged the deletion, or is fenced and without a lease. */
+/**
+ * Delays CreateTopics while a broker may still serve a deleted topic of the same name. Clients
+ * address partitions by name, so the new topic would have a second leader. The wait ends when every
+ * broker has acknowledged the deletion, or is fenced and without a lease.
+ */
 final class DelayedTopicCreations {
   private static final long CHECK_MS = 10;
   private static final int MAX_WAITING = 1_000;
@@ -81,7 +85,7 @@ final class DelayedTopicCreations {
         return new Decision<>(created.records(), Optional.ofNullable(created.response()));
       }
       if (waiting.size() >= MAX_WAITING) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.THROTTLING_QUOTA_EXCEEDED,
             "%d requests are waiting for brokers to apply the deletion of a topic; try again."
                 .formatted(MAX_WAITING));

@@ -10,14 +10,17 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** Decides AssignReplicasToDirs (KIP-858). A replica that is assigned to an offline log directory leaves the ISR. */
+/**
+ * Decides AssignReplicasToDirs (KIP-858). A replica that is assigned to an offline log directory
+ * leaves the ISR.
+ */
 final class DirectoryAssignment {
   private DirectoryAssignment() {}
 
   static Decision<AssignReplicasToDirsResponseData> decide(
       MetadataImage image, ElectionContext context, AssignReplicasToDirsRequestData request) {
     BrokerRegistration broker =
-        HeartbeatDecision.currentRun(image, request.brokerId(), request.brokerEpoch());
+        HeartbeatDecision.checkBrokerEpoch(image, request.brokerId(), request.brokerEpoch());
     MetadataDraft draft = context.draft(image);
     AssignReplicasToDirsResponseData response = new AssignReplicasToDirsResponseData();
     for (AssignReplicasToDirsRequestData.DirectoryData directory : request.directories()) {

@@ -77,14 +77,14 @@ public final class ElectionAlarms {
                         .formatted(
                             draft.image().topics().getTopic(key.topicId()).name(),
                             key.partition(),
-                            whyOffline(draft.change(key))))
+                            offlineReason(draft.change(key))))
             .toList();
     lines.stream().filter(line -> !logged.contains(line)).forEach(line -> LOG.error("{}", line));
     logged = lines;
   }
 
   /** Describes what a leaderless partition waits for, and what an operator can do. */
-  static String whyOffline(PartitionChange partition) {
+  static String offlineReason(PartitionChange partition) {
     LogComparison logs = partition.logs();
     List<Integer> eligible =
         Stream.concat(partition.isr().stream(), partition.elr().stream()).toList();
@@ -97,7 +97,8 @@ public final class ElectionAlarms {
                   .formatted(partition.commitSlack() + 1, eligible)
               : "too few replicas are eligible for quorum commit, so it needs the logs of all replicas";
     } else if (!awaited.isEmpty()) {
-      cause = "it waits for one of the brokers %s, which are eligible to lead it".formatted(awaited);
+      cause =
+          "it waits for one of the brokers %s, which are eligible to lead it".formatted(awaited);
     } else if (!logs.missing().isEmpty()) {
       cause =
           "no replica is eligible, and it waits to compare the logs of brokers " + logs.missing();

@@ -6,7 +6,7 @@ record ElectionContext(
     PartitionIndex index,
     BrokerLiveness liveness,
     LeadershipHandovers handovers,
-    MinIsrChanges floors,
+    MinIsrChanges minIsrChanges,
     ReplicaReports reports,
     LateReports lateReports) {
 

@@ -3,8 +3,8 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
-import dev.tidemark.metadata.Refusal;
 import dev.tidemark.metadata.RegisteredShards;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,11 @@ import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** Decides UpdateFeatures (KIP-584, KIP-1022): either all requested levels are finalized, or none. A level is lowered only if the request allows a downgrade, and metadata.version only if no metadata would be lost. */
+/**
+ * Decides UpdateFeatures (KIP-584, KIP-1022): either all requested levels are finalized, or none. A
+ * level is lowered only if the request allows a downgrade, and metadata.version only if no metadata
+ * would be lost.
+ */
 final class FeatureUpdate {
   private static final short LAST_VERSION_WITH_RESULTS = 1;
   private static final short OFF = 0;
@@ -47,7 +51,7 @@ final class FeatureUpdate {
       try {
         check(image, update, version, proposed);
         addRecord(update, records);
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         return Decision.of(
             new UpdateFeaturesResponseData()
                 .setErrorCode(e.error().code())
@@ -83,27 +87,27 @@ final class FeatureUpdate {
     short level = update.maxVersionLevel();
     UpgradeType type = type(update, version);
     if (type == UpgradeType.UNKNOWN) {
-      throw refused(update, "the upgrade type " + update.upgradeType() + " is unknown");
+      throw rejected(update, "the upgrade type " + update.upgradeType() + " is unknown");
     }
     ClusterFeatures.Range supported = ClusterFeatures.supported().get(feature);
     if (supported == null) {
-      throw refused(update, "this release has no feature of that name");
+      throw rejected(update, "this release has no feature of that name");
     }
     boolean isOff = level == OFF && !feature.equals(MetadataVersion.FEATURE_NAME);
     if (level < 0 || (!isOff && !supported.contains(level))) {
-      throw refused(
+      throw rejected(
           update, "the supported levels are %d to %d".formatted(supported.min(), supported.max()));
     }
     checkBrokers(image, update);
     short current = ClusterFeatures.finalizedLevels(image).getOrDefault(feature, OFF);
     if (level < current && type == UpgradeType.UPGRADE) {
-      throw refused(
+      throw rejected(
           update,
           "it is at level %d; to lower it, request a safe or an unsafe downgrade"
               .formatted(current));
     }
     if (level > current && type != UpgradeType.UPGRADE) {
-      throw refused(update, "it is at level %d, so this is not a downgrade".formatted(current));
+      throw rejected(update, "it is at level %d, so this is not a downgrade".formatted(current));
     }
     if (level < current) {
       checkDowngrade(update, current);
@@ -120,7 +124,7 @@ final class FeatureUpdate {
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
       VersionRange range = broker.supportedFeatures().get(update.feature());
       if (range == null || !range.contains(update.maxVersionLevel())) {
-        throw refused(
+        throw rejected(
             update,
             "broker %d supports %s; upgrade or unregister it"
                 .formatted(
@@ -139,23 +143,26 @@ final class FeatureUpdate {
 
   private static void checkDowngrade(FeatureUpdateKey update, short current) {
     if (update.feature().equals(Feature.KRAFT_VERSION.featureName())) {
-      throw refused(update, "the format of the quorum's records cannot be downgraded");
+      throw rejected(update, "the format of the quorum's records cannot be downgraded");
     }
     if (update.feature().equals(MetadataVersion.FEATURE_NAME)
         && MetadataVersion.checkIfMetadataChanged(
             MetadataVersion.fromFeatureLevel(current),
             MetadataVersion.fromFeatureLevel(update.maxVersionLevel()))) {
-      throw refused(
+      throw rejected(
           update, "metadata that was written at level %d might be lost".formatted(current));
     }
   }
 
-  /** A node at the lower level cannot fetch from several shards, and ignores Tidemark's topic configs. */
+  /**
+   * A node at the lower level cannot fetch from several shards, and ignores Tidemark's topic
+   * configs.
+   */
   private static void checkUnused(MetadataImage image, FeatureUpdateKey update) {
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
       int shards = RegisteredShards.of(broker).count();
       if (shards > 1 && update.feature().equals(MetadataBootstrap.TIDEMARK_FEATURE)) {
-        throw refused(
+        throw rejected(
             update,
             "broker %d has %d data shards; restart it with tidemark.data.shards=1 first"
                 .formatted(broker.id(), shards));
@@ -165,7 +172,7 @@ final class FeatureUpdate {
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
       for (String key : new TreeSet<>(image.configs().configMapForResource(resource).keySet())) {
         if (needs(key, update.feature())) {
-          throw refused(update, "topic %s sets %s; unset it first".formatted(topic, key));
+          throw rejected(update, "topic %s sets %s; unset it first".formatted(topic, key));
         }
       }
     }
@@ -181,7 +188,7 @@ final class FeatureUpdate {
   /** Checks the dependencies between Kafka's features. The other features have none. */
   private static void checkDependencies(FeatureUpdateKey update, Map<String, Short> proposed) {
     String feature = update.feature();
-    if (!MetadataBootstrap.isKafkas(feature)) {
+    if (!MetadataBootstrap.isKafkaFeature(feature)) {
       return;
     }
     try {
@@ -189,14 +196,14 @@ final class FeatureUpdate {
           Feature.featureFromName(feature).fromFeatureLevel(update.maxVersionLevel(), false),
           new TreeMap<>(proposed));
     } catch (IllegalArgumentException e) {
-      throw refused(update, String.valueOf(e.getMessage()));
+      throw rejected(update, String.valueOf(e.getMessage()));
     }
   }
 
-  private static Refusal refused(FeatureUpdateKey update, String why) {
-    return new Refusal(
+  private static RejectedException rejected(FeatureUpdateKey update, String reason) {
+    return new RejectedException(
         Errors.INVALID_UPDATE_VERSION,
         "%s cannot be set to level %d: %s."
-            .formatted(update.feature(), update.maxVersionLevel(), why));
+            .formatted(update.feature(), update.maxVersionLevel(), reason));
   }
 }

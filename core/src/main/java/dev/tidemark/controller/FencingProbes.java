@@ -8,10 +8,17 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Detects dead brokers before their session expires. A closed connection proves nothing. A listener that refuses two connections, {@link #PAUSE_MS} apart, is proof, because a broker closes its listener only after giving up its lease. In all other cases the session timeout applies. */
+/**
+ * Detects dead brokers before their session expires. A closed connection proves nothing. A listener
+ * that refuses two connections, {@link #BACKOFF_MS} apart, is proof, because a broker closes its
+ * listener only after giving up its lease. In all other cases the session timeout applies.
+ */
 final class FencingProbes {
-  /** The delay between the two attempts. A listener that is being reopened refuses connections briefly. */
-  static final long PAUSE_MS = 100;
+  /**
+   * The delay between the two attempts. A listener that is being reopened refuses connections
+   * briefly.
+   */
+  static final long BACKOFF_MS = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(FencingProbes.class);
 
@@ -37,7 +44,7 @@ final class FencingProbes {
   }
 
   /** Starts probing, unless this incarnation is already being probed. */
-  void begin(BrokerRegistration broker) {
+  void start(BrokerRegistration broker) {
     Run before = running.get(broker.id());
     if (before == null || before.broker().epoch() != broker.epoch()) {
       Run run = new Run(broker, runs++);
@@ -46,7 +53,10 @@ final class FencingProbes {
     }
   }
 
-  /** Cancels the probe: the broker is alive and may get a new lease, whatever the state of its listener. */
+  /**
+   * Cancels the probe: the broker is alive and may get a new lease, whatever the state of its
+   * listener.
+   */
   void onHeartbeat(int brokerId) {
     running.remove(brokerId);
   }
@@ -54,7 +64,7 @@ final class FencingProbes {
   private void onFirst(Run run, BrokerProbe.Outcome outcome) {
     BrokerRegistration broker = run.broker();
     if (isRefused(run, outcome)) {
-      timers.schedule(PAUSE_MS, () -> probe.probe(broker, again -> onSecond(run, again)));
+      timers.schedule(BACKOFF_MS, () -> probe.probe(broker, again -> onSecond(run, again)));
     }
   }
 
@@ -82,7 +92,7 @@ final class FencingProbes {
   }
 
   /** Cancels all probes, when this node becomes active or resigns. */
-  void forgetAll() {
+  void cancelAll() {
     running.clear();
   }
 }

@@ -3,17 +3,21 @@ package dev.tidemark.controller;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Holds each heartbeat response until a record appended after the heartbeat arrived has committed. A controller that was deposed without noticing therefore grants no lease. One record covers all waiting heartbeats. */
+/**
+ * Holds each heartbeat response until a record appended after the heartbeat arrived has committed.
+ * A controller that was deposed without noticing therefore grants no lease. One record covers all
+ * waiting heartbeats.
+ */
 final class HeartbeatAcks {
   private List<Waiting> waiting = new ArrayList<>();
   private List<Waiting> covered = new ArrayList<>();
 
   /** A waiting heartbeat. Exactly one of its methods is called. */
   interface Waiting {
-    void answer();
+    void respond();
 
     /** Called when this node stops being the active controller. */
-    void giveUp();
+    void abort();
   }
 
   /** Responds once a batch appended after this call has committed. */
@@ -34,9 +38,9 @@ final class HeartbeatAcks {
 
   /** The batch in flight has committed. */
   void onCommitted() {
-    List<Waiting> answers = covered;
+    List<Waiting> committed = covered;
     covered = new ArrayList<>();
-    answers.forEach(Waiting::answer);
+    committed.forEach(Waiting::respond);
   }
 
   /** The batch in flight may be lost, so its heartbeats wait for the next one. */
@@ -49,6 +53,6 @@ final class HeartbeatAcks {
     onFailed();
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();
-    all.forEach(Waiting::giveUp);
+    all.forEach(Waiting::abort);
   }
 }

@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -14,7 +14,12 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides a BrokerHeartbeat (KIP-631). A broker is unfenced once it has applied its own registration and the leader changes of its last fencing. It is fenced if it requests that or stops applying metadata. In a controlled shutdown it first leaves all ISRs and its leaderships move; it may stop once all other brokers know the new leaders. */
+/**
+ * Decides a BrokerHeartbeat (KIP-631). A broker is unfenced once it has applied its own
+ * registration and the leader changes of its last fencing. It is fenced if it requests that or
+ * stops applying metadata. In a controlled shutdown it first leaves all ISRs and its leaderships
+ * move; it may stop once all other brokers know the new leaders.
+ */
 final class HeartbeatDecision {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatDecision.class);
 
@@ -29,15 +34,18 @@ final class HeartbeatDecision {
     this.arrivedMs = arrivedMs;
   }
 
-  /** The broker's registration. Throws {@link Refusal} if there is none or the epoch is stale. */
+  /**
+   * The broker's registration. Throws {@link RejectedException} if there is none or the epoch is
+   * stale.
+   */
   static BrokerRegistration registration(MetadataImage image, int brokerId, long brokerEpoch) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.BROKER_ID_NOT_REGISTERED, "Broker %d is not registered.".formatted(brokerId));
     }
     if (broker.epoch() != brokerEpoch) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.STALE_BROKER_EPOCH,
           "Broker %d has epoch %d, not %d: another incarnation has registered."
               .formatted(brokerId, broker.epoch(), brokerEpoch));
@@ -46,10 +54,10 @@ final class HeartbeatDecision {
   }
 
   /** Like {@link #registration}, for APIs whose only such error is STALE_BROKER_EPOCH. */
-  static BrokerRegistration currentRun(MetadataImage image, int brokerId, long brokerEpoch) {
+  static BrokerRegistration checkBrokerEpoch(MetadataImage image, int brokerId, long brokerEpoch) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null || broker.epoch() != brokerEpoch) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.STALE_BROKER_EPOCH,
           "Broker %d sent a request with epoch %d, but %s."
               .formatted(
@@ -77,22 +85,22 @@ final class HeartbeatDecision {
     BrokerRegistration known = draft.registered(broker.id());
     boolean isStalled = context.liveness().checkStalled(known, image.offset(), arrivedMs);
     if (known.fenced()) {
-      wake(draft, known);
+      maybeUnfence(draft, known);
     } else if (isStalled) {
       LOG.warn(
           "Fencing broker {}, which has stopped applying metadata; its partitions wait for its lease to expire",
           broker.id());
       return fenceStalled(draft);
-    } else if (!proceed(draft, known)) {
+    } else if (!maybeFenceOrShutDown(draft, known)) {
       return Decision.first(draft.records(), this::decide);
     }
     if (draft.registered(broker.id()).fenced()) {
-      return recorded(draft);
+      return decisionOf(draft);
     }
     if (knowsSuccessors(context, request)) {
       context.liveness().onGrant(broker, arrivedMs);
     }
-    return broker.fenced() || hasReports ? electRest(draft) : recorded(draft);
+    return broker.fenced() || hasReports ? electRemaining(draft) : decisionOf(draft);
   }
 
   /** The condition for a lease: the broker has applied every election that has replaced it. */
@@ -102,24 +110,24 @@ final class HeartbeatDecision {
 
   private Decision<Boolean> fenceStalled(MetadataDraft draft) {
     return BrokerTransitions.fenceUnproven(draft, draft.registered(request.brokerId()))
-        ? recorded(draft)
+        ? decisionOf(draft)
         : Decision.first(draft.records(), later -> fenceStalled(context.draft(later)));
   }
 
-  private static Decision<Boolean> recorded(MetadataDraft draft) {
+  private static Decision<Boolean> decisionOf(MetadataDraft draft) {
     List<ApiMessageAndVersion> records = draft.records();
     return new Decision<>(records, !records.isEmpty());
   }
 
-  private Decision<Boolean> electRest(MetadataDraft draft) {
+  private Decision<Boolean> electRemaining(MetadataDraft draft) {
     boolean done = BrokerTransitions.electOn(draft, request.brokerId());
     return done
-        ? recorded(draft)
-        : Decision.first(draft.records(), later -> electRest(context.draft(later)));
+        ? decisionOf(draft)
+        : Decision.first(draft.records(), later -> electRemaining(context.draft(later)));
   }
 
   /** Unfences a fenced broker if it is ready. */
-  private void wake(MetadataDraft draft, BrokerRegistration broker) {
+  private void maybeUnfence(MetadataDraft draft, BrokerRegistration broker) {
     if (!request.wantFence()
         && !request.wantShutDown()
         && !remainingDirectories(broker).isEmpty()
@@ -131,8 +139,11 @@ final class HeartbeatDecision {
     }
   }
 
-  /** Handles an unfenced broker's request to be fenced or to shut down. Returns false if the batch is full. */
-  private boolean proceed(MetadataDraft draft, BrokerRegistration broker) {
+  /**
+   * Handles an unfenced broker's request to be fenced or to shut down. Returns false if the batch
+   * is full.
+   */
+  private boolean maybeFenceOrShutDown(MetadataDraft draft, BrokerRegistration broker) {
     if (request.wantFence() && !request.wantShutDown()) {
       LOG.info("Fencing broker {} at its own request", broker.id());
       // The request may date from before the broker was unfenced, so elections wait for its lease.
@@ -143,9 +154,9 @@ final class HeartbeatDecision {
     }
     if (!broker.inControlledShutdown()) {
       LOG.info("Broker {} has started a controlled shutdown", broker.id());
-      return BrokerTransitions.beginShutdown(draft, broker);
+      return BrokerTransitions.startControlledShutdown(draft, broker);
     }
-    if (mayStop(draft.image(), broker)) {
+    if (mayShutDown(draft.image(), broker)) {
       Probe.CONTROLLED_STOP.reached();
       LOG.info("Broker {} has no leaderships left and may shut down", broker.id());
       return BrokerTransitions.fence(draft, broker);
@@ -153,14 +164,17 @@ final class HeartbeatDecision {
     return true;
   }
 
-  /** Whether the broker leads nothing, no election is pending, and all other brokers know the new leaders. */
-  private boolean mayStop(MetadataImage image, BrokerRegistration broker) {
+  /**
+   * Whether the broker leads nothing, no election is pending, and all other brokers know the new
+   * leaders.
+   */
+  private boolean mayShutDown(MetadataImage image, BrokerRegistration broker) {
     if (context.index().leaderships(broker.id()) > 0
         || context.handovers().isWaitedFor(broker.id())
         || !context.handovers().ready().isEmpty()) {
       return false;
     }
-    return context.liveness().maySafelyStop(image, broker.id());
+    return context.liveness().isSafeToShutDown(image, broker.id());
   }
 
   private boolean loseDirectories(MetadataDraft draft, BrokerRegistration broker) {
@@ -189,7 +203,7 @@ final class HeartbeatDecision {
   }
 
   /** Builds the response from the image at the time of sending. */
-  static BrokerHeartbeatResponseData answer(
+  static BrokerHeartbeatResponseData response(
       MetadataImage image, BrokerHeartbeatRequestData request) {
     BrokerRegistration broker = registration(image, request.brokerId(), request.brokerEpoch());
     return new BrokerHeartbeatResponseData()

@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.RenewedLeadership;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,7 +19,12 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** Decides AlterPartition (KIP-497, KIP-841, KIP-903): a leader changes the ISR by compare-and-set on the leader epoch and partition epoch. ISR members must be unfenced, not in controlled shutdown, and at the broker epoch that the leader saw. Each partition succeeds or fails independently. */
+/**
+ * Decides AlterPartition (KIP-497, KIP-841, KIP-903): a leader changes the ISR by compare-and-set
+ * on the leader epoch and partition epoch. ISR members must be unfenced, not in controlled
+ * shutdown, and at the broker epoch that the leader saw. Each partition succeeds or fails
+ * independently.
+ */
 final class IsrAlteration {
   /** The broker epoch that a leader sends for a follower whose epoch it does not know. */
   private static final long ANY_EPOCH = -1;
@@ -36,7 +41,7 @@ final class IsrAlteration {
 
   static Decision<AlterPartitionResponseData> decide(
       MetadataImage image, ElectionContext context, AlterPartitionRequestData request) {
-    HeartbeatDecision.currentRun(image, request.brokerId(), request.brokerEpoch());
+    HeartbeatDecision.checkBrokerEpoch(image, request.brokerId(), request.brokerEpoch());
     MetadataDraft draft = context.draft(image);
     AlterPartitionResponseData response =
         new IsrAlteration(context, draft, request.brokerId()).alter(request);
@@ -51,7 +56,7 @@ final class IsrAlteration {
       for (AlterPartitionRequestData.PartitionData partition : topic.partitions()) {
         try {
           result.partitions().add(alter(topic.topicId(), partition));
-        } catch (Refusal e) {
+        } catch (RejectedException e) {
           result
               .partitions()
               .add(
@@ -66,34 +71,34 @@ final class IsrAlteration {
   }
 
   private AlterPartitionResponseData.PartitionData alter(
-      Uuid topicId, AlterPartitionRequestData.PartitionData asked) {
-    PartitionKey key = new PartitionKey(topicId, asked.partitionIndex());
+      Uuid topicId, AlterPartitionRequestData.PartitionData requested) {
+    PartitionKey key = new PartitionKey(topicId, requested.partitionIndex());
     PartitionRegistration state = find(key);
-    List<BrokerState> proposed = proposed(asked);
+    List<BrokerState> proposed = proposed(requested);
     List<Integer> isr = proposed.stream().map(BrokerState::brokerId).toList();
-    LeaderRecoveryState recovery = recovery(asked);
-    if (RenewedLeadership.isAskedFor(asked) && isr.isEmpty()) {
-      return withdraw(key, state, asked);
+    LeaderRecoveryState recovery = recovery(requested);
+    if (RenewedLeadership.isRequested(requested) && isr.isEmpty()) {
+      return withdraw(key, state, requested);
     }
-    checkEpochs(key, state, asked);
-    if (RenewedLeadership.isAskedFor(asked)) {
-      return renew(key, state, RenewedLeadership.isIntact(asked));
+    checkEpochs(key, state, requested);
+    if (RenewedLeadership.isRequested(requested)) {
+      return renew(key, state, RenewedLeadership.isIntact(requested));
     }
-    boolean isOld = asked.partitionEpoch() < state.partitionEpoch;
+    boolean isStale = requested.partitionEpoch() < state.partitionEpoch;
     // Do not give a leader a newer ISR until it has applied the current min ISR.
-    if (isThere(state, isr, recovery) && !(isOld && !isFloorKnown(key))) {
+    if (isAlreadyApplied(state, isr, recovery) && !(isStale && !isMinIsrApplied(key))) {
       Probe.ISR_ASKED_AGAIN.reached();
-      return answer(
+      return partitionResponse(
           key, state.leader, state.leaderEpoch, isr(state), recovery, state.partitionEpoch);
     }
-    if (isOld) {
-      throw outdated(key, state, asked);
+    if (isStale) {
+      throw outdated(key, state, requested);
     }
     checkIsr(key, state, isr, recovery);
     try {
-      checkFloorIsKnown(key);
+      checkMinIsrApplied(key);
       checkEligible(key, proposed);
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       if (!isr(state).containsAll(isr)) {
         // The leader stops waiting for the new member, so a late copy of the request must fail.
         draft.change(key).bumpPartitionEpoch();
@@ -103,53 +108,59 @@ final class IsrAlteration {
     PartitionChange change = draft.change(key);
     change.setIsr(isr, recovery);
     if (change.leader() != leaderId) {
-      throw new Refusal(Errors.NEW_LEADER_ELECTED, key + " is getting a new leader.");
+      throw new RejectedException(Errors.NEW_LEADER_ELECTED, key + " is getting a new leader.");
     }
-    int epochs = change.record(key).isPresent() ? 1 : 0;
-    int newLeaderEpoch = change.beginsEpoch() ? state.leaderEpoch + 1 : state.leaderEpoch;
-    return answer(
-        key, leaderId, newLeaderEpoch, change.isr(), recovery, state.partitionEpoch + epochs);
+    int epochBump = change.record(key).isPresent() ? 1 : 0;
+    int newLeaderEpoch = change.startsEpoch() ? state.leaderEpoch + 1 : state.leaderEpoch;
+    return partitionResponse(
+        key, leaderId, newLeaderEpoch, change.isr(), recovery, state.partitionEpoch + epochBump);
   }
 
-  /** Handles any replica's report that it has lost its records. The partition epoch must be current. */
+  /**
+   * Handles any replica's report that it has lost its records. The partition epoch must be current.
+   */
   private AlterPartitionResponseData.PartitionData withdraw(
       PartitionKey key,
       PartitionRegistration state,
-      AlterPartitionRequestData.PartitionData asked) {
-    if (asked.partitionEpoch() != state.partitionEpoch) {
-      throw outdated(key, state, asked);
+      AlterPartitionRequestData.PartitionData requested) {
+    if (requested.partitionEpoch() != state.partitionEpoch) {
+      throw outdated(key, state, requested);
     }
     PartitionChange change = draft.change(key);
     if (state.leader == leaderId) {
-      if (RenewedLeadership.isIntact(asked) && change.needsLeadersVote()) {
-        throw new Refusal(
+      if (RenewedLeadership.isIntact(requested) && change.needsLeadersVote()) {
+        throw new RejectedException(
             Errors.OPERATION_NOT_ATTEMPTED,
             "%s could elect nobody without the vote of broker %d.".formatted(key, leaderId));
       }
-      change.excludeFromElection(RenewedLeadership.isolatedPeers(asked));
+      change.excludeFromElection(RenewedLeadership.isolatedPeers(requested));
     }
     if (!change.withdraw(leaderId)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "No other replica of %s may lead.".formatted(key));
     }
-    if (asked.leaderEpoch() == state.leaderEpoch) {
+    if (requested.leaderEpoch() == state.leaderEpoch) {
       // The replica has fetched in this epoch, so the leader must discard its recorded offset.
       change.renewEpoch();
     }
     return outcome(key, state, change);
   }
 
-  private static Refusal outdated(
+  private static RejectedException outdated(
       PartitionKey key,
       PartitionRegistration state,
-      AlterPartitionRequestData.PartitionData asked) {
-    return new Refusal(
+      AlterPartitionRequestData.PartitionData requested) {
+    return new RejectedException(
         Errors.INVALID_UPDATE_VERSION,
         "%s has partition epoch %d, not %d."
-            .formatted(key, state.partitionEpoch, asked.partitionEpoch()));
+            .formatted(key, state.partitionEpoch, requested.partitionEpoch()));
   }
 
-  /** Handles a leader whose log was closed and reopened. If the log may lack unsynced records, a complete replica takes over. If the log is intact or there is no such replica, the leader continues in a new epoch. */
+  /**
+   * Handles a leader whose log was closed and reopened. If the log may lack unsynced records, a
+   * complete replica takes over. If the log is intact or there is no such replica, the leader
+   * continues in a new epoch.
+   */
   private AlterPartitionResponseData.PartitionData renew(
       PartitionKey key, PartitionRegistration state, boolean isIntact) {
     PartitionChange change = draft.change(key);
@@ -163,45 +174,47 @@ final class IsrAlteration {
 
   private static AlterPartitionResponseData.PartitionData outcome(
       PartitionKey key, PartitionRegistration state, PartitionChange change) {
-    int epochs = change.record(key).isPresent() ? 1 : 0;
-    return answer(
+    int epochBump = change.record(key).isPresent() ? 1 : 0;
+    return partitionResponse(
         key,
         change.leader(),
-        state.leaderEpoch + (change.beginsEpoch() ? 1 : 0),
+        state.leaderEpoch + (change.startsEpoch() ? 1 : 0),
         change.isr(),
         state.leaderRecoveryState,
-        state.partitionEpoch + epochs);
+        state.partitionEpoch + epochBump);
   }
 
   private PartitionRegistration find(PartitionKey key) {
     TopicImage topic = draft.image().topics().getTopic(key.topicId());
     if (topic == null) {
-      throw new Refusal(Errors.UNKNOWN_TOPIC_ID, "There is no topic with id " + key.topicId());
+      throw new RejectedException(
+          Errors.UNKNOWN_TOPIC_ID, "There is no topic with id " + key.topicId());
     }
     PartitionRegistration state = topic.partitions().get(key.partition());
     if (state == null) {
-      throw new Refusal(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no partition " + key);
+      throw new RejectedException(
+          Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no partition " + key);
     }
     return state;
   }
 
   /** The older request version has only broker ids. */
-  private static List<BrokerState> proposed(AlterPartitionRequestData.PartitionData asked) {
-    List<BrokerState> states = new ArrayList<>(asked.newIsrWithEpochs());
+  private static List<BrokerState> proposed(AlterPartitionRequestData.PartitionData requested) {
+    List<BrokerState> states = new ArrayList<>(requested.newIsrWithEpochs());
     if (states.isEmpty()) {
-      for (int id : asked.newIsr()) {
+      for (int id : requested.newIsr()) {
         states.add(new BrokerState().setBrokerId(id).setBrokerEpoch(ANY_EPOCH));
       }
     }
     return states;
   }
 
-  private static LeaderRecoveryState recovery(AlterPartitionRequestData.PartitionData asked) {
+  private static LeaderRecoveryState recovery(AlterPartitionRequestData.PartitionData requested) {
     try {
-      return LeaderRecoveryState.of(asked.leaderRecoveryState());
+      return LeaderRecoveryState.of(requested.leaderRecoveryState());
     } catch (IllegalArgumentException e) {
-      throw new Refusal(
-          Errors.INVALID_REQUEST, "Unknown recovery state " + asked.leaderRecoveryState());
+      throw new RejectedException(
+          Errors.INVALID_REQUEST, "Unknown recovery state " + requested.leaderRecoveryState());
     }
   }
 
@@ -209,32 +222,34 @@ final class IsrAlteration {
   private void checkEpochs(
       PartitionKey key,
       PartitionRegistration state,
-      AlterPartitionRequestData.PartitionData asked) {
-    if (asked.leaderEpoch() > state.leaderEpoch || asked.partitionEpoch() > state.partitionEpoch) {
-      throw new Refusal(
+      AlterPartitionRequestData.PartitionData requested) {
+    if (requested.leaderEpoch() > state.leaderEpoch
+        || requested.partitionEpoch() > state.partitionEpoch) {
+      throw new RejectedException(
           Errors.NOT_CONTROLLER,
           "%s has leader epoch %d and partition epoch %d on this controller, but the request has %d and %d."
               .formatted(
                   key,
                   state.leaderEpoch,
                   state.partitionEpoch,
-                  asked.leaderEpoch(),
-                  asked.partitionEpoch()));
+                  requested.leaderEpoch(),
+                  requested.partitionEpoch()));
     }
-    if (asked.leaderEpoch() < state.leaderEpoch) {
-      throw new Refusal(
+    if (requested.leaderEpoch() < state.leaderEpoch) {
+      throw new RejectedException(
           Errors.FENCED_LEADER_EPOCH,
-          "%s has leader epoch %d, not %d.".formatted(key, state.leaderEpoch, asked.leaderEpoch()));
+          "%s has leader epoch %d, not %d."
+              .formatted(key, state.leaderEpoch, requested.leaderEpoch()));
     }
     if (state.leader != leaderId) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "%s is led by broker %d, not %d.".formatted(key, state.leader, leaderId));
     }
   }
 
   /** Detects a retry after a lost response (KAFKA-14144). */
-  private static boolean isThere(
+  private static boolean isAlreadyApplied(
       PartitionRegistration state, List<Integer> isr, LeaderRecoveryState recovery) {
     return state.leaderRecoveryState == recovery
         && isr.size() == state.isr.length
@@ -250,36 +265,36 @@ final class IsrAlteration {
     if (isr.isEmpty()
         || distinct.size() != isr.size()
         || !Replicas.toSet(state.replicas).containsAll(distinct)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "%s cannot have the ISR %s: its replicas are %s."
               .formatted(key, isr, Replicas.toList(state.replicas)));
     }
     if (!isr.contains(leaderId)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "The leader %d of %s is not in %s.".formatted(leaderId, key, isr));
     }
     if (recovery == LeaderRecoveryState.RECOVERING
         && (isr.size() > 1 || state.leaderRecoveryState == LeaderRecoveryState.RECOVERED)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST, key + " cannot have a recovering leader with the ISR " + isr);
     }
   }
 
   /** See {@link MinIsrChanges}. A rejected leader keeps its current ISR and may retry. */
-  private void checkFloorIsKnown(PartitionKey key) {
-    if (!isFloorKnown(key)) {
-      throw new Refusal(
+  private void checkMinIsrApplied(PartitionKey key) {
+    if (!isMinIsrApplied(key)) {
+      throw new RejectedException(
           Errors.OPERATION_NOT_ATTEMPTED,
           "Broker %d must first apply the metadata that may have changed min.insync.replicas of %s."
               .formatted(leaderId, key));
     }
   }
 
-  private boolean isFloorKnown(PartitionKey key) {
+  private boolean isMinIsrApplied(PartitionKey key) {
     TopicImage topic = draft.image().topics().getTopic(key.topicId());
-    long needed = topic == null ? 0 : context.floors().neededOffset(topic.name());
+    long needed = topic == null ? 0 : context.minIsrChanges().neededOffset(topic.name());
     return context.liveness().appliedOffset(leaderId) >= needed;
   }
 
@@ -292,7 +307,7 @@ final class IsrAlteration {
               && !broker.inControlledShutdown()
               && (member.brokerEpoch() == ANY_EPOCH || member.brokerEpoch() == broker.epoch());
       if (!isEligible) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INELIGIBLE_REPLICA,
             "Broker %d may not be in the ISR of %s: it is fenced, is shutting down, or has registered again."
                 .formatted(member.brokerId(), key));
@@ -304,7 +319,7 @@ final class IsrAlteration {
     return Replicas.toList(state.isr);
   }
 
-  private static AlterPartitionResponseData.PartitionData answer(
+  private static AlterPartitionResponseData.PartitionData partitionResponse(
       PartitionKey key,
       int leader,
       int leaderEpoch,

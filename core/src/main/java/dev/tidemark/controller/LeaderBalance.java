@@ -1,14 +1,17 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.Reply;
 import java.util.List;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Periodically moves leadership back to the preferred replicas (auto.leader.rebalance.enable). Sets a timer only while some partition has another leader. */
+/**
+ * Periodically moves leadership back to the preferred replicas (auto.leader.rebalance.enable). Sets
+ * a timer only while some partition has another leader.
+ */
 final class LeaderBalance {
   /** The most partitions moved per interval. */
   static final int MAX_MOVES = 1_000;
@@ -17,27 +20,27 @@ final class LeaderBalance {
 
   private final DecisionLoop loop;
   private final ElectionContext context;
-  private final BrokerControlSettings settings;
+  private final BrokerControlConfig config;
   private final Timers timers;
-  private boolean isSet;
+  private boolean isScheduled;
 
   LeaderBalance(
-      DecisionLoop loop, ElectionContext context, BrokerControlSettings settings, Timers timers) {
+      DecisionLoop loop, ElectionContext context, BrokerControlConfig config, Timers timers) {
     this.loop = loop;
     this.context = context;
-    this.settings = settings;
+    this.config = config;
     this.timers = timers;
   }
 
   void onCommitted() {
-    if (settings.autoRebalance() && !isSet && !context.index().notPreferred().isEmpty()) {
-      isSet = true;
-      timers.schedule(settings.rebalanceIntervalMs(), this::balance);
+    if (config.autoRebalance() && !isScheduled && !context.index().notPreferred().isEmpty()) {
+      isScheduled = true;
+      timers.schedule(config.rebalanceIntervalMs(), this::balance);
     }
   }
 
   private void balance() {
-    isSet = false;
+    isScheduled = false;
     if (loop.isActive()) {
       loop.decide(
           this::decide,
@@ -45,7 +48,9 @@ final class LeaderBalance {
             @Override
             public void succeed(Integer moves) {
               if (moves > 0) {
-                LOG.info("Moved the leadership of {} partitions back to their preferred replicas", moves);
+                LOG.info(
+                    "Moved the leadership of {} partitions back to their preferred replicas",
+                    moves);
               }
             }
 

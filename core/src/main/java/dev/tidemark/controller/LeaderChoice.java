@@ -6,12 +6,14 @@ import java.util.function.IntPredicate;
 import org.apache.kafka.metadata.LeaderConstants;
 
 /**
- * The leader chosen for a partition. In order of preference: an ISR member; an ELR member (KIP-966); if both sets are empty, the replica whose log covers all others; and, if unclean elections are allowed, the best active replica.
+ * The leader chosen for a partition. In order of preference: an ISR member; an ELR member
+ * (KIP-966); if both sets are empty, the replica whose log covers all others; and, if unclean
+ * elections are allowed, the best active replica.
  *
  * @param isUnclean whether acknowledged records may be lost with this leader
  */
 record LeaderChoice(int leader, boolean isUnclean) {
-  static final LeaderChoice NOBODY = new LeaderChoice(LeaderConstants.NO_LEADER, false);
+  static final LeaderChoice NONE = new LeaderChoice(LeaderConstants.NO_LEADER, false);
 
   /** {@code isActive} tests whether a replica can lead now. */
   static LeaderChoice of(
@@ -47,6 +49,6 @@ record LeaderChoice(int leader, boolean isUnclean) {
         }
       }
     }
-    return NOBODY;
+    return NONE;
   }
 }

@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.ElectionTargetField;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +21,12 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Decides ElectLeaders (KIP-460). A preferred election moves leadership to the preferred replica. An unclean election picks a replica that may lack records, if no eligible one is available. While the old leader may still serve, the partition stays leaderless, and the requested election takes place once that leader has stopped. */
+/**
+ * Decides ElectLeaders (KIP-460). A preferred election moves leadership to the preferred replica.
+ * An unclean election picks a replica that may lack records, if no eligible one is available. While
+ * the old leader may still serve, the partition stays leaderless, and the requested election takes
+ * place once that leader has stopped.
+ */
 final class LeaderElection {
   private final ElectionContext context;
   private final ElectionType type;
@@ -29,23 +34,27 @@ final class LeaderElection {
   /** The only candidate of an unclean election; negative for any. */
   private final int target;
 
-  private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+  private final ArrayDeque<PendingElection> pending = new ArrayDeque<>();
   private final ElectLeadersResponseData response = new ElectLeadersResponseData();
 
   private final Map<PartitionKey, PartitionResult> moving = new TreeMap<>();
 
   /**
- * The result of the elections.
- *
- * @param moving the partitions that wait for their old leader to stop, with their entries in the response
- */
+   * The result of the elections.
+   *
+   * @param moving the partitions that wait for their old leader to stop, with their entries in the
+   *     response
+   */
   record Outcome(
       ElectionType type,
       ElectLeadersResponseData response,
       Map<PartitionKey, PartitionResult> moving) {}
 
-  /** A partition to elect. If {@code isNamed}, the request names it, so the response always includes it. */
-  private record Asked(ReplicaElectionResult result, int partition, boolean isWanted) {}
+  /**
+   * A partition to elect. If {@code isNamed}, the request names it, so the response always includes
+   * it.
+   */
+  private record PendingElection(ReplicaElectionResult result, int partition, boolean isNamed) {}
 
   private LeaderElection(ElectionContext context, ElectionType type, int target) {
     this.target = target;
@@ -58,10 +67,10 @@ final class LeaderElection {
     LeaderElection election =
         new LeaderElection(context, type(request.electionType()), ElectionTargetField.get(request));
     if (request.topicPartitions() == null) {
-      election.askAll(image);
+      election.enqueueAll(image);
     } else {
       for (TopicPartitions topic : request.topicPartitions()) {
-        election.ask(topic.topic(), topic.partitions(), true);
+        election.enqueue(topic.topic(), topic.partitions(), true);
       }
     }
     return election.elect(image);
@@ -76,8 +85,11 @@ final class LeaderElection {
     }
   }
 
-  /** Adds all partitions. As in Kafka, the response omits those that need no election, but not their topics. */
-  private void askAll(MetadataImage image) {
+  /**
+   * Adds all partitions. As in Kafka, the response omits those that need no election, but not their
+   * topics.
+   */
+  private void enqueueAll(MetadataImage image) {
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
       List<Integer> needed = new ArrayList<>();
       topic
@@ -89,7 +101,7 @@ final class LeaderElection {
                 }
               });
       Collections.sort(needed);
-      ask(topic.name(), needed, false);
+      enqueue(topic.name(), needed, false);
     }
   }
 
@@ -99,30 +111,30 @@ final class LeaderElection {
         : partition.hasLeader());
   }
 
-  private void ask(String topic, Iterable<Integer> partitions, boolean isWanted) {
+  private void enqueue(String topic, Iterable<Integer> partitions, boolean isNamed) {
     ReplicaElectionResult result = new ReplicaElectionResult().setTopic(topic);
     response.replicaElectionResults().add(result);
-    partitions.forEach(partition -> asked.add(new Asked(result, partition, isWanted)));
+    partitions.forEach(partition -> pending.add(new PendingElection(result, partition, isNamed)));
   }
 
   private Decision<Outcome> elect(MetadataImage image) {
     MetadataDraft draft = context.draft(image);
-    while (!asked.isEmpty()) {
+    while (!pending.isEmpty()) {
       if (draft.isFull()) {
         return Decision.first(draft.records(), this::elect);
       }
-      Asked one = asked.remove();
+      PendingElection next = pending.remove();
       PartitionResult result =
-          new PartitionResult().setPartitionId(one.partition).setErrorMessage(null);
+          new PartitionResult().setPartitionId(next.partition).setErrorMessage(null);
       try {
-        elect(draft, one.result.topic(), result);
-      } catch (Refusal e) {
-        if (e.error() == Errors.ELECTION_NOT_NEEDED && !one.isWanted) {
+        elect(draft, next.result.topic(), result);
+      } catch (RejectedException e) {
+        if (e.error() == Errors.ELECTION_NOT_NEEDED && !next.isNamed) {
           continue; // no longer, after an earlier batch of this request
         }
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
-      one.result.partitionResult().add(result);
+      next.result.partitionResult().add(result);
     }
     return draft.decision(new Outcome(type, response, moving));
   }
@@ -132,13 +144,13 @@ final class LeaderElection {
     TopicImage topic = draft.image().topics().getTopic(topicName);
     PartitionRegistration found = topic == null ? null : topic.partitions().get(partition);
     if (topic == null || found == null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
           "There is no partition %s-%d.".formatted(topicName, partition));
     }
     boolean preferred = type == ElectionType.PREFERRED;
     if (!isNeeded(found)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.ELECTION_NOT_NEEDED,
           "Broker %d already leads %s-%d.".formatted(found.leader, topicName, partition));
     }
@@ -149,32 +161,32 @@ final class LeaderElection {
       return;
     }
     if (!(preferred ? change.electPreferred() : change.electUncleanly())) {
-      throw new Refusal(
+      throw new RejectedException(
           preferred ? Errors.PREFERRED_LEADER_NOT_AVAILABLE : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
           "%s-%d: %s"
               .formatted(
                   topicName,
                   partition,
-                  preferred ? whyNotPreferred(draft, change) : whyNobody(change)));
+                  preferred ? notPreferredReason(draft, change) : noCandidateReason(change)));
     }
     if (!change.hasLeader()) {
       moving.put(key, result);
       if (!preferred) {
-        context.handovers().wishUnclean(key);
+        context.handovers().requestUnclean(key);
       }
     }
   }
 
   private void electTarget(PartitionChange change) {
     if (!change.electUncleanly(target)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
           "Broker %d has no usable replica, or the old leader has not stopped yet. Retry, or choose another broker."
               .formatted(target));
     }
   }
 
-  private static String whyNobody(PartitionChange change) {
+  private static String noCandidateReason(PartitionChange change) {
     if (change.replicas().stream().anyMatch(change::isActive)) {
       return "no running broker has a usable log (%s). Start or repair one"
           .formatted(change.logs().describe());
@@ -183,9 +195,9 @@ final class LeaderElection {
         .formatted(change.replicas());
   }
 
-  private static String whyNotPreferred(MetadataDraft draft, PartitionChange change) {
+  private static String notPreferredReason(MetadataDraft draft, PartitionChange change) {
     if (change.isr().isEmpty() || change.awaitsReports()) {
-      return ElectionAlarms.whyOffline(change);
+      return ElectionAlarms.offlineReason(change);
     }
     int preferred = change.replicas().get(0);
     if (change.isActive(preferred)) {

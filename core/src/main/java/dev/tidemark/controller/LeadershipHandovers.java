@@ -19,9 +19,14 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
 /**
- * Tracks the partitions whose old leader may still serve. No new leader is elected until the old one has acknowledged the metadata that removed it, its lease has expired, or it is proven to have stopped. So a partition never has two serving leaders.
+ * Tracks the partitions whose old leader may still serve. No new leader is elected until the old
+ * one has acknowledged the metadata that removed it, its lease has expired, or it is proven to have
+ * stopped. So a partition never has two serving leaders.
  *
- * <p>Every partition that loses its leader is added automatically; callers with proof that a broker has stopped call {@link #onStopped}. A new active controller waits for the last known leader. If the metadata names none, it waits for all brokers, since the old leader may have been reassigned away.
+ * <p>Every partition that loses its leader is added automatically; callers with proof that a broker
+ * has stopped call {@link #onStopped}. A new active controller waits for the last known leader. If
+ * the metadata names none, it waits for all brokers, since the old leader may have been reassigned
+ * away.
  */
 final class LeadershipHandovers {
   private final Map<PartitionKey, Set<Integer>> waits = new HashMap<>();
@@ -32,9 +37,12 @@ final class LeadershipHandovers {
   private final NavigableSet<PartitionKey> ready = new TreeSet<>();
 
   /** The waiting partitions for which an unclean election was requested. */
-  private final Set<PartitionKey> uncleanWishes = new HashSet<>();
+  private final Set<PartitionKey> uncleanRequests = new HashSet<>();
 
-  /** Whether the election must still wait. {@code stopped} are brokers known to have stopped serving. */
+  /**
+   * Whether the election must still wait. {@code stopped} are brokers known to have stopped
+   * serving.
+   */
   boolean isHeld(PartitionKey key, Set<Integer> stopped) {
     Set<Integer> waited = waits.get(key);
     return waited != null && !stopped.containsAll(waited);
@@ -49,26 +57,31 @@ final class LeadershipHandovers {
     return byBroker.containsKey(brokerId);
   }
 
-  /** The partitions whose possible old leaders have all stopped, and that are ready for an election. */
+  /**
+   * The partitions whose possible old leaders have all stopped, and that are ready for an election.
+   */
   NavigableSet<PartitionKey> ready() {
     return ready;
   }
 
   /** Requests an unclean election for the end of the partition's current wait. */
-  void wishUnclean(PartitionKey key) {
+  void requestUnclean(PartitionKey key) {
     if (waits.containsKey(key)) {
-      uncleanWishes.add(key);
+      uncleanRequests.add(key);
     }
   }
 
-  boolean isUncleanWished(PartitionKey key) {
-    return uncleanWishes.contains(key);
+  boolean isUncleanRequested(PartitionKey key) {
+    return uncleanRequests.contains(key);
   }
 
-  /** Ends a handover whose election found no candidate. The next replica to return triggers another election. */
-  void onNobodyElected(PartitionKey key) {
+  /**
+   * Ends a handover whose election found no candidate. The next replica to return triggers another
+   * election.
+   */
+  void onNoCandidate(PartitionKey key) {
     ready.remove(key);
-    uncleanWishes.remove(key);
+    uncleanRequests.remove(key);
   }
 
   /** Rebuilds the waits when this node becomes the active controller. */
@@ -76,7 +89,7 @@ final class LeadershipHandovers {
     waits.clear();
     byBroker.clear();
     ready.clear();
-    uncleanWishes.clear();
+    uncleanRequests.clear();
     long offset = image.provenance().lastContainedOffset();
     for (PartitionKey key : leaderless) {
       TopicImage topic = image.topics().getTopic(key.topicId());
@@ -105,7 +118,9 @@ final class LeadershipHandovers {
         });
   }
 
-  /** Releases the waits that the broker has satisfied by applying the metadata up to {@code offset}. */
+  /**
+   * Releases the waits that the broker has satisfied by applying the metadata up to {@code offset}.
+   */
   void onAcknowledged(int brokerId, long offset) {
     Map<PartitionKey, Long> keys = byBroker.get(brokerId);
     while (keys != null && !keys.isEmpty()) {
@@ -139,7 +154,7 @@ final class LeadershipHandovers {
 
   private void forget(PartitionKey key) {
     ready.remove(key);
-    uncleanWishes.remove(key);
+    uncleanRequests.remove(key);
     Set<Integer> waited = waits.remove(key);
     if (waited != null) {
       waited.forEach(broker -> dropFromBroker(key, broker));

@@ -14,14 +14,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the reported logs of a partition that has no in-sync or eligible replica to elect.
  *
- * <p>Usually each log is a prefix of the longest. If two logs diverge, the higher epoch alone does not decide: a leader can commit records of an older epoch without appending any of its own. A branch wins only if there is evidence that it was the live branch, and none for the other. See docs/decisions/0021-elections-compare-logs.md.
+ * <p>Usually each log is a prefix of the longest. If two logs diverge, the higher epoch alone does
+ * not decide: a leader can commit records of an older epoch without appending any of its own. A
+ * branch wins only if there is evidence that it was the live branch, and none for the other. See
+ * docs/decisions/0021-elections-compare-logs.md.
  */
 final class LogComparison {
   private final List<Integer> replicas;
   private final List<Integer> lastLeader;
   private final Map<Integer, ReplicaReport> reports = new LinkedHashMap<>();
 
-  /** {@code lastLeader} is empty if unknown; {@code reportOf} returns null for a replica that has not reported. */
+  /**
+   * {@code lastLeader} is empty if unknown; {@code reportOf} returns null for a replica that has
+   * not reported.
+   */
   LogComparison(
       List<Integer> replicas,
       List<Integer> lastLeader,

@@ -22,14 +22,18 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
-/** The committed metadata plus the changes of the decision in progress, so that each step of a decision sees the earlier steps (KAFKA-13173: brokers whose sessions expire together are fenced one after the other). */
+/**
+ * The committed metadata plus the changes of the decision in progress, so that each step of a
+ * decision sees the earlier steps (KAFKA-13173: brokers whose sessions expire together are fenced
+ * one after the other).
+ */
 final class MetadataDraft {
   /** The most partitions that one batch changes; well below the batch size limit. */
   static final int MAX_CHANGES = 10_000;
 
   private final MetadataImage image;
   private final ElectionContext context;
-  private final boolean keepsEligible;
+  private final boolean isElrEnabled;
   private final List<ApiMessageAndVersion> records = new ArrayList<>();
   private final Map<Integer, Optional<BrokerRegistration>> brokers = new HashMap<>();
   private final Set<Integer> stopped = new HashSet<>();
@@ -42,7 +46,7 @@ final class MetadataDraft {
   MetadataDraft(MetadataImage image, ElectionContext context) {
     this.image = image;
     this.context = context;
-    this.keepsEligible = PartitionPolicy.keepsEligible(image);
+    this.isElrEnabled = PartitionPolicy.isElrEnabled(image);
   }
 
   MetadataImage image() {
@@ -53,8 +57,8 @@ final class MetadataDraft {
     return context.index();
   }
 
-  boolean keepsEligible() {
-    return keepsEligible;
+  boolean isElrEnabled() {
+    return isElrEnabled;
   }
 
   MetadataVersion version() {
@@ -86,7 +90,7 @@ final class MetadataDraft {
   }
 
   /** Records that the broker is proven to have stopped serving. */
-  void noteStopped(int brokerId) {
+  void markStopped(int brokerId) {
     stopped.add(brokerId);
   }
 
@@ -245,8 +249,8 @@ final class MetadataDraft {
     }
 
     @Override
-    public boolean keepsEligible() {
-      return keepsEligible;
+    public boolean isElrEnabled() {
+      return isElrEnabled;
     }
 
     @Override

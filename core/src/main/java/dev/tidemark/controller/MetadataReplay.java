@@ -13,7 +13,11 @@ import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.metadata.ScramCredentialData;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Replays records into a delta, working around two bugs of Kafka's deltas. A delta that spans many batches keeps the configs of a topic that was both configured and removed within it, so a new topic of the same name would inherit them. This class removes the configs before the topic. */
+/**
+ * Replays records into a delta, working around two bugs of Kafka's deltas. A delta that spans many
+ * batches keeps the configs of a topic that was both configured and removed within it, so a new
+ * topic of the same name would inherit them. This class removes the configs before the topic.
+ */
 final class MetadataReplay {
   private MetadataReplay() {}
 
@@ -26,7 +30,11 @@ final class MetadataReplay {
     }
   }
 
-  /** Orders SCRAM additions before removals; call before applying a delta. Kafka's delta drops a mechanism as soon as a removal leaves it without users, and loses every user that is added afterwards. */
+  /**
+   * Orders SCRAM additions before removals; call before applying a delta. Kafka's delta drops a
+   * mechanism as soon as a removal leaves it without users, and loses every user that is added
+   * afterwards.
+   */
   static void orderScramChanges(MetadataDelta delta) {
     ScramDelta scram = delta.scramDelta();
     if (scram != null) {

@@ -11,17 +11,25 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the metadata offset of the last change of min.insync.replicas. The ELR (KIP-966) is derived from the ISR and the min ISR. A leader that took a new ISR from an AlterPartition response while still using the old min ISR could acknowledge records that ELR members lack. So a leader may not change an ISR until it has applied the last change. */
+/**
+ * Tracks the metadata offset of the last change of min.insync.replicas. The ELR (KIP-966) is
+ * derived from the ISR and the min ISR. A leader that took a new ISR from an AlterPartition
+ * response while still using the old min ISR could acknowledge records that ELR members lack. So a
+ * leader may not change an ISR until it has applied the last change.
+ */
 final class MinIsrChanges {
   private static final String KEY = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 
   private final Map<String, Long> topics = new HashMap<>();
-  private long everywhere;
+  private long clusterOffset;
 
-  /** A new active controller does not know the earlier changes, so it assumes one at the end of the log. */
+  /**
+   * A new active controller does not know the earlier changes, so it assumes one at the end of the
+   * log.
+   */
   void onActive(MetadataImage image) {
     topics.clear();
-    everywhere = image.provenance().lastContainedOffset();
+    clusterOffset = image.provenance().lastContainedOffset();
   }
 
   void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
@@ -38,19 +46,19 @@ final class MinIsrChanges {
     }
     long offset = image.provenance().lastContainedOffset();
     for (ConfigResource resource : delta.configsDelta().changes().keySet()) {
-      if (!changes(delta, image, resource)) {
+      if (!changesMinIsr(delta, image, resource)) {
         continue;
       }
       if (resource.type() == ConfigResource.Type.TOPIC) {
         topics.put(resource.name(), offset);
       } else {
-        everywhere = offset;
+        clusterOffset = offset;
       }
     }
   }
 
   /** A new topic does not count: its leader receives the topic and its configs together. */
-  private static boolean changes(
+  private static boolean changesMinIsr(
       MetadataDelta delta, MetadataImage image, ConfigResource resource) {
     boolean isNew =
         resource.type() == ConfigResource.Type.TOPIC
@@ -67,6 +75,6 @@ final class MinIsrChanges {
 
   /** The metadata offset that a leader of the topic must have applied. */
   long neededOffset(String topic) {
-    return Math.max(everywhere, topics.getOrDefault(topic, everywhere));
+    return Math.max(clusterOffset, topics.getOrDefault(topic, clusterOffset));
   }
 }

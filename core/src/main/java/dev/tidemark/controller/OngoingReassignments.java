@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class OngoingReassignments {
   private OngoingReassignments() {}
 
-  /** Lists the requested partitions, or all. Omits those that do not exist or are not being reassigned. */
+  /**
+   * Lists the requested partitions, or all. Omits those that do not exist or are not being
+   * reassigned.
+   */
   public static ListPartitionReassignmentsResponseData list(
       MetadataImage image, ListPartitionReassignmentsRequestData request) {
     ListPartitionReassignmentsResponseData response =
@@ -28,8 +31,8 @@ public final class OngoingReassignments {
         addTopic(response, topic, List.copyOf(new TreeSet<>(topic.partitions().keySet())));
       }
     } else {
-      for (ListPartitionReassignmentsTopics asked : request.topics()) {
-        addTopic(response, image.topics().getTopic(asked.name()), asked.partitionIndexes());
+      for (ListPartitionReassignmentsTopics requested : request.topics()) {
+        addTopic(response, image.topics().getTopic(requested.name()), requested.partitionIndexes());
       }
     }
     return response;

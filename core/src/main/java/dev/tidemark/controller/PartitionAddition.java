@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,27 +29,27 @@ final class PartitionAddition {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     CreatePartitionsResponseData response = new CreatePartitionsResponseData();
     Set<String> seen = new HashSet<>();
-    Set<String> twice = new HashSet<>();
-    request.topics().forEach(topic -> noteTwice(topic.name(), seen, twice));
+    Set<String> duplicates = new HashSet<>();
+    request.topics().forEach(topic -> markSeen(topic.name(), seen, duplicates));
     boolean tooMany = additional(image, request) > TopicCreation.MAX_PARTITIONS_PER_REQUEST;
-    Set<String> answered = new HashSet<>();
+    Set<String> handled = new HashSet<>();
     for (CreatePartitionsTopic topic : request.topics()) {
-      if (!answered.add(topic.name())) {
+      if (!handled.add(topic.name())) {
         continue;
       }
       CreatePartitionsTopicResult result = new CreatePartitionsTopicResult().setName(topic.name());
       try {
-        if (twice.contains(topic.name())) {
-          throw new Refusal(Errors.INVALID_REQUEST, "Duplicate topic name.");
+        if (duplicates.contains(topic.name())) {
+          throw new RejectedException(Errors.INVALID_REQUEST, "Duplicate topic name.");
         }
         if (tooMany) {
-          throw new Refusal(
+          throw new RejectedException(
               Errors.POLICY_VIOLATION,
               "A request may add up to %d partitions; send several requests."
                   .formatted(TopicCreation.MAX_PARTITIONS_PER_REQUEST));
         }
         records.addAll(add(image, topic));
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
       response.results().add(result);
@@ -60,37 +60,37 @@ final class PartitionAddition {
   /** The partitions that the whole request would add. */
   private static long additional(MetadataImage image, CreatePartitionsRequestData request) {
     long sum = 0;
-    for (CreatePartitionsTopic asked : request.topics()) {
-      TopicImage topic = image.topics().getTopic(asked.name());
+    for (CreatePartitionsTopic requested : request.topics()) {
+      TopicImage topic = image.topics().getTopic(requested.name());
       if (topic != null) {
-        sum += Math.max(0, asked.count() - topic.partitions().size());
+        sum += Math.max(0, requested.count() - topic.partitions().size());
       }
     }
     return sum;
   }
 
-  private static void noteTwice(String name, Set<String> seen, Set<String> twice) {
+  private static void markSeen(String name, Set<String> seen, Set<String> duplicates) {
     if (!seen.add(name)) {
-      twice.add(name);
+      duplicates.add(name);
     }
   }
 
-  private List<ApiMessageAndVersion> add(MetadataImage image, CreatePartitionsTopic asked) {
-    TopicImage topic = image.topics().getTopic(asked.name());
+  private List<ApiMessageAndVersion> add(MetadataImage image, CreatePartitionsTopic requested) {
+    TopicImage topic = image.topics().getTopic(requested.name());
     if (topic == null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
-          "There is no topic with the name '" + asked.name() + "'.");
+          "There is no topic with the name '" + requested.name() + "'.");
     }
     int present = topic.partitions().size();
-    int additional = asked.count() - present;
+    int additional = requested.count() - present;
     if (additional <= 0) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_PARTITIONS,
           "Topic '%s' has %d partitions, so it cannot be set to %d: the count can only grow."
-              .formatted(asked.name(), present, asked.count()));
+              .formatted(requested.name(), present, requested.count()));
     }
-    List<List<Integer>> replicas = replicas(image, topic, asked, additional);
+    List<List<Integer>> replicas = replicas(image, topic, requested, additional);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     for (int i = 0; i < additional; i++) {
       records.add(placement.partitionRecord(image, topic.id(), present + i, replicas.get(i)));
@@ -99,23 +99,23 @@ final class PartitionAddition {
   }
 
   private List<List<Integer>> replicas(
-      MetadataImage image, TopicImage topic, CreatePartitionsTopic asked, int additional) {
+      MetadataImage image, TopicImage topic, CreatePartitionsTopic requested, int additional) {
     int present = topic.partitions().size();
     int factor = topic.partitions().values().iterator().next().replicas.length;
-    if (asked.assignments() == null) {
+    if (requested.assignments() == null) {
       return placement.place(image, present, additional, factor);
     }
-    if (asked.assignments().size() != additional) {
-      throw new Refusal(
+    if (requested.assignments().size() != additional) {
+      throw new RejectedException(
           Errors.INVALID_REPLICA_ASSIGNMENT,
           "%d partitions are to be added, but %d assignments were given."
-              .formatted(additional, asked.assignments().size()));
+              .formatted(additional, requested.assignments().size()));
     }
     List<List<Integer>> replicas = new ArrayList<>();
-    for (CreatePartitionsAssignment assignment : asked.assignments()) {
+    for (CreatePartitionsAssignment assignment : requested.assignments()) {
       TopicPlacement.check(image, present + replicas.size(), assignment.brokerIds());
       if (assignment.brokerIds().size() != factor) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "Partition %d is given %d replicas, but the topic has %d."
                 .formatted(present + replicas.size(), assignment.brokerIds().size(), factor));

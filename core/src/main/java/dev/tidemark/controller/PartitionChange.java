@@ -18,12 +18,17 @@ import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the change that one decision makes to a partition. All steps result in one record, with one new partition epoch and at most one new leader epoch.
+ * Builds the change that one decision makes to a partition. All steps result in one record, with
+ * one new partition epoch and at most one new leader epoch.
  *
- * <p>Two rules hold for any sequence of steps. First, a leader that may still serve is never replaced directly: the partition becomes leaderless, and the next leader is elected once the old one is known to have stopped. Second, a replica that leaves an ISR below the min ISR joins the ELR (KIP-966), because the high watermark cannot advance without it; a replica that shut down uncleanly does not.
+ * <p>Two rules hold for any sequence of steps. First, a leader that may still serve is never
+ * replaced directly: the partition becomes leaderless, and the next leader is elected once the old
+ * one is known to have stopped. Second, a replica that leaves an ISR below the min ISR joins the
+ * ELR (KIP-966), because the high watermark cannot advance without it; a replica that shut down
+ * uncleanly does not.
  */
 final class PartitionChange {
-  private static final int NOBODY = LeaderConstants.NO_LEADER;
+  private static final int NO_LEADER = LeaderConstants.NO_LEADER;
 
   /** The decision's view of the brokers and of this partition. */
   interface Facts {
@@ -36,13 +41,15 @@ final class PartitionChange {
     /** Whether an earlier leader of this partition may still serve, which delays the election. */
     boolean isHeld();
 
-    /** Whether the broker has just returned from a power loss and is expected to be unfenced soon. */
+    /**
+     * Whether the broker has just returned from a power loss and is expected to be unfenced soon.
+     */
     boolean isRecovering(int brokerId);
 
     /** min.insync.replicas, not capped by the replication factor. */
     int minInsyncReplicas();
 
-    boolean keepsEligible();
+    boolean isElrEnabled();
 
     boolean allowsUncleanElection();
 
@@ -105,7 +112,7 @@ final class PartitionChange {
   }
 
   boolean hasLeader() {
-    return leader != NOBODY;
+    return leader != NO_LEADER;
   }
 
   int commitSlack() {
@@ -117,12 +124,15 @@ final class PartitionChange {
     return commitSlack() > 0 && !hasLeader();
   }
 
-  /** Whether the ISR rule can take over from quorum commit: the ISR has all committed records, and is large enough to need no ELR. */
+  /**
+   * Whether the ISR rule can take over from quorum commit: the ISR has all committed records, and
+   * is large enough to need no ELR.
+   */
   boolean isDrained() {
     ReplicaReport report = hasLeader() ? facts.report(leader) : null;
     return report != null
         && report.status() == ReplicaReport.Status.DRAINED
-        && isr.size() >= floor();
+        && isr.size() >= effectiveMinIsr();
   }
 
   /** Whether only this replica's leadership would keep the reassignment from completing. */
@@ -131,7 +141,7 @@ final class PartitionChange {
   }
 
   /** Whether the record will start a new leader epoch. */
-  boolean beginsEpoch() {
+  boolean startsEpoch() {
     return leader != base.leader || (newEpoch && hasLeader());
   }
 
@@ -157,7 +167,7 @@ final class PartitionChange {
     if (leader == replica) {
       loseLeader(); // it may lead again, but must not reuse offsets within the same epoch
     }
-    if (!facts.keepsEligible()) {
+    if (!facts.isElrEnabled()) {
       leaveIsr(replica);
       return;
     }
@@ -168,18 +178,23 @@ final class PartitionChange {
     settle();
   }
 
-  /** Removes a replica that cannot serve or has lost records. Returns false and changes nothing if it would be elected again at once. */
+  /**
+   * Removes a replica that cannot serve or has lost records. Returns false and changes nothing if
+   * it would be elected again at once.
+   */
   boolean withdraw(int replica) {
-    List<Integer> heirs = new ArrayList<>(isr);
-    heirs.addAll(elr);
-    if (facts.keepsEligible() && facts.allowsUncleanElection()) {
+    List<Integer> successors = new ArrayList<>(isr);
+    successors.addAll(elr);
+    if (facts.isElrEnabled() && facts.allowsUncleanElection()) {
       LogComparison logs = logs();
-      replicas.stream().filter(one -> isActive(one) && !logs.isOffline(one)).forEach(heirs::add);
+      replicas.stream()
+          .filter(one -> isActive(one) && !logs.isOffline(one))
+          .forEach(successors::add);
     }
-    heirs.removeAll(List.of(replica));
+    successors.removeAll(List.of(replica));
     boolean comparesLogs =
-        facts.keepsEligible() && !facts.allowsUncleanElection() && replicas.size() > 1;
-    if (heirs.isEmpty() && !comparesLogs) {
+        facts.isElrEnabled() && !facts.allowsUncleanElection() && replicas.size() > 1;
+    if (successors.isEmpty() && !comparesLogs) {
       return false;
     }
     if (leader == replica) {
@@ -197,10 +212,12 @@ final class PartitionChange {
         && otherMembers().stream().filter(this::isActive).count() <= commitSlack();
   }
 
-  /** Removes followers from the ISR and ELR, unless too few members would remain for an election. */
+  /**
+   * Removes followers from the ISR and ELR, unless too few members would remain for an election.
+   */
   void excludeFromElection(List<Integer> followers) {
     if (without(otherMembers(), followers).size() > commitSlack()) {
-      both(otherMembers(), followers).forEach(this::stopUncleanly);
+      intersect(otherMembers(), followers).forEach(this::stopUncleanly);
     }
   }
 
@@ -217,7 +234,10 @@ final class PartitionChange {
     settle();
   }
 
-  /** Sets the assignment. {@code newReplicas} includes the adding and removing replicas. Replicas outside it are dropped at once. */
+  /**
+   * Sets the assignment. {@code newReplicas} includes the adding and removing replicas. Replicas
+   * outside it are dropped at once.
+   */
   void setReplicas(List<Integer> newReplicas, List<Integer> newAdding, List<Integer> newRemoving) {
     if (!newReplicas.containsAll(replicas)) {
       newEpoch = true; // so that the leader rejects fetches of the dropped replicas
@@ -225,9 +245,9 @@ final class PartitionChange {
     replicas = List.copyOf(newReplicas);
     adding = List.copyOf(newAdding);
     removing = List.copyOf(newRemoving);
-    elr = both(elr, replicas);
-    lastKnown = both(lastKnown, replicas);
-    replaceIsr(both(isr, replicas), List.of());
+    elr = intersect(elr, replicas);
+    lastKnown = intersect(lastKnown, replicas);
+    replaceIsr(intersect(isr, replicas), List.of());
     settle();
   }
 
@@ -236,7 +256,7 @@ final class PartitionChange {
   }
 
   /** Recomputes the ELR against the current min ISR, and elects a leader if needed. */
-  void reviewEligible() {
+  void updateElr() {
     replaceIsr(isr, List.of());
     settle();
   }
@@ -268,7 +288,9 @@ final class PartitionChange {
     settle();
   }
 
-  /** Moves leadership to the preferred replica; false if that replica cannot lead or already leads. */
+  /**
+   * Moves leadership to the preferred replica; false if that replica cannot lead or already leads.
+   */
   boolean electPreferred() {
     int preferred = replicas.get(0);
     if (leader == preferred
@@ -283,54 +305,64 @@ final class PartitionChange {
     return true;
   }
 
-  /** Elects the best active replica of a leaderless partition; false if there is none. While an old leader may still serve, returns true without electing. */
+  /**
+   * Elects the best active replica of a leaderless partition; false if there is none. While an old
+   * leader may still serve, returns true without electing.
+   */
   boolean electUncleanly() {
     LeaderChoice choice =
         awaitsReports()
             ? new QuorumElection(this, facts).chooseUncleanly()
             : LeaderChoice.of(replicas, isr, elr, logs(), true, this::isActive);
-    if (hasLeader() || choice.leader() == NOBODY || logs().isOffline(choice.leader())) {
+    if (hasLeader() || choice.leader() == NO_LEADER || logs().isOffline(choice.leader())) {
       return false;
     }
     if (!facts.isHeld()) {
-      take(choice);
+      applyChoice(choice);
     }
     return true;
   }
 
-  /** Elects the operator's choice, even if it lacks records; false if it cannot lead or an old leader may still serve. */
+  /**
+   * Elects the operator's choice, even if it lacks records; false if it cannot lead or an old
+   * leader may still serve.
+   */
   boolean electUncleanly(int replica) {
     if (hasLeader() || !isActive(replica) || logs().isOffline(replica) || facts.isHeld()) {
       return false;
     }
-    take(new LeaderChoice(replica, true));
+    applyChoice(new LeaderChoice(replica, true));
     return true;
   }
 
   /** The effective min ISR. Replicas that are being added do not raise it. */
-  int floor() {
+  int effectiveMinIsr() {
     return Math.min(facts.minInsyncReplicas(), Math.max(1, replicas.size() - adding.size()));
   }
 
   private void replaceIsr(List<Integer> newIsr, List<Integer> lost) {
-    if (!facts.keepsEligible()) {
+    if (!facts.isElrEnabled()) {
       elr = List.of();
       lastKnown = List.of();
-      isr = newIsr.isEmpty() ? isr : newIsr; // the last member stays, or no replica could lead again
+      isr =
+          newIsr.isEmpty() ? isr : newIsr; // the last member stays, or no replica could lead again
       return;
     }
     // Under quorum commit, a replica that leaves the ISR may have records that the ISR lacks.
-    if (newIsr.size() >= floor() && commitSlack() == 0) {
+    if (newIsr.size() >= effectiveMinIsr() && commitSlack() == 0) {
       elr = List.of();
     } else {
       Set<Integer> eligible = new LinkedHashSet<>(elr);
       eligible.addAll(isr);
-      elr = both(without(List.copyOf(eligible), newIsr), without(replicas, lost));
+      elr = intersect(without(List.copyOf(eligible), newIsr), without(replicas, lost));
     }
     isr = newIsr;
   }
 
-  /** Removes a leader that cannot continue, elects one if allowed, and completes a finished reassignment. */
+  /**
+   * Removes a leader that cannot continue, elects one if allowed, and completes a finished
+   * reassignment.
+   */
   private void settle() {
     if (hasLeader() && !(isr.contains(leader) && isActive(leader))) {
       loseLeader();
@@ -342,31 +374,31 @@ final class PartitionChange {
   }
 
   private void elect() {
-    if (isr.isEmpty() && both(lastKnown, elr).stream().anyMatch(facts::isRecovering)) {
+    if (isr.isEmpty() && intersect(lastKnown, elr).stream().anyMatch(facts::isRecovering)) {
       return; // it may have synced acks=1 records that no other replica has
     }
     if (awaitsReports()) {
       // Logs are final only in an epoch without a leader, so that epoch must commit first.
-      take(base.hasLeader() ? LeaderChoice.NOBODY : new QuorumElection(this, facts).choose());
+      applyChoice(base.hasLeader() ? LeaderChoice.NONE : new QuorumElection(this, facts).choose());
       return;
     }
     LeaderChoice choice =
         LeaderChoice.of(replicas, isr, elr, logs(), facts.allowsUncleanElection(), this::isActive);
     if (choice.leader() == base.leader || !committedLeaderMayServe()) {
-      take(choice);
+      applyChoice(choice);
     }
   }
 
   private boolean committedLeaderMayServe() {
-    return base.leader != NOBODY && facts.mayServe(base.leader);
+    return base.leader != NO_LEADER && facts.mayServe(base.leader);
   }
 
   private Uuid directory(int replica) {
     return directories.getOrDefault(replica, DirectoryId.UNASSIGNED);
   }
 
-  private void take(LeaderChoice choice) {
-    if (choice.leader() == NOBODY) {
+  private void applyChoice(LeaderChoice choice) {
+    if (choice.leader() == NO_LEADER) {
       return;
     }
     leader = choice.leader();
@@ -385,10 +417,10 @@ final class PartitionChange {
   }
 
   private void loseLeader() {
-    if (facts.keepsEligible() && hasLeader()) {
+    if (facts.isElrEnabled() && hasLeader()) {
       lastKnown = List.of(leader);
     }
-    leader = NOBODY;
+    leader = NO_LEADER;
     newEpoch = true;
   }
 
@@ -415,21 +447,21 @@ final class PartitionChange {
         return;
       }
     }
-    int minIsrBefore = floor();
+    int minIsrBefore = effectiveMinIsr();
     replicas = targets;
     adding = List.of();
     // An AlterPartition response carries no assignment: make the leader wait for the metadata.
-    newEpoch |= !removing.isEmpty() || floor() != minIsrBefore;
+    newEpoch |= !removing.isEmpty() || effectiveMinIsr() != minIsrBefore;
     removing = List.of();
-    elr = both(elr, targets);
-    replaceIsr(both(isr, targets), List.of());
+    elr = intersect(elr, targets);
+    replaceIsr(intersect(isr, targets), List.of());
   }
 
   /** The record that applies this change to the committed state; empty if nothing changed. */
   Optional<PartitionChangeRecord> record(PartitionKey key) {
     PartitionChangeRecord record =
         new PartitionChangeRecord().setTopicId(key.topicId()).setPartitionId(key.partition());
-    boolean changed = beginsEpoch();
+    boolean changed = startsEpoch();
     if (changed) {
       record.setLeader(leader);
     }
@@ -467,22 +499,22 @@ final class PartitionChange {
       record.setRemovingReplicas(removing);
       changed = true;
     }
-    List<Uuid> folders = new ArrayList<>();
+    List<Uuid> directoryIds = new ArrayList<>();
     for (int replica : replicas) {
-      folders.add(directory(replica));
+      directoryIds.add(directory(replica));
     }
-    if (!folders.equals(List.of(base.directories))) {
-      record.setDirectories(folders);
+    if (!directoryIds.equals(List.of(base.directories))) {
+      record.setDirectories(directoryIds);
       changed = true;
     }
     return changed;
   }
 
-  private static List<Integer> without(List<Integer> some, List<Integer> taken) {
-    return some.stream().filter(one -> !taken.contains(one)).toList();
+  private static List<Integer> without(List<Integer> list, List<Integer> removed) {
+    return list.stream().filter(one -> !removed.contains(one)).toList();
   }
 
-  private static List<Integer> both(List<Integer> some, List<Integer> others) {
-    return some.stream().filter(others::contains).toList();
+  private static List<Integer> intersect(List<Integer> list, List<Integer> others) {
+    return list.stream().filter(others::contains).toList();
   }
 }

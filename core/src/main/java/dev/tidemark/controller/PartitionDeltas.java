@@ -14,11 +14,11 @@ final class PartitionDeltas {
   /** Receives one changed partition. */
   interface Visitor {
     /**
- * Called for a created, changed or deleted partition.
- *
- * @param before null for a new partition
- * @param after null for a partition of a deleted topic
- */
+     * Called for a created, changed or deleted partition.
+     *
+     * @param before null for a new partition
+     * @param after null for a partition of a deleted topic
+     */
     void visit(
         PartitionKey key,
         @Nullable PartitionRegistration before,

@@ -8,7 +8,10 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes the committed partitions by broker and by state, so that the cost of a broker's state change depends on its own partitions and not on the size of the cluster. */
+/**
+ * Indexes the committed partitions by broker and by state, so that the cost of a broker's state
+ * change depends on its own partitions and not on the size of the cluster.
+ */
 final class PartitionIndex {
   private static final NavigableSet<PartitionKey> NONE =
       java.util.Collections.unmodifiableNavigableSet(new TreeSet<>());
@@ -85,14 +88,14 @@ final class PartitionIndex {
       }
     }
     if (state.hasLeader()) {
-      leaderships.merge(state.leader, -1, PartitionIndex::sumOrNothing);
+      leaderships.merge(state.leader, -1, PartitionIndex::sumOrNull);
     }
     leaderless.remove(key);
     notPreferred.remove(key);
     withEligible.remove(key);
   }
 
-  private static @Nullable Integer sumOrNothing(int one, int other) {
+  private static @Nullable Integer sumOrNull(int one, int other) {
     int sum = one + other;
     return sum == 0 ? null : sum;
   }

@@ -2,7 +2,10 @@ package dev.tidemark.controller;
 
 import org.apache.kafka.common.Uuid;
 
-/** Identifies a partition by topic id. Keys are comparable, so that iteration order is deterministic. */
+/**
+ * Identifies a partition by topic id. Keys are comparable, so that iteration order is
+ * deterministic.
+ */
 record PartitionKey(Uuid topicId, int partition) implements Comparable<PartitionKey> {
   @Override
   public int compareTo(PartitionKey other) {

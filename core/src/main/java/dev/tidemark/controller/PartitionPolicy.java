@@ -29,7 +29,7 @@ final class PartitionPolicy {
   }
 
   /** Whether the cluster keeps eligible leader replicas (KIP-966). */
-  static boolean keepsEligible(MetadataImage image) {
+  static boolean isElrEnabled(MetadataImage image) {
     return image
             .features()
             .finalizedVersions()
@@ -37,8 +37,8 @@ final class PartitionPolicy {
         > OFF;
   }
 
-  private String find(MetadataImage image, String topic, String key, String otherwise) {
+  private String find(MetadataImage image, String topic, String key, String defaultValue) {
     List<EffectiveConfigs.Level> levels = configs.ofTopic(image, topic, key);
-    return levels.isEmpty() ? otherwise : levels.get(0).value();
+    return levels.isEmpty() ? defaultValue : levels.get(0).value();
   }
 }

@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,13 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** Decides AlterPartitionReassignments (KIP-455). A partition keeps its old replicas until all target replicas are in sync; a leader that is being removed steps down first. A new target or a cancellation is relative to the replicas from before the first reassignment. An adding replica that is not in the new target is dropped at once or, if it leads, after stepping down. Throttles are topic configs, and are not changed here. */
+/**
+ * Decides AlterPartitionReassignments (KIP-455). A partition keeps its old replicas until all
+ * target replicas are in sync; a leader that is being removed steps down first. A new target or a
+ * cancellation is relative to the replicas from before the first reassignment. An adding replica
+ * that is not in the new target is dropped at once or, if it leads, after stepping down. Throttles
+ * are topic configs, and are not changed here.
+ */
 final class PartitionReassignment {
   private final MetadataDraft draft;
   private final TopicPlacement placement;
@@ -51,7 +57,7 @@ final class PartitionReassignment {
                 .setErrorMessage(null);
         try {
           reassignment.reassign(topic.name(), partition);
-        } catch (Refusal e) {
+        } catch (RejectedException e) {
           one.setErrorCode(e.error().code()).setErrorMessage(e.message());
         }
         result.partitions().add(one);
@@ -61,32 +67,34 @@ final class PartitionReassignment {
     return draft.decision(response);
   }
 
-  private void reassign(String topicName, ReassignablePartition asked) {
+  private void reassign(String topicName, ReassignablePartition requested) {
     TopicImage topic = draft.image().topics().getTopic(topicName);
     PartitionRegistration state =
-        topic == null ? null : topic.partitions().get(asked.partitionIndex());
-    String name = topicName + "-" + asked.partitionIndex();
+        topic == null ? null : topic.partitions().get(requested.partitionIndex());
+    String name = topicName + "-" + requested.partitionIndex();
     if (topic == null || state == null) {
-      throw new Refusal(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no partition " + name + ".");
+      throw new RejectedException(
+          Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no partition " + name + ".");
     }
     if (draft.isFull()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.POLICY_VIOLATION,
           "A request may reassign up to %d partitions; send several requests."
               .formatted(MetadataDraft.MAX_CHANGES));
     }
     List<Integer> replicas = Replicas.toList(state.replicas);
     List<Integer> originals = without(replicas, Replicas.toList(state.addingReplicas));
-    List<Integer> target = asked.replicas();
+    List<Integer> target = requested.replicas();
     if (target == null) {
       if (!isReassigning(state)) {
-        throw new Refusal(Errors.NO_REASSIGNMENT_IN_PROGRESS, name + " is not being reassigned.");
+        throw new RejectedException(
+            Errors.NO_REASSIGNMENT_IN_PROGRESS, name + " is not being reassigned.");
       }
       target = originals;
     } else {
       checkTarget(name, target, originals);
     }
-    move(new PartitionKey(topic.id(), asked.partitionIndex()), name, state, originals, target);
+    move(new PartitionKey(topic.id(), requested.partitionIndex()), name, state, originals, target);
   }
 
   static boolean isReassigning(PartitionRegistration state) {
@@ -113,7 +121,7 @@ final class PartitionReassignment {
     checkCopiesRemain(name, change, replicas);
     for (int added : adding) {
       if (!change.replicas().contains(added)) {
-        change.setDirectory(added, placement.chooseFolder(draft.registered(added)));
+        change.setDirectory(added, placement.chooseLogDir(draft.registered(added)));
       }
     }
     change.setReplicas(replicas, adding, removing);
@@ -121,9 +129,9 @@ final class PartitionReassignment {
 
   private static void checkQuorumFits(
       String name, PartitionChange partition, List<Integer> originals, List<Integer> target) {
-    int needed = Math.min(partition.floor() + partition.commitSlack(), originals.size());
+    int needed = Math.min(partition.effectiveMinIsr() + partition.commitSlack(), originals.size());
     if (partition.commitSlack() > 0 && target.size() < needed) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REPLICA_ASSIGNMENT,
           "%s uses quorum commit and needs %d replicas, not %d: assign more, or switch the topic to the ISR rule first."
               .formatted(name, needed, target.size()));
@@ -138,41 +146,42 @@ final class PartitionReassignment {
     int slack = partition.commitSlack(); // this many members may lack a committed record
     List<Integer> dropped =
         without(complete.size() <= slack ? partition.replicas() : complete, remaining);
-    if (!dropped.isEmpty() && complete.size() - dropped.size() - slack < partition.floor()) {
-      throw new Refusal(
+    if (!dropped.isEmpty()
+        && complete.size() - dropped.size() - slack < partition.effectiveMinIsr()) {
+      throw new RejectedException(
           Errors.INVALID_REPLICA_ASSIGNMENT,
           "Removing the replicas %s would leave %s with fewer complete copies than its min ISR of %d: wait until more of %s are in sync."
-              .formatted(dropped, name, partition.floor(), remaining));
+              .formatted(dropped, name, partition.effectiveMinIsr(), remaining));
     }
   }
 
   private void checkTarget(String name, List<Integer> target, List<Integer> originals) {
     if (target.isEmpty()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REPLICA_ASSIGNMENT, name + " cannot be left without replicas.");
     }
     Set<Integer> seen = new HashSet<>();
     for (int broker : target) {
       if (!seen.add(broker)) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "Broker %d appears twice in the assignment of %s.".formatted(broker, name));
       }
       if (draft.broker(broker) == null) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "There is no broker %d, so %s cannot be assigned to it.".formatted(broker, name));
       }
     }
     if (!mayResize && target.size() != originals.size()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REPLICATION_FACTOR,
           "%s has %d replicas; the request assigns %d, but does not allow changing the replication factor."
               .formatted(name, originals.size(), target.size()));
     }
   }
 
-  private static List<Integer> without(List<Integer> some, List<Integer> taken) {
-    return some.stream().filter(one -> !taken.contains(one)).toList();
+  private static List<Integer> without(List<Integer> list, List<Integer> removed) {
+    return list.stream().filter(one -> !removed.contains(one)).toList();
   }
 }

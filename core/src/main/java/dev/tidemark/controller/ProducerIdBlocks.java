@@ -12,7 +12,7 @@ final class ProducerIdBlocks {
   private ProducerIdBlocks() {}
 
   static Decision<ProducerIdsBlock> decide(MetadataImage image, int brokerId, long brokerEpoch) {
-    HeartbeatDecision.currentRun(image, brokerId, brokerEpoch);
+    HeartbeatDecision.checkBrokerEpoch(image, brokerId, brokerEpoch);
     long first = Math.max(0, image.producerIds().nextProducerId()); // -1 before the first block
     if (first > Long.MAX_VALUE - ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE) {
       throw new UnknownServerException("This cluster has run out of producer ids");

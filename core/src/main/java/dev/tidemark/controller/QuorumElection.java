@@ -50,7 +50,7 @@ final class QuorumElection {
     Optional<Integer> qualified = firstQualified();
     if (qualified.isPresent()) {
       return awaitsPreferred(qualified.get())
-          ? LeaderChoice.NOBODY
+          ? LeaderChoice.NONE
           : new LeaderChoice(qualified.get(), false);
     }
     if (facts.allowsUncleanElection() && haveReported(partition.replicas())) {
@@ -60,10 +60,12 @@ final class QuorumElection {
         partition.logs().missing().isEmpty() && members.stream().noneMatch(this::qualifies);
     return isLastResort
         ? highest(List.copyOf(logs.keySet()), lostHighWatermark())
-        : LeaderChoice.NOBODY;
+        : LeaderChoice.NONE;
   }
 
-  /** The best active replica according to the reports so far, even if it lacks committed records. */
+  /**
+   * The best active replica according to the reports so far, even if it lacks committed records.
+   */
   LeaderChoice chooseUncleanly() {
     List<Integer> present = logs.keySet().stream().filter(partition::isActive).toList();
     if (present.isEmpty()) {
@@ -71,7 +73,7 @@ final class QuorumElection {
           .filter(id -> partition.isActive(id) && facts.report(id) == null)
           .findFirst()
           .map(id -> new LeaderChoice(id, true))
-          .orElse(LeaderChoice.NOBODY);
+          .orElse(LeaderChoice.NONE);
     }
     return firstQualified()
         .map(id -> new LeaderChoice(id, false))
@@ -103,7 +105,10 @@ final class QuorumElection {
     return !other.epochs().isEmpty() && POSITION.compare(own, other) >= 0;
   }
 
-  /** Whether to wait, because one more report may qualify a replica that is earlier in the assignment. */
+  /**
+   * Whether to wait, because one more report may qualify a replica that is earlier in the
+   * assignment.
+   */
   private boolean awaitsPreferred(int qualified) {
     List<Integer> earlier = members.subList(0, members.indexOf(qualified));
     if (earlier.stream().noneMatch(partition::isActive) || haveReported(members)) {
@@ -125,7 +130,10 @@ final class QuorumElection {
         .orElse(0);
   }
 
-  /** An active replica whose log is as good as the highest of {@code replicas}. A power loss can remove the marker that committed a log's records, so a higher epoch alone does not decide. */
+  /**
+   * An active replica whose log is as good as the highest of {@code replicas}. A power loss can
+   * remove the marker that committed a log's records, so a higher epoch alone does not decide.
+   */
   private LeaderChoice highest(List<Integer> replicas, long minEndOffset) {
     LogComparison comparison = partition.logs();
     List<Integer> live = replicas.stream().filter(id -> !comparison.isDeadBranch(id)).toList();
@@ -133,7 +141,7 @@ final class QuorumElection {
     List<ReplicaReport> rivals = candidates.stream().map(this::log).toList();
     ReplicaReport best = rivals.stream().max(POSITION).orElse(null);
     if (best == null) {
-      return LeaderChoice.NOBODY;
+      return LeaderChoice.NONE;
     }
     long emptyEnd =
         rivals.stream()
@@ -154,7 +162,7 @@ final class QuorumElection {
             Comparator.<Integer>comparingLong(id -> log(id).logStartOffset())
                 .thenComparing(id -> log(id).isHealthy()))
         .map(id -> new LeaderChoice(id, true))
-        .orElse(LeaderChoice.NOBODY);
+        .orElse(LeaderChoice.NONE);
   }
 
   private ReplicaReport log(int replica) {

@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.quota.QuotaType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -48,12 +48,12 @@ final class QuotaAlteration {
           try {
             require(entries.size() == 1, "The entity appears more than once in the request");
             records.addAll(changes(image, entity, entries.get(0).ops()));
-          } catch (Refusal e) {
+          } catch (RejectedException e) {
             result.setErrorCode(e.error().code()).setErrorMessage(e.message());
           }
         });
     if (records.size() > MAX_RECORDS) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.POLICY_VIOLATION, "A request can change at most " + MAX_RECORDS + " quotas");
     }
     return new Decision<>(request.validateOnly() ? List.of() : records, response);
@@ -124,7 +124,7 @@ final class QuotaAlteration {
 
   private static void require(boolean condition, String message) {
     if (!condition) {
-      throw new Refusal(Errors.INVALID_REQUEST, message);
+      throw new RejectedException(Errors.INVALID_REQUEST, message);
     }
   }
 }

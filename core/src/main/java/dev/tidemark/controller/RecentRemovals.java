@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Clock;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.quorum.MetadataBatch;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -16,9 +16,15 @@ import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** The topics and brokers that were removed so recently that a lease may still cover them. Every controller, active or not, reads them from the log, so they survive a failover. Times are from the monotonic clock and count from when this node read the record, which errs on the safe side. */
+/**
+ * The topics and brokers that were removed so recently that a lease may still cover them. Every
+ * controller, active or not, reads them from the log, so they survive a failover. Times are from
+ * the monotonic clock and count from when this node read the record, which errs on the safe side.
+ */
 final class RecentRemovals {
-  /** Returned by {@link #deletionOffset} if no broker can still serve a deleted topic of the name. */
+  /**
+   * Returned by {@link #deletionOffset} if no broker can still serve a deleted topic of the name.
+   */
   static final long NONE = -1;
 
   /** Beyond this many names, the oldest deletions are merged into {@link #unnamed}. */
@@ -46,9 +52,9 @@ final class RecentRemovals {
   /** An incarnation that may hold a lease until {@code leaseEndMs}. */
   record UnregisteredBroker(int id, long epoch, long leaseEndMs) {}
 
-  RecentRemovals(BrokerControlSettings settings, Clock clock) {
+  RecentRemovals(BrokerControlConfig config, Clock clock) {
     this.clock = clock;
-    this.sessionMs = settings.standalone() ? 0 : settings.maxSessionTimeoutMs();
+    this.sessionMs = config.standalone() ? 0 : config.maxSessionTimeoutMs();
   }
 
   /** {@code delta} has the records before the batch, but not the batch itself. */

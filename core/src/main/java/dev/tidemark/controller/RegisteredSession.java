@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.VersionRange;
@@ -31,6 +31,6 @@ public final class RegisteredSession {
   /** A 0.1.0 broker registers none, and is assumed to have that release's default. */
   static long timeoutMs(BrokerRegistration broker) {
     VersionRange range = broker.supportedFeatures().get(FEATURE);
-    return range == null ? BrokerControlSettings.KAFKA_SESSION_TIMEOUT_MS : range.max() * MS_PER_S;
+    return range == null ? BrokerControlConfig.KAFKA_SESSION_TIMEOUT_MS : range.max() * MS_PER_S;
   }
 }

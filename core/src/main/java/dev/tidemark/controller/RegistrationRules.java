@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.ClusterFeatures;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** Validates BrokerRegistration requests (KIP-631, KIP-858). Throws {@link Refusal}. */
+/** Validates BrokerRegistration requests (KIP-631, KIP-858). Throws {@link RejectedException}. */
 final class RegistrationRules {
   private static final int MAX_PORT = 65_535;
 
@@ -25,7 +25,7 @@ final class RegistrationRules {
 
   static void checkCluster(BrokerRegistrationRequestData request, String clusterId) {
     if (!clusterId.equals(request.clusterId())) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INCONSISTENT_CLUSTER_ID,
           "Broker %d belongs to cluster %s, but this is cluster %s: it was formatted for another cluster or connects to the wrong controller."
               .formatted(request.brokerId(), request.clusterId(), clusterId));
@@ -116,7 +116,7 @@ final class RegistrationRules {
       short min = feature == null ? 0 : feature.minSupportedVersion();
       short max = feature == null ? 0 : feature.maxSupportedVersion();
       if (level.getValue() < min || level.getValue() > max) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.UNSUPPORTED_VERSION,
             "Broker %d supports levels %d to %d of %s, but the cluster has finalized level %d: install another release."
                 .formatted(request.brokerId(), min, max, level.getKey(), level.getValue()));
@@ -124,9 +124,9 @@ final class RegistrationRules {
     }
   }
 
-  private static Refusal invalid(BrokerRegistrationRequestData request, String why) {
-    return new Refusal(
+  private static RejectedException invalid(BrokerRegistrationRequestData request, String reason) {
+    return new RejectedException(
         Errors.INVALID_REGISTRATION,
-        "Broker %d cannot be registered: %s.".formatted(request.brokerId(), why));
+        "Broker %d cannot be registered: %s.".formatted(request.brokerId(), reason));
   }
 }

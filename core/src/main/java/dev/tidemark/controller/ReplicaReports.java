@@ -25,7 +25,10 @@ final class ReplicaReports {
     return !replicas.isEmpty();
   }
 
-  /** The report of this incarnation in this leader epoch, or null. An offline report from another epoch counts as unavailable. */
+  /**
+   * The report of this incarnation in this leader epoch, or null. An offline report from another
+   * epoch counts as unavailable.
+   */
   @Nullable ReplicaReport of(BrokerRegistration broker, PartitionKey key, int leaderEpoch) {
     Reported reported = byBroker.get(broker.id());
     if (reported == null || reported.brokerEpoch != broker.epoch()) {

@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.log.EpochStart;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplicaReport;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -52,7 +52,7 @@ public final class ReplicaReportsField {
     }
   }
 
-  /** Throws {@link Refusal} if the field is malformed. */
+  /** Throws {@link RejectedException} if the field is malformed. */
   static List<ReplicaReport> get(BrokerHeartbeatRequestData request) {
     List<ReplicaReport> reports = new ArrayList<>();
     for (RawTaggedField field : request.unknownTaggedFields()) {
@@ -62,7 +62,7 @@ public final class ReplicaReportsField {
           reports.add(read(in));
         }
       } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REQUEST,
             "Broker %d sent malformed replica reports: %s".formatted(request.brokerId(), e));
       }

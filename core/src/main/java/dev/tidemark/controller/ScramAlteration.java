@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ScramRecords;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,11 +46,11 @@ final class ScramAlteration {
     }
     try {
       if (records.remove(user) != null) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.DUPLICATE_RESOURCE, "A request can change only one credential of a user");
       }
       records.put(user, change.get());
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       result.setErrorCode(e.error().code()).setErrorMessage(e.message());
     }
   }
@@ -59,7 +59,8 @@ final class ScramAlteration {
     String name = ScramRecords.mechanism(one.name(), one.mechanism()).mechanismName();
     var users = image.scram().mechanisms().get(ScramMechanism.fromType(one.mechanism()));
     if (users == null || !users.containsKey(one.name())) {
-      throw new Refusal(Errors.RESOURCE_NOT_FOUND, "The user has no " + name + " credential");
+      throw new RejectedException(
+          Errors.RESOURCE_NOT_FOUND, "The user has no " + name + " credential");
     }
     return new ApiMessageAndVersion(
         new RemoveUserScramCredentialRecord().setName(one.name()).setMechanism(one.mechanism()),

@@ -4,7 +4,7 @@ import dev.tidemark.env.Randomness;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.RandomIds;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,21 +51,21 @@ final class TopicCreation {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     Set<String> seen = new HashSet<>();
-    Set<String> twice = new HashSet<>();
-    request.topics().forEach(topic -> markSeen(topic.name(), seen, twice));
+    Set<String> duplicates = new HashSet<>();
+    request.topics().forEach(topic -> markSeen(topic.name(), seen, duplicates));
     Map<String, String> unified = new HashMap<>();
     TopicHashes hashes = new TopicHashes(image, request);
-    boolean tooMany = askedPartitions(request) > MAX_PARTITIONS_PER_REQUEST;
+    boolean tooMany = requestedPartitions(request) > MAX_PARTITIONS_PER_REQUEST;
     for (CreatableTopic topic : request.topics()) {
       if (response.topics().find(topic.name()) != null) {
         continue;
       }
       try {
-        if (twice.contains(topic.name())) {
-          throw new Refusal(Errors.INVALID_REQUEST, "Duplicate topic name.");
+        if (duplicates.contains(topic.name())) {
+          throw new RejectedException(Errors.INVALID_REQUEST, "Duplicate topic name.");
         }
         if (tooMany) {
-          throw new Refusal(
+          throw new RejectedException(
               Errors.POLICY_VIOLATION,
               "A request may create up to %d partitions; send several requests."
                   .formatted(MAX_PARTITIONS_PER_REQUEST));
@@ -82,34 +82,34 @@ final class TopicCreation {
           placement.onDefaultUsed(topic.name(), created.replicationFactor);
         }
         response.topics().add(created.result(image, configs, topic));
-      } catch (Refusal e) {
-        response.topics().add(refused(topic.name(), e));
+      } catch (RejectedException e) {
+        response.topics().add(errorResult(topic.name(), e));
       }
     }
     return request.validateOnly() ? Decision.of(response) : new Decision<>(records, response);
   }
 
   /** The partitions that the whole request would create. */
-  private long askedPartitions(CreateTopicsRequestData request) {
+  private long requestedPartitions(CreateTopicsRequestData request) {
     long sum = 0;
     for (CreatableTopic topic : request.topics()) {
       if (!topic.assignments().isEmpty()) {
         sum += topic.assignments().size();
       } else {
-        int asked = topic.numPartitions();
-        sum += asked == -1 ? placement.defaultPartitions() : Math.max(asked, 0);
+        int requested = topic.numPartitions();
+        sum += requested == -1 ? placement.defaultPartitions() : Math.max(requested, 0);
       }
     }
     return sum;
   }
 
-  private static void markSeen(String name, Set<String> seen, Set<String> twice) {
+  private static void markSeen(String name, Set<String> seen, Set<String> duplicates) {
     if (!seen.add(name)) {
-      twice.add(name);
+      duplicates.add(name);
     }
   }
 
-  private static CreatableTopicResult refused(String name, Refusal e) {
+  private static CreatableTopicResult errorResult(String name, RejectedException e) {
     return new CreatableTopicResult()
         .setName(name)
         .setErrorCode(e.error().code())
@@ -120,23 +120,24 @@ final class TopicCreation {
 
   private void checkName(MetadataImage image, String name, Map<String, String> unified) {
     if (name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST, "Creation of internal topic " + name + " is prohibited.");
     }
     try {
       Topic.validate(name);
     } catch (InvalidTopicException e) {
-      throw new Refusal(Errors.INVALID_TOPIC_EXCEPTION, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_TOPIC_EXCEPTION, String.valueOf(e.getMessage()));
     }
     if (image.topics().getTopic(name) != null) {
-      throw new Refusal(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
+      throw new RejectedException(
+          Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
     }
     String other = names.collisionOf(name);
     if (other == null) {
       other = unified.get(Topic.unifyCollisionChars(name));
     }
     if (other != null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_TOPIC_EXCEPTION,
           "Topic '%s' collides with existing topic '%s': names must differ in more than '.' and '_'."
               .formatted(name, other));
@@ -173,7 +174,7 @@ final class TopicCreation {
     Map<String, String> own = new TreeMap<>();
     for (CreatableTopicConfig config : topic.configs()) {
       if (config.value() == null) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_CONFIG, "Null value not supported for topic configs: " + config.name());
       }
       own.put(config.name(), config.value());
@@ -186,12 +187,12 @@ final class TopicCreation {
 
   private List<List<Integer>> automatic(MetadataImage image, CreatableTopic topic) {
     if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REPLICATION_FACTOR,
           "Replication factor must be larger than 0, or -1 to use the default value.");
     }
     if (topic.numPartitions() < -1 || topic.numPartitions() == 0) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_PARTITIONS,
           "Number of partitions must be larger than 0, or -1 to use the default value.");
     }
@@ -205,7 +206,7 @@ final class TopicCreation {
 
   private static List<List<Integer>> manual(MetadataImage image, CreatableTopic topic) {
     if (topic.replicationFactor() != -1 || topic.numPartitions() != -1) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "A manual partition assignment was specified, but %s was not set to -1."
               .formatted(topic.replicationFactor() != -1 ? "replication factor" : "numPartitions"));
@@ -215,7 +216,7 @@ final class TopicCreation {
       int partition = assignment.partitionIndex();
       TopicPlacement.check(image, partition, assignment.brokerIds());
       if (byPartition.put(partition, assignment.brokerIds()) != null) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "Found multiple manual partition assignments for partition " + partition + ".");
       }
@@ -224,13 +225,13 @@ final class TopicCreation {
     int expected = 0;
     for (Map.Entry<Integer, List<Integer>> entry : byPartition.entrySet()) {
       if (entry.getKey() != expected) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "Partitions should be a consecutive 0-based integer sequence; %d is missing."
                 .formatted(expected));
       }
       if (entry.getValue().size() != factor) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "Partition %d has %d replicas, but partition 0 has %d: all must have the same number."
                 .formatted(expected, entry.getValue().size(), factor));

@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.RequestedKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,10 +26,10 @@ final class TopicDeletion {
   }
 
   Decision<DeleteTopicsResponseData> decide(MetadataImage image, DeleteTopicsRequestData request) {
-    List<DeleteTopicState> asked = new ArrayList<>(request.topics());
-    request.topicNames().forEach(name -> asked.add(new DeleteTopicState().setName(name)));
+    List<DeleteTopicState> requested = new ArrayList<>(request.topics());
+    request.topicNames().forEach(name -> requested.add(new DeleteTopicState().setName(name)));
     RequestedKeys.checkUnnamed(
-        asked.stream()
+        requested.stream()
             .filter(state -> !state.topicId().equals(Uuid.ZERO_UUID))
             .filter(
                 state ->
@@ -39,23 +39,23 @@ final class TopicDeletion {
             .count());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
-    Set<Uuid> twice = twice(image, asked);
-    Set<Uuid> answered = new HashSet<>();
-    for (DeleteTopicState state : asked) {
+    Set<Uuid> duplicates = duplicates(image, requested);
+    Set<Uuid> handled = new HashSet<>();
+    for (DeleteTopicState state : requested) {
       DeletableTopicResult result =
           new DeletableTopicResult().setName(state.name()).setTopicId(state.topicId());
       try {
         TopicImage topic = find(image, state);
-        if (!answered.add(topic.id())) {
+        if (!handled.add(topic.id())) {
           continue;
         }
-        if (twice.contains(topic.id())) {
-          throw new Refusal(Errors.INVALID_REQUEST, "Duplicate topic.");
+        if (duplicates.contains(topic.id())) {
+          throw new RejectedException(Errors.INVALID_REQUEST, "Duplicate topic.");
         }
         records.add(
             new ApiMessageAndVersion(new RemoveTopicRecord().setTopicId(topic.id()), (short) 0));
         result.setName(topic.name()).setTopicId(topic.id());
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
       if (!response.responses().findAll(result.name()).contains(result)) {
@@ -66,30 +66,30 @@ final class TopicDeletion {
   }
 
   /** The topics that are named more than once, by name or by id: none of them is deleted. */
-  private static Set<Uuid> twice(MetadataImage image, List<DeleteTopicState> asked) {
+  private static Set<Uuid> duplicates(MetadataImage image, List<DeleteTopicState> requested) {
     Set<Uuid> seen = new HashSet<>();
-    Set<Uuid> twice = new HashSet<>();
-    for (DeleteTopicState state : asked) {
+    Set<Uuid> duplicates = new HashSet<>();
+    for (DeleteTopicState state : requested) {
       TopicImage topic =
           state.name() == null
               ? image.topics().getTopic(state.topicId())
               : image.topics().getTopic(state.name());
       if (topic != null && !seen.add(topic.id())) {
-        twice.add(topic.id());
+        duplicates.add(topic.id());
       }
     }
-    return twice;
+    return duplicates;
   }
 
   private TopicImage find(MetadataImage image, DeleteTopicState state) {
     if (!enabled) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.TOPIC_DELETION_DISABLED,
           "Topic deletion is disabled: set delete.topic.enable=true in server.properties.");
     }
     boolean byId = !state.topicId().equals(Uuid.ZERO_UUID);
     if (byId == (state.name() != null)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           byId
               ? "Specify a topic either by name or by id, not both."
@@ -99,8 +99,9 @@ final class TopicDeletion {
         byId ? image.topics().getTopic(state.topicId()) : image.topics().getTopic(state.name());
     if (topic == null) {
       throw byId
-          ? new Refusal(Errors.UNKNOWN_TOPIC_ID, "There is no topic with id " + state.topicId())
-          : new Refusal(
+          ? new RejectedException(
+              Errors.UNKNOWN_TOPIC_ID, "There is no topic with id " + state.topicId())
+          : new RejectedException(
               Errors.UNKNOWN_TOPIC_OR_PARTITION,
               "There is no topic with the name '" + state.name() + "'.");
     }

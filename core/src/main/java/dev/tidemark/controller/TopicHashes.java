@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.internals.Topic;
@@ -25,10 +25,13 @@ final class TopicHashes {
     }
   }
 
-  /** Throws {@link Refusal}. Internal topics are exempt, so that no client can block their creation. */
+  /**
+   * Throws {@link RejectedException}. Internal topics are exempt, so that no client can block their
+   * creation.
+   */
   void check(String name) {
     if (counts.getOrDefault(name.hashCode(), 0) >= MAX_EQUAL && !Topic.isInternal(name)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.POLICY_VIOLATION,
           "%d topics have the same Java hash code as '%s', which is the limit; choose another name."
               .formatted(MAX_EQUAL, name));

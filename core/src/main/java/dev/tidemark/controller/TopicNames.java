@@ -11,7 +11,10 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.jspecify.annotations.Nullable;
 
-/** Finds topics whose names differ only in '.' and '_', which would collide in metric names. Only names with one of these characters are stored. */
+/**
+ * Finds topics whose names differ only in '.' and '_', which would collide in metric names. Only
+ * names with one of these characters are stored.
+ */
 final class TopicNames {
   private final Map<String, TreeSet<String>> byUnifiedName = new HashMap<>();
 

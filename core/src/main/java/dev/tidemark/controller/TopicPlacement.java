@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.DefaultReplicationFactor;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -36,11 +36,11 @@ final class TopicPlacement {
   private final OptionalInt defaultReplicationFactor;
   private final Map<String, String> properties;
 
-  TopicPlacement(Randomness randomness, ControllerConfig settings) {
+  TopicPlacement(Randomness randomness, ControllerConfig config) {
     this.randomness = randomness;
-    this.properties = settings.properties();
-    this.defaultPartitions = settings.numPartitions();
-    this.defaultReplicationFactor = settings.defaultReplicationFactor();
+    this.properties = config.properties();
+    this.defaultPartitions = config.numPartitions();
+    this.defaultReplicationFactor = config.defaultReplicationFactor();
   }
 
   /** Call before placing the partitions of a decision. */
@@ -67,7 +67,10 @@ final class TopicPlacement {
     }
   }
 
-  /** Replicas for {@code count} partitions starting at {@code firstPartition}, each with the leader first. */
+  /**
+   * Replicas for {@code count} partitions starting at {@code firstPartition}, each with the leader
+   * first.
+   */
   List<List<Integer>> place(
       MetadataImage image, int firstPartition, int count, int replicationFactor) {
     try {
@@ -80,7 +83,8 @@ final class TopicPlacement {
               .map(PartitionAssignment::replicas)
               .toList();
     } catch (InvalidReplicationFactorException e) {
-      throw new Refusal(Errors.INVALID_REPLICATION_FACTOR, String.valueOf(e.getMessage()));
+      throw new RejectedException(
+          Errors.INVALID_REPLICATION_FACTOR, String.valueOf(e.getMessage()));
     }
   }
 
@@ -95,27 +99,27 @@ final class TopicPlacement {
   }
 
   /** Chooses the broker's log directory for a new replica. */
-  Uuid chooseFolder(BrokerRegistration broker) {
+  Uuid chooseLogDir(BrokerRegistration broker) {
     return loads.choose(broker.directories());
   }
 
   /** Checks a manual assignment. */
   static void check(MetadataImage image, int partition, List<Integer> replicas) {
     if (replicas.isEmpty()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REPLICA_ASSIGNMENT,
           "The manual assignment of partition %d lists no replica.".formatted(partition));
     }
     List<Integer> seen = new ArrayList<>();
     for (Integer replica : replicas) {
       if (seen.contains(replica)) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "The manual assignment of partition %d lists broker %d twice."
                 .formatted(partition, replica));
       }
       if (image.cluster().broker(replica) == null) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REPLICA_ASSIGNMENT,
             "The manual assignment of partition %d lists broker %d, but no such broker is registered."
                 .formatted(partition, replica));
@@ -124,18 +128,21 @@ final class TopicPlacement {
     }
   }
 
-  /** The record of a new partition, led by its first replica that is neither fenced nor shutting down. */
+  /**
+   * The record of a new partition, led by its first replica that is neither fenced nor shutting
+   * down.
+   */
   ApiMessageAndVersion partitionRecord(
       MetadataImage image, Uuid topicId, int partition, List<Integer> replicas) {
     ClusterImage cluster = image.cluster();
     List<Integer> alive = replicas.stream().filter(id -> isAlive(cluster.broker(id))).toList();
     if (alive.isEmpty()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REPLICA_ASSIGNMENT,
           "All brokers of partition %d, %s, are fenced: start one of them."
               .formatted(partition, replicas));
     }
-    List<Uuid> directories = replicas.stream().map(id -> chooseFolder(cluster.broker(id))).toList();
+    List<Uuid> directories = replicas.stream().map(id -> chooseLogDir(cluster.broker(id))).toList();
     PartitionRecord record =
         new PartitionRecord()
             .setTopicId(topicId)

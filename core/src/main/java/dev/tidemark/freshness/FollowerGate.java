@@ -67,7 +67,10 @@ final class FollowerGate extends ReadGate {
     }
   }
 
-  /** Whether the leader should stop sending consumers here, where they would make no progress. Resets the count if so. */
+  /**
+   * Whether the leader should stop sending consumers here, where they would make no progress.
+   * Resets the count if so.
+   */
   boolean takeMissesBound() {
     boolean misses = missesInARow > TOLERATED_MISSES;
     if (misses) {

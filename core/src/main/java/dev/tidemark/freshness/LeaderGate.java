@@ -7,7 +7,10 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** A leader's read gate. Its own high watermark is a read point while it can prove that it has no successor. */
+/**
+ * A leader's read gate. Its own high watermark is a read point while it can prove that it has no
+ * successor.
+ */
 final class LeaderGate extends ReadGate {
   /** How long no consumer is sent to a follower that keeps missing the topic's bound. */
   private static final long AVOID_FOLLOWER_MS = 10_000;

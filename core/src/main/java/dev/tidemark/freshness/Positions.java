@@ -1,8 +1,8 @@
 package dev.tidemark.freshness;
 
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.protocol.BatchHeader;
@@ -12,7 +12,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and verifies positions in a replica's log. Only batch headers can verify a position: if a log was copied after an earlier release compacted it, its epoch cache has start offsets that are too high. */
+/**
+ * Finds and verifies positions in a replica's log. Only batch headers can verify a position: if a
+ * log was copied after an earlier release compacted it, its epoch cache has start offsets that are
+ * too high.
+ */
 public final class Positions {
   private Positions() {}
 
@@ -90,7 +94,7 @@ public final class Positions {
     try {
       LogRead read = log.read(start, 1, true, endOffsetExclusive);
       return read.isEmpty() ? null : VerifiedReads.firstHeader(log, read);
-    } catch (OffsetOutOfRange e) {
+    } catch (LogOffsetOutOfRangeException e) {
       throw new IllegalStateException(start + " is within " + log.id(), e);
     }
   }

@@ -44,7 +44,11 @@ public abstract sealed class ReadGate implements HighWatermarkListener
     return points(needsRound(round)).stalenessMs(arrival);
   }
 
-  /** Whether the high watermark covers everything that was committed {@code maxStalenessMs} before {@code arrival}. Requests a new point once the last is half that old, so that a steady reader never waits. */
+  /**
+   * Whether the high watermark covers everything that was committed {@code maxStalenessMs} before
+   * {@code arrival}. Requests a new point once the last is half that old, so that a steady reader
+   * never waits.
+   */
   public final boolean admits(Moment arrival, long maxStalenessMs, boolean round) {
     long stalenessMs = stalenessMs(arrival, round);
     if (!points(needsRound(round)).isRequested(arrival, maxStalenessMs / 2)) {

@@ -2,7 +2,11 @@ package dev.tidemark.freshness;
 
 import org.jspecify.annotations.Nullable;
 
-/** The read points of one replica in one leader epoch, either all by lease or all by round. A read point is a high watermark of the leader. It covers everything that was committed before it was <i>requested</i>, however late it arrives. */
+/**
+ * The read points of one replica in one leader epoch, either all by lease or all by round. A read
+ * point is a high watermark of the leader. It covers everything that was committed before it was
+ * <i>requested</i>, however late it arrives.
+ */
 final class ReadPoints {
   private record Point(Moment requested, long highWatermark) {}
 

@@ -7,12 +7,16 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of a {@link ContractRead}, or of a write that returns its position. */
 public sealed interface RecordResult {
   /**
- * A read that met its requirements. They hold for the log up to {@code highWatermark}, so a reader has seen every guaranteed record once {@code nextOffset} reaches the same response's high watermark.
- *
- * @param batches whole batches, including control batches; the first may start below {@code startOffset}
- * @param position the session's next token; null if there was none and the log is empty
- * @param stalenessMs everything that was committed this long before the request arrived is below the high watermark; -1 if unknown
- */
+   * A read that met its requirements. They hold for the log up to {@code highWatermark}, so a
+   * reader has seen every guaranteed record once {@code nextOffset} reaches the same response's
+   * high watermark.
+   *
+   * @param batches whole batches, including control batches; the first may start below {@code
+   *     startOffset}
+   * @param position the session's next token; null if there was none and the log is empty
+   * @param stalenessMs everything that was committed this long before the request arrived is below
+   *     the high watermark; -1 if unknown
+   */
   record Served(
       ByteBuffer batches,
       long startOffset,
@@ -26,20 +30,21 @@ public sealed interface RecordResult {
       implements RecordResult {}
 
   /**
- * An acknowledged write.
- *
- * @param position the position of its last record; null for acks=0, and for a duplicate that is no longer in the log
- */
+   * An acknowledged write.
+   *
+   * @param position the position of its last record; null for acks=0, and for a duplicate that is
+   *     no longer in the log
+   */
   record Written(long baseOffset, @Nullable Position position) implements RecordResult {}
 
   /** The request must be sent to the leader. Nothing was written. */
   record Redirect(int leaderId) implements RecordResult {}
 
   /**
- * A failure with one of Kafka's error codes.
- *
- * @param mayBeWritten whether it is a write whose records may still be committed
- */
+   * A failure with one of Kafka's error codes.
+   *
+   * @param mayBeWritten whether it is a write whose records may still be committed
+   */
   record Rejected(Errors error, String message, boolean mayBeWritten) implements RecordResult {
     public Rejected(Errors error, String message) {
       this(error, message, false);

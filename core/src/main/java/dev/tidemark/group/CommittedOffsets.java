@@ -42,7 +42,9 @@ public final class CommittedOffsets {
     this.callback = callback;
   }
 
-  /** Calls back on the shard with the groups sorted by id, or with none while the coordinator loads. */
+  /**
+   * Calls back on the shard with the groups sorted by id, or with none while the coordinator loads.
+   */
   public static void list(
       GroupCoordination coordination, Shard shard, Consumer<List<GroupStatus>> callback) {
     if (!coordination.mayHaveGroups()) {

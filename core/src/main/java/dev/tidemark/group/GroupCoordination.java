@@ -49,7 +49,11 @@ import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Kafka's group coordinator on the data shard. The coordinator is created on first use, because loading its classes takes much of a second and a large share of an idle broker's memory. From then on it coordinates the groups of each offsets partition that this broker leads. */
+/**
+ * Runs Kafka's group coordinator on the data shard. The coordinator is created on first use,
+ * because loading its classes takes much of a second and a large share of an idle broker's memory.
+ * From then on it coordinates the groups of each offsets partition that this broker leads.
+ */
 public final class GroupCoordination implements MetadataListener {
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
@@ -69,13 +73,14 @@ public final class GroupCoordination implements MetadataListener {
   private boolean stopped;
 
   /**
- * Does not create the coordinator yet.
- *
- * @param properties the validated values of server.properties
- * @param maxMessageBytes returns a topic's max.message.bytes
- * @param maxHeapBytes new groups are rejected once the existing ones take this much
- * @param authorizer limits a subscription by regular expression to the topics that its member may describe
- */
+   * Does not create the coordinator yet.
+   *
+   * @param properties the validated values of server.properties
+   * @param maxMessageBytes returns a topic's max.message.bytes
+   * @param maxHeapBytes new groups are rejected once the existing ones take this much
+   * @param authorizer limits a subscription by regular expression to the topics that its member may
+   *     describe
+   */
   public GroupCoordination(
       OffsetsPartitions partitions,
       MetadataView view,
@@ -102,23 +107,24 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   private ShardGroupCoordinator started() {
-    ShardGroupCoordinator made = coordinator;
-    if (made == null) {
+    ShardGroupCoordinator instance = coordinator;
+    if (instance == null) {
       if (stopped) {
         throw new IllegalStateException("The group coordinator is stopped");
       }
-      made = create();
-      coordinator = made;
-      start(made.coordinator());
+      instance = create();
+      coordinator = instance;
+      start(instance.coordinator());
     }
-    return made;
+    return instance;
   }
 
   /**
- * Rejects member metadata that is too large to store, which the coordinator would otherwise hold in memory until the write fails.
- *
- * @throws RecordTooLargeException if the request exceeds the offsets topic's max.message.bytes
- */
+   * Rejects member metadata that is too large to store, which the coordinator would otherwise hold
+   * in memory until the write fails.
+   *
+   * @throws RecordTooLargeException if the request exceeds the offsets topic's max.message.bytes
+   */
   public void checkStorable(int requestBytes) {
     int maxBytes = maxMessageBytes.applyAsInt(OFFSETS);
     if (requestBytes > maxBytes) {
@@ -129,11 +135,13 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /**
- * Bounds the total size of a group's offset keys. Each key repeats the group id, and the coordinator builds all records before it checks their size, both for a commit and for a group's deletion.
- *
- * @param spend adds to the request's byte count, and returns that of its earlier slices
- * @throws InvalidCommitOffsetSizeException if the records would take too much memory
- */
+   * Bounds the total size of a group's offset keys. Each key repeats the group id, and the
+   * coordinator builds all records before it checks their size, both for a commit and for a group's
+   * deletion.
+   *
+   * @param spend adds to the request's byte count, and returns that of its earlier slices
+   * @throws InvalidCommitOffsetSizeException if the records would take too much memory
+   */
   public <T> void checkOffsets(
       String groupId,
       List<T> topics,
@@ -155,7 +163,10 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
-  /** Handles the ConsumerGroupHeartbeat of a joining member. The join runs inside an event that first checks the group, so that the group cannot change in between. */
+  /**
+   * Handles the ConsumerGroupHeartbeat of a joining member. The join runs inside an event that
+   * first checks the group, so that the group cannot change in between.
+   */
   public CompletableFuture<ConsumerGroupHeartbeatResponseData> joinConsumerGroup(
       RequestContext context, ConsumerGroupHeartbeatRequestData request) {
     ShardGroupCoordinator current = started();
@@ -173,8 +184,8 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /** Throws a retriable error if the group is new and the groups' share of the heap is full. */
-  public void checkRoomFor(String groupId) {
-    heapUsage.checkRoomFor(groupId);
+  public void checkCapacityFor(String groupId) {
+    heapUsage.checkCapacityFor(groupId);
   }
 
   boolean mayHaveGroups() {
@@ -196,7 +207,10 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
-  /** Resigns from an offsets partition whose log has failed. Its groups are reloaded from the log once the partition has a new leader epoch. */
+  /**
+   * Resigns from an offsets partition whose log has failed. Its groups are reloaded from the log
+   * once the partition has a new leader epoch.
+   */
   public void onOffline(String topic, int partition) {
     ShardGroupCoordinator current = coordinator;
     if (current != null && !stopped && topic.equals(OFFSETS) && elected.remove(partition) != null) {
@@ -215,13 +229,13 @@ public final class GroupCoordination implements MetadataListener {
     if (current == null || stopped) {
       return;
     }
-    GroupCoordinator made = current.coordinator();
+    GroupCoordinator instance = current.coordinator();
     if (topics != null) {
-      followLeadership(made, image);
+      applyLeadership(instance, image);
     }
     ConfigurationsDelta configs = delta.configsDelta();
     if (configs != null) {
-      configs.changes().keySet().forEach(resource -> followConfig(made, image, resource));
+      configs.changes().keySet().forEach(resource -> applyConfig(instance, image, resource));
     }
     current.onMetadataUpdate(delta, image);
     if (deletesTopics) {
@@ -264,7 +278,8 @@ public final class GroupCoordination implements MetadataListener {
     ShardGroupCoordinator.Ports ports =
         new ShardGroupCoordinator.Ports(
             new OffsetsWriter(partitions, maxMessageBytes),
-            new OffsetsLoader(partitions, shard, heapUsage.countingSerde(), view, new Loads()),
+            new OffsetsLoader(
+                partitions, shard, heapUsage.countingSerde(), view, new LoadListener()),
             heapUsage.countingSerde(),
             new NoOpStatePersister(),
             noPartitionMetadata(),
@@ -277,7 +292,7 @@ public final class GroupCoordination implements MetadataListener {
     return new PartitionMetadataClient() {
       @Override
       public Map<TopicPartition, CompletableFuture<PartitionMetadataClient.OffsetResponse>>
-          listLatestOffsets(Set<TopicPartition> asked) {
+          listLatestOffsets(Set<TopicPartition> requested) {
         return Map.of();
       }
 
@@ -286,33 +301,34 @@ public final class GroupCoordination implements MetadataListener {
     };
   }
 
-  private void start(GroupCoordinator made) {
+  private void start(GroupCoordinator instance) {
     MetadataImage image = view.image();
     TopicImage topic = image.topics().getTopic(OFFSETS);
-    made.startup(() -> topic == null ? offsetsTopicPartitions : topic.partitions().size());
+    instance.startup(() -> topic == null ? offsetsTopicPartitions : topic.partitions().size());
     image
         .configs()
         .resourceData()
         .keySet()
-        .forEach(resource -> followConfig(made, image, resource));
-    made.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
-    followLeadership(made, image);
+        .forEach(resource -> applyConfig(instance, image, resource));
+    instance.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
+    applyLeadership(instance, image);
   }
 
-  private static void followConfig(
-      GroupCoordinator made, MetadataImage image, ConfigResource resource) {
+  private static void applyConfig(
+      GroupCoordinator instance, MetadataImage image, ConfigResource resource) {
     if (resource.type() == ConfigResource.Type.GROUP) {
       Properties configs = new Properties();
       image
           .configs()
           .configMapForResource(resource)
           .forEach(
-              (key, value) -> configs.setProperty(key, value.trim())); // validation trims the values too
-      made.updateGroupConfig(resource.name(), configs);
+              (key, value) ->
+                  configs.setProperty(key, value.trim())); // validation trims the values too
+      instance.updateGroupConfig(resource.name(), configs);
     }
   }
 
-  private void followLeadership(GroupCoordinator made, MetadataImage image) {
+  private void applyLeadership(GroupCoordinator instance, MetadataImage image) {
     TopicImage topic = image.topics().getTopic(OFFSETS);
     Map<Integer, Integer> led = new TreeMap<>();
     if (topic != null) {
@@ -320,19 +336,19 @@ public final class GroupCoordination implements MetadataListener {
     }
     for (int id : elected.keySet().stream().filter(id -> !led.containsKey(id)).toList()) {
       elected.remove(id);
-      resign(made, id);
+      resign(instance, id);
     }
     led.forEach(
         (id, epoch) -> {
           if (elected.computeIfAbsent(id, key -> new OffsetsLeadership()).updateEpoch(epoch)) {
-            made.onElection(id, epoch);
+            instance.onElection(id, epoch);
           }
         });
   }
 
-  private void resign(GroupCoordinator made, int partition) {
-    made.onResignation(partition, OptionalInt.empty());
-    heapUsage.removeIf(group -> made.partitionFor(group) == partition);
+  private void resign(GroupCoordinator instance, int partition) {
+    instance.onResignation(partition, OptionalInt.empty());
+    heapUsage.removeIf(group -> instance.partitionFor(group) == partition);
   }
 
   private void addIfLed(Map<Integer, Integer> led, int id, PartitionRegistration partition) {
@@ -341,7 +357,7 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
-  private final class Loads implements OffsetsLoader.Listener {
+  private final class LoadListener implements OffsetsLoader.Listener {
     @Override
     public @Nullable OffsetsLeadership leadership(int partition) {
       return stopped ? null : elected.get(partition);

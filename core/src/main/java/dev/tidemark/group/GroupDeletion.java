@@ -11,7 +11,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 
-/** Deletes the groups of one request in steps. Each step runs in a separate event once the previous one is committed, and deletes as many whole groups as its limit on tombstones allows. Only a group that exceeds the limit by itself has its offsets deleted over several steps. */
+/**
+ * Deletes the groups of one request in steps. Each step runs in a separate event once the previous
+ * one is committed, and deletes as many whole groups as its limit on tombstones allows. Only a
+ * group that exceeds the limit by itself has its offsets deleted over several steps.
+ */
 final class GroupDeletion {
   private static final int OFFSETS_PER_STEP = 2_000;
 

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Estimates the heap usage of this coordinator's groups from the records that it loads and writes, and rejects new groups above a limit. Owned by the data shard. */
+/**
+ * Estimates the heap usage of this coordinator's groups from the records that it loads and writes,
+ * and rejects new groups above a limit. Owned by the data shard.
+ */
 final class GroupHeapUsage {
   private static final Logger LOG = LoggerFactory.getLogger(GroupHeapUsage.class);
   private static final int GROUP_BYTES = 2_048;
@@ -34,7 +37,9 @@ final class GroupHeapUsage {
   private long usedBytes;
   private long nextWarningMs = Long.MIN_VALUE;
 
-  /** The offsets of one group in one topic. Each is counted with the longest metadata among them. */
+  /**
+   * The offsets of one group in one topic. Each is counted with the longest metadata among them.
+   */
   private static final class TopicOffsets {
     private final BitSet partitions = new BitSet();
     private int metadataLength;
@@ -70,7 +75,7 @@ final class GroupHeapUsage {
   }
 
   /** The error is retriable, because the group may exist in a partition that is still loading. */
-  void checkRoomFor(String groupId) {
+  void checkCapacityFor(String groupId) {
     if (usedBytes < maxBytes || groups.containsKey(groupId)) {
       return;
     }

@@ -4,7 +4,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.CoordinatorState;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 
-/** Discards the coordinator's runtime metrics, which describe threads that it does not have here. */
+/**
+ * Discards the coordinator's runtime metrics, which describe threads that it does not have here.
+ */
 final class NoRuntimeMetrics implements CoordinatorRuntimeMetrics {
   @Override
   public void recordPartitionStateChange(CoordinatorState oldState, CoordinatorState newState) {}

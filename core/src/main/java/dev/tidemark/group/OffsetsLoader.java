@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replays an offsets partition into the coordinator, a bounded chunk per event so that the shard can do other work in between. */
+/**
+ * Replays an offsets partition into the coordinator, a bounded chunk per event so that the shard
+ * can do other work in between.
+ */
 final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetsLoader.class);
 
@@ -35,7 +38,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   /** The load fails after this many polls, which take ten minutes. */
   private static final int MAX_WAITS = 60_000;
 
-  /** How long a loaded partition waits for its high watermark to reach the LEO. Until then, reads would miss the previous leader's last commits. The wait is bounded because the high watermark does not advance below min ISR. */
+  /**
+   * How long a loaded partition waits for its high watermark to reach the LEO. Until then, reads
+   * would miss the previous leader's last commits. The wait is bounded because the high watermark
+   * does not advance below min ISR.
+   */
   private static final long HIGH_WATERMARK_WAIT_MS = 2_000;
 
   /** The owner of the partitions being loaded. */
@@ -52,7 +59,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   private final OffsetsPartitions partitions;
   private final Shard shard;
   private final Deserializer<CoordinatorRecord> deserializer;
-  private final LoadCount count;
+  private final LoadProgress progress;
   private final MetadataView view;
   private final Listener listener;
   private boolean closed;
@@ -68,15 +75,15 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     this.partitions = partitions;
     this.shard = shard;
     this.deserializer = deserializer;
-    this.count = new LoadCount(shard.clock());
+    this.progress = new LoadProgress(shard.clock());
   }
 
   @Override
   public CompletableFuture<LoadSummary> load(
       TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
     Load load = new Load(partition, playback);
-    count.begin();
-    var unused = load.future.whenComplete((done, failure) -> count.end(load.records));
+    progress.onStarted();
+    var unused = load.future.whenComplete((done, failure) -> progress.onEnded(load.records));
     shard.execute(load::step);
     return load.future;
   }
@@ -120,7 +127,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       if (leadership == null || !leadership.equals(listener.leadership(partition.partition()))) {
         // Leave the future incomplete: the runtime would mistake its result for that of a later
         // load.
-        count.end(records);
+        progress.onEnded(records);
         return;
       }
       try {

@@ -13,14 +13,22 @@ import org.jspecify.annotations.Nullable;
  * uses them. Owned by the data shard.
  */
 public interface OffsetsPartitions {
-  /** Appends the batches in {@code records}, from position to limit, in the current leader epoch, and returns the new log end offset. Offsets are assigned, and the bytes are copied before this returns. Listeners are notified of a new high watermark only afterwards. Throws Kafka's exceptions, such as those for NOT_LEADER_OR_FOLLOWER and NOT_ENOUGH_REPLICAS. */
+  /**
+   * Appends the batches in {@code records}, from position to limit, in the current leader epoch,
+   * and returns the new log end offset. Offsets are assigned, and the bytes are copied before this
+   * returns. Listeners are notified of a new high watermark only afterwards. Throws Kafka's
+   * exceptions, such as those for NOT_LEADER_OR_FOLLOWER and NOT_ENOUGH_REPLICAS.
+   */
   long append(
       TopicPartition partition,
       ByteBuffer records,
       @Nullable TransactionGuard guard,
       short transactionVersion);
 
-  /** Verifies or adds the partition at the transaction coordinator before a transactional append. {@code done} receives the guard for that append, which may be null, and the error. */
+  /**
+   * Verifies or adds the partition at the transaction coordinator before a transactional append.
+   * {@code done} receives the guard for that append, which may be null, and the error.
+   */
   void verifyTransaction(
       TopicPartition partition,
       String transactionalId,
@@ -29,7 +37,11 @@ public interface OffsetsPartitions {
       int requestVersion,
       BiConsumer<@Nullable TransactionGuard, Errors> done);
 
-  /** Copies complete batches from {@code startOffset} into a buffer that the caller owns. Only a single batch may exceed {@code maxBytes}. The result is empty at the log end offset, and null if this broker is not the leader. */
+  /**
+   * Copies complete batches from {@code startOffset} into a buffer that the caller owns. Only a
+   * single batch may exceed {@code maxBytes}. The result is empty at the log end offset, and null
+   * if this broker is not the leader.
+   */
   @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes)
       throws IOException;
 

@@ -34,9 +34,9 @@ final class OffsetsWriter implements PartitionWriter {
 
   @Override
   public void registerListener(TopicPartition partition, Listener listener) {
-    HighWatermarkListener ours = listener::onHighWatermarkUpdated;
-    listeners.put(listener, ours);
-    partitions.addHighWatermarkListener(partition, ours);
+    HighWatermarkListener adapter = listener::onHighWatermarkUpdated;
+    listeners.put(listener, adapter);
+    partitions.addHighWatermarkListener(partition, adapter);
     // The high watermark may have advanced since the partition was loaded.
     long highWatermark = partitions.highWatermark(partition);
     if (highWatermark >= 0) {
@@ -46,9 +46,9 @@ final class OffsetsWriter implements PartitionWriter {
 
   @Override
   public void deregisterListener(TopicPartition partition, Listener listener) {
-    HighWatermarkListener ours = listeners.remove(listener);
-    if (ours != null) {
-      partitions.removeHighWatermarkListener(partition, ours);
+    HighWatermarkListener adapter = listeners.remove(listener);
+    if (adapter != null) {
+      partitions.removeHighWatermarkListener(partition, adapter);
     }
   }
 

@@ -30,7 +30,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
       shard.execute(() -> enqueueResult(event));
       return;
     }
-    refuseWhenClosed();
+    requireOpen();
     Consumer<CoordinatorEvent> receiver = diversion;
     diversion = null;
     if (receiver == null) {
@@ -65,12 +65,12 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   @Override
   public void enqueueFirst(CoordinatorEvent event) {
-    refuseWhenClosed();
+    requireOpen();
     events.addFirst(event);
     schedule();
   }
 
-  private void refuseWhenClosed() {
+  private void requireOpen() {
     if (closed) {
       throw new RejectedExecutionException("The group coordinator is stopped");
     }

@@ -6,7 +6,10 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the coordinator's tasks in the background. They match regular expressions against all topics, which can take seconds, and Kafka designed them to run on another thread. */
+/**
+ * Runs the coordinator's tasks in the background. They match regular expressions against all
+ * topics, which can take seconds, and Kafka designed them to run on another thread.
+ */
 final class ShardExecutor extends AbstractExecutorService {
   private static final String QUEUE = "group coordinator";
 

@@ -9,17 +9,21 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
-/** Adapts a shard's timers to Kafka's {@link Timer}. Tasks that are due within the same 10 ms share one timer. Nearly all tasks are timeouts that get cancelled without any notification, so cancelled entries are swept whenever the number of entries has doubled. */
+/**
+ * Adapts a shard's timers to Kafka's {@link Timer}. Tasks that are due within the same 10 ms share
+ * one timer. Nearly all tasks are timeouts that get cancelled without any notification, so
+ * cancelled entries are swept whenever the number of entries has doubled.
+ */
 final class ShardTimer implements Timer {
   private static final long TICK_MS = 10;
 
   /** How many entries may accumulate before the first sweep. */
-  private static final int UNSWEPT = 1024;
+  private static final int MIN_SWEEP_SIZE = 1024;
 
   private final Shard shard;
   private final Map<Long, List<TimerTaskEntry>> ticks = new TreeMap<>();
   private int size;
-  private int sweepAt = UNSWEPT;
+  private int sweepAt = MIN_SWEEP_SIZE;
   private boolean closed;
 
   ShardTimer(Shard shard) {
@@ -66,7 +70,7 @@ final class ShardTimer implements Timer {
       entries.removeIf(TimerTaskEntry::cancelled);
       size += entries.size();
     }
-    sweepAt = 2 * size + UNSWEPT;
+    sweepAt = 2 * size + MIN_SWEEP_SIZE;
   }
 
   @Override

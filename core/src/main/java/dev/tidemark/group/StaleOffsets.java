@@ -14,7 +14,8 @@ import org.apache.kafka.image.TopicsImage;
 /**
  * Finds, during one load, the offsets of topics that were deleted while no coordinator was active.
  *
- * <p>A topic that is missing from the metadata image cannot be newer than the image: the previous coordinator would have seen its own resignation before that topic's creation.
+ * <p>A topic that is missing from the metadata image cannot be newer than the image: the previous
+ * coordinator would have seen its own resignation before that topic's creation.
  */
 final class StaleOffsets {
   private final Supplier<TopicsImage> topics;

@@ -12,9 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recently used logs of one shard. Periodic tasks visit only these, so an idle log costs no time. A log becomes active when it is used or a deadline passes, and becomes inactive when it has no open file, no change to checkpoint and no flush due.
+ * The recently used logs of one shard. Periodic tasks visit only these, so an idle log costs no
+ * time. A log becomes active when it is used or a deadline passes, and becomes inactive when it has
+ * no open file, no change to checkpoint and no flush due.
  *
- * <p>The number of logs with open files is bounded: when one more opens files, the least recently used closes its own. The order is approximated by the second-chance algorithm, so a use only sets a flag.
+ * <p>The number of logs with open files is bounded: when one more opens files, the least recently
+ * used closes its own. The order is approximated by the second-chance algorithm, so a use only sets
+ * a flag.
  */
 public final class ActiveLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ActiveLogs.class);
@@ -22,7 +26,7 @@ public final class ActiveLogs {
   private final int maxOpen;
   private final Set<PartitionLog> active = new LinkedHashSet<>();
   private final ArrayDeque<PartitionLog> open = new ArrayDeque<>();
-  private final TreeSet<Due> due = new TreeSet<>();
+  private final TreeSet<Deadline> due = new TreeSet<>();
   private final Set<PartitionLog> uncompacted = new LinkedHashSet<>();
   private long dueCounter;
 
@@ -32,26 +36,26 @@ public final class ActiveLogs {
   }
 
   /** The time at which an idle log becomes active again. */
-  static final class Due implements Comparable<Due> {
+  static final class Deadline implements Comparable<Deadline> {
     private final PartitionLog log;
     private final long dueMs;
     private final long order;
 
-    private Due(PartitionLog log, long dueMs, long order) {
+    private Deadline(PartitionLog log, long dueMs, long order) {
       this.log = log;
       this.dueMs = dueMs;
       this.order = order;
     }
 
     @Override
-    public int compareTo(Due other) {
+    public int compareTo(Deadline other) {
       int byTime = Long.compare(dueMs, other.dueMs);
       return byTime != 0 ? byTime : Long.compare(order, other.order);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Due that && that.order == order && that.dueMs == dueMs;
+      return other instanceof Deadline that && that.order == order && that.dueMs == dueMs;
     }
 
     @Override
@@ -62,7 +66,7 @@ public final class ActiveLogs {
 
   void onUsed(PartitionLog log, boolean isNew) {
     if (open.size() >= maxOpen) {
-      closeLongestUnused();
+      closeLeastRecentlyUsed();
     }
     open.add(log);
     if (isNew) {
@@ -70,11 +74,11 @@ public final class ActiveLogs {
     }
   }
 
-  private void closeLongestUnused() {
-    for (int left = open.size(); left > 0; left--) {
+  private void closeLeastRecentlyUsed() {
+    for (int remaining = open.size(); remaining > 0; remaining--) {
       PartitionLog candidate = open.remove();
-      boolean spared = candidate.use().takeLately() && left > 1;
-      if (!spared && candidate.use().closeFiles(true)) {
+      boolean spared = candidate.activity().takeRecentlyUsed() && remaining > 1;
+      if (!spared && candidate.activity().closeFiles(true)) {
         return;
       }
       open.add(candidate);
@@ -83,10 +87,10 @@ public final class ActiveLogs {
 
   /** Closes the files that were not used since the previous call. */
   public void closeIdle() {
-    for (int left = open.size(); left > 0; left--) {
+    for (int remaining = open.size(); remaining > 0; remaining--) {
       PartitionLog log = open.remove();
-      boolean unused = log.use().takeLately();
-      if (!log.use().closeFiles(false)) {
+      boolean unused = log.activity().takeRecentlyUsed();
+      if (!log.activity().closeFiles(false)) {
         open.add(log);
       }
     }
@@ -103,32 +107,35 @@ public final class ActiveLogs {
   }
 
   /** Deactivates the logs that need no work until their next use or deadline. */
-  public void dismissResting() {
+  public void deactivateIdle() {
     active.removeIf(
         log -> {
-          boolean leaves = log.use().leaveIfResting();
-          if (leaves) {
+          boolean isIdle = log.activity().deactivateIfIdle();
+          if (isIdle) {
             schedule(log, true);
-            noteIfCompacted(log);
+            addIfCompacted(log);
           }
-          return leaves;
+          return isIdle;
         });
   }
 
   /** Tracks a log that was just opened. It stays inactive until its first use or deadline. */
   public void add(PartitionLog log) {
-    log.use().track(this);
+    log.activity().track(this);
     schedule(log, false);
-    noteIfCompacted(log);
+    addIfCompacted(log);
   }
 
-  private void noteIfCompacted(PartitionLog log) {
-    if (log.settings().compact()) {
+  private void addIfCompacted(PartitionLog log) {
+    if (log.config().compact()) {
       uncompacted.add(log);
     }
   }
 
-  /** Returns the logs of compacted topics that were added or deactivated since the previous call. Only these and the active logs can have changed. */
+  /**
+   * Returns the logs of compacted topics that were added or deactivated since the previous call.
+   * Only these and the active logs can have changed.
+   */
   public List<PartitionLog> takeUncompacted() {
     List<PartitionLog> taken = List.copyOf(uncompacted);
     uncompacted.clear();
@@ -137,46 +144,46 @@ public final class ActiveLogs {
 
   /** Stops tracking a closed log. */
   public void remove(PartitionLog log) {
-    Due queued = log.use().due();
+    Deadline queued = log.activity().due();
     if (queued != null) {
       due.remove(queued);
     }
-    log.use().track(null);
+    log.activity().track(null);
     uncompacted.remove(log);
     active.remove(log);
-    if (log.use().isOpen()) {
+    if (log.activity().isOpen()) {
       open.remove(log);
     }
   }
 
-  private void schedule(PartitionLog log, boolean maySeek) {
+  private void schedule(PartitionLog log, boolean mayReadFiles) {
     long dueMs;
     try {
-      dueMs = log.use().nextDueMs(maySeek);
+      dueMs = log.activity().nextDueMs(mayReadFiles);
     } catch (IOException e) {
       LOG.warn("Cannot determine when retention is next due for {}: {}", log.id(), e.getMessage());
       dueMs = Long.MIN_VALUE;
     }
-    Due queued = log.use().due();
+    Deadline queued = log.activity().due();
     if (queued != null && queued.dueMs <= dueMs) {
       return; // the earlier deadline triggers a new calculation
     }
     if (queued != null) {
       due.remove(queued);
     }
-    Due next = dueMs == Long.MAX_VALUE ? null : new Due(log, dueMs, dueCounter++);
+    Deadline next = dueMs == Long.MAX_VALUE ? null : new Deadline(log, dueMs, dueCounter++);
     if (next != null) {
       due.add(next);
     }
-    log.use().setDue(next);
+    log.activity().setDue(next);
   }
 
   /** Activates the logs whose deadline has passed. */
   public void activateDue(long wallMs) {
     while (!due.isEmpty() && due.first().dueMs <= wallMs) {
       PartitionLog log = Objects.requireNonNull(due.pollFirst()).log;
-      log.use().setDue(null);
-      if (log.use().activate()) {
+      log.activity().setDue(null);
+      if (log.activity().activate()) {
         active.add(log);
       }
     }

@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and validates runs of complete batches for the cleaner. Its buffer grows to fit the largest batch. */
+/**
+ * Reads and validates runs of complete batches for the cleaner. Its buffer grows to fit the largest
+ * batch.
+ */
 final class BatchReader {
   private final BatchHeader header = new BatchHeader();
   private ByteBuffer buffer;
 
-  private final @Nullable BatchRules rules;
+  private final @Nullable StoredBatchRules rules;
 
   /** Where the previous read ended, so that the next can check the order of offsets. */
   private CleaningPlan.@Nullable Source lastSource;
@@ -19,16 +22,17 @@ final class BatchReader {
   private int nextPosition;
   private long nextOffset;
 
-  BatchReader(int bufferBytes, @Nullable BatchRules rules) {
+  BatchReader(int bufferBytes, @Nullable StoredBatchRules rules) {
     this.rules = rules;
     this.buffer = ByteBuffer.allocate(Math.max(bufferBytes, BatchHeader.SIZE));
   }
 
   /**
- * Returns at least one complete batch from {@code position} on. The buffer is valid until the next call.
- *
- * @throws CorruptLog if a batch is damaged
- */
+   * Returns at least one complete batch from {@code position} on. The buffer is valid until the
+   * next call.
+   *
+   * @throws CorruptLogException if a batch is damaged
+   */
   ByteBuffer read(LogFile file, int position, CleaningPlan.Source source) throws IOException {
     int end = source.size();
     if (end - position < BatchHeader.SIZE) {
@@ -38,16 +42,16 @@ final class BatchReader {
       nextOffset = source.baseOffset();
     }
     fill(file, position, end);
-    int whole = wholeBatches(file, position, source);
-    if (whole == 0) {
+    int bytes = validBytes(file, position, source);
+    if (bytes == 0) {
       header.wrap(buffer, 0);
       buffer = ByteBuffer.allocate((int) header.sizeInBytes());
       fill(file, position, end);
-      whole = wholeBatches(file, position, source);
+      bytes = validBytes(file, position, source);
     }
     lastSource = source;
-    nextPosition = position + whole;
-    return buffer.limit(whole).position(0);
+    nextPosition = position + bytes;
+    return buffer.limit(bytes).position(0);
   }
 
   private void fill(LogFile file, int position, int end) throws IOException {
@@ -60,8 +64,8 @@ final class BatchReader {
   }
 
   /** The CRC does not cover the base offset, so offsets are checked against the segment's range. */
-  private int wholeBatches(LogFile file, int position, CleaningPlan.Source source)
-      throws CorruptLog {
+  private int validBytes(LogFile file, int position, CleaningPlan.Source source)
+      throws CorruptLogException {
     int at = 0;
     while (buffer.limit() - at >= BatchHeader.SIZE) {
       header.wrap(buffer, at);
@@ -87,8 +91,8 @@ final class BatchReader {
     return at;
   }
 
-  private static CorruptLog damaged(LogFile file, int position) {
-    return new CorruptLog(
+  private static CorruptLogException damaged(LogFile file, int position) {
+    return new CorruptLogException(
         "%s is damaged at position %d; restore the partition from a backup"
             .formatted(file.path(), position));
   }

@@ -7,13 +7,17 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the batches of a file, starting at a batch boundary. Reads only headers unless {@link #loadWhole} is called. Stops at the first incomplete or invalid batch, and {@link #fault} gives the reason. */
+/**
+ * Iterates over the batches of a file, starting at a batch boundary. Reads only headers unless
+ * {@link #loadBatch} is called. Stops at the first incomplete or invalid batch, and {@link #fault}
+ * gives the reason.
+ */
 final class BatchScanner {
   /** The read size for the few batches between two index entries. */
-  static final int NEAR_BYTES = 4096;
+  static final int SHORT_SCAN_BYTES = 4096;
 
   /** The read size for scans of whole segments. */
-  static final int FAR_BYTES = 1 << 18;
+  static final int LONG_SCAN_BYTES = 1 << 18;
 
   private final LogFile file;
   private final long end;
@@ -49,7 +53,8 @@ final class BatchScanner {
     header.wrap(buffer, at);
     long size = header.sizeInBytes();
     if (size < BatchHeader.SIZE || header.magic() != BatchHeader.MAGIC_V2) {
-      return fail("has an invalid batch header (length " + size + ", magic " + header.magic() + ")");
+      return fail(
+          "has an invalid batch header (length " + size + ", magic " + header.magic() + ")");
     }
     if (position + size > end) {
       isTorn = true;
@@ -60,15 +65,18 @@ final class BatchScanner {
   }
 
   /** Loads the entire current batch into {@link #buffer}, at the header's position. */
-  void loadWhole() throws IOException {
+  void loadBatch() throws IOException {
     int at = load((int) header.sizeInBytes());
     header.wrap(buffer, at);
   }
 
-  /** Verifies the current batch's CRC. A large batch is read in chunks, since its length may be corrupt. */
+  /**
+   * Verifies the current batch's CRC. A large batch is read in chunks, since its length may be
+   * corrupt.
+   */
   boolean crcMatches() throws IOException {
     if (header.sizeInBytes() <= buffer.capacity()) {
-      loadWhole();
+      loadBatch();
       return header.crcMatches();
     }
     int stored = header.crc();
@@ -78,7 +86,8 @@ final class BatchScanner {
       buffer.clear().limit((int) Math.min(buffer.capacity(), nextPosition - at));
       int read = file.read(buffer, at);
       if (read <= 0) {
-        throw CorruptLog.ofLoss("%s ends at %d bytes, within a batch".formatted(file.path(), at));
+        throw CorruptLogException.ofLoss(
+            "%s ends at %d bytes, within a batch".formatted(file.path(), at));
       }
       at += read;
       crc.update(buffer.flip());
@@ -97,7 +106,7 @@ final class BatchScanner {
       buffer.clear().limit((int) Math.min(buffer.capacity(), end - position));
       int read = file.read(buffer, position);
       if (read < bytes) {
-        throw CorruptLog.ofLoss(
+        throw CorruptLogException.ofLoss(
             "%s has %d bytes instead of %d: the file was truncated externally or by a disk fault"
                 .formatted(file.path(), position + Math.max(read, 0), end));
       }
@@ -108,8 +117,8 @@ final class BatchScanner {
     return (int) at;
   }
 
-  private boolean fail(String what) {
-    fault = what;
+  private boolean fail(String reason) {
+    fault = reason;
     return false;
   }
 
@@ -121,7 +130,9 @@ final class BatchScanner {
     return buffer;
   }
 
-  /** The position of the current batch; after {@link #next} returned false, where the scan stopped. */
+  /**
+   * The position of the current batch; after {@link #next} returned false, where the scan stopped.
+   */
   long position() {
     return position;
   }

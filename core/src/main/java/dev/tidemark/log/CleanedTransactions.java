@@ -10,24 +10,27 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks transactions during a scan in offset order. Finds the aborted data batches, and the markers whose transaction has no batch left (KAFKA-5196). */
+/**
+ * Tracks transactions during a scan in offset order. Finds the aborted data batches, and the
+ * markers whose transaction has no batch left (KAFKA-5196).
+ */
 final class CleanedTransactions {
-  private final Deque<AbortedTxn> coming;
+  private final Deque<AbortedTxn> upcoming;
   private final Map<Long, AbortedTxn> aborted = new HashMap<>();
   private final Set<Long> withData = new HashSet<>();
 
   /** {@code aborted} must cover the scanned range and be sorted by first offset. */
   CleanedTransactions(List<AbortedTxn> aborted) {
-    this.coming = new ArrayDeque<>(aborted);
+    this.upcoming = new ArrayDeque<>(aborted);
   }
 
-  private void passTo(long lastOffset) {
-    AbortedTxn next = coming.peek();
+  private void advanceTo(long lastOffset) {
+    AbortedTxn next = upcoming.peek();
     while (next != null && next.firstOffset() <= lastOffset) {
-      coming.remove();
+      upcoming.remove();
       aborted.put(next.producerId(), next);
       withData.remove(next.producerId());
-      next = coming.peek();
+      next = upcoming.peek();
     }
   }
 
@@ -38,7 +41,7 @@ final class CleanedTransactions {
   }
 
   boolean isAborted(boolean transactional, long producerId, long baseOffset, long lastOffset) {
-    passTo(lastOffset);
+    advanceTo(lastOffset);
     if (!transactional) {
       return false;
     }
@@ -48,12 +51,15 @@ final class CleanedTransactions {
   }
 
   /** Whether the scan has seen no batch of the marker's transaction. Call once for each marker. */
-  boolean endsEmpty(Batch marker) {
-    passTo(marker.lastOffset());
+  boolean endsEmptyTransaction(Batch marker) {
+    advanceTo(marker.lastOffset());
     return marker.commit() != null && !withData.remove(marker.producerId());
   }
 
-  /** The aborted transaction that the marker ends, or null. Call after {@link #endsEmpty}. */
+  /**
+   * The aborted transaction that the marker ends, or null. Call after {@link
+   * #endsEmptyTransaction}.
+   */
   @Nullable AbortedTxn endedBy(Batch marker) {
     AbortedTxn txn = aborted.get(marker.producerId());
     if (txn == null || txn.lastOffset() != marker.lastOffset()) {

@@ -8,7 +8,12 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One compaction pass over one log, in bounded steps. It first builds the offset map of the dirty section, and then rewrites all segments up to the section's end without the superseded records. Steps run one at a time in the background. Between steps, the shard swaps in each finished segment ({@link Compaction#adopt}). */
+/**
+ * One compaction pass over one log, in bounded steps. It first builds the offset map of the dirty
+ * section, and then rewrites all segments up to the section's end without the superseded records.
+ * Steps run one at a time in the background. Between steps, the shard swaps in each finished
+ * segment ({@link Compaction#replaceSegments}).
+ */
 public final class Cleaner {
   private final CleaningPlan plan;
   private final CleanerBounds bounds;
@@ -34,7 +39,10 @@ public final class Cleaner {
     this.transactions = new CleanedTransactions(plan.aborted());
   }
 
-  /** Sizes the offset map. A section has no more keys than offsets, so a small one needs little memory. */
+  /**
+   * Sizes the offset map. A section has no more keys than offsets, so a small one needs little
+   * memory.
+   */
   private static int maxKeys(CleaningPlan plan, CleanerBounds bounds) {
     long fit =
         (long) ((double) bounds.dedupeBufferBytes() / OffsetMap.ENTRY_BYTES * bounds.loadFactor());
@@ -65,7 +73,7 @@ public final class Cleaner {
     if (!scanned) {
       scanned = !scan.step(maxBytes);
       if (scanned) {
-        group();
+        groupSegments();
       }
       return Progress.MORE;
     }
@@ -75,7 +83,7 @@ public final class Cleaner {
       if (next == null) {
         // Makes the swaps durable. Old segments that reappeared below the cleaner offset would
         // outlive their tombstones.
-        plan.folder().sync();
+        plan.dir().sync();
         return Progress.DONE;
       }
       current =
@@ -103,7 +111,7 @@ public final class Cleaner {
   }
 
   /** Groups adjacent segments that are certain to fit into one. */
-  private void group() {
+  private void groupSegments() {
     List<CleaningPlan.Source> group = new ArrayList<>();
     long bytes = 0;
     for (CleaningPlan.Source source : plan.sources()) {
@@ -112,7 +120,7 @@ public final class Cleaner {
       }
       boolean fits =
           group.isEmpty()
-              || (bytes + source.size() <= plan.settings().segmentBytes()
+              || (bytes + source.size() <= plan.config().segmentBytes()
                   && source.endOffset() - 1 - group.get(0).baseOffset() <= Integer.MAX_VALUE);
       if (!fits) {
         groups.add(group);
@@ -150,17 +158,17 @@ public final class Cleaner {
   }
 
   /** The source segments that have not been replaced yet. Call between steps. */
-  List<CleaningPlan.Source> unread() {
+  List<CleaningPlan.Source> remainingSources() {
     if (!scanned) {
       return plan.sources();
     }
-    List<CleaningPlan.Source> unread = new ArrayList<>();
+    List<CleaningPlan.Source> remaining = new ArrayList<>();
     SegmentRewrite current = finished ? null : rewrite;
     if (current != null) {
-      unread.addAll(current.sources());
+      remaining.addAll(current.sources());
     }
-    groups.forEach(unread::addAll);
-    return unread;
+    groups.forEach(remaining::addAll);
+    return remaining;
   }
 
   /** The log's first dirty offset, once the pass is complete. */

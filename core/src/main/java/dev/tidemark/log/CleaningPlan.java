@@ -12,20 +12,21 @@ import org.jspecify.annotations.Nullable;
  * @param sources the segments up to the end of the dirty section
  * @param aborted the aborted transactions of the whole log, sorted by first offset
  * @param lastBatches each producer's last batch, by producer id
- * @param truncations the log's truncation count, since a truncated segment may grow back to the same size
+ * @param truncations the log's truncation count, since a truncated segment may grow back to the
+ *     same size
  * @param rules validates batch headers; null if no other replica could repair them
  */
 record CleaningPlan(
     LogId id,
-    Directory folder,
-    LogSettings settings,
+    Directory dir,
+    LogConfig config,
     DirtySection section,
     List<Source> sources,
     List<AbortedTxn> aborted,
     Map<Long, LastBatch> lastBatches,
     int truncations,
     long nowMs,
-    @Nullable BatchRules rules) {
+    @Nullable StoredBatchRules rules) {
 
   /** The aborted transactions whose markers are in the range, in marker order. */
   List<AbortedTxn> abortedByMarker(long firstOffset, long lastOffset) {

@@ -5,24 +5,28 @@ import dev.tidemark.protocol.BatchRecords;
 import dev.tidemark.protocol.BatchRules;
 import dev.tidemark.protocol.BatchValidator;
 import dev.tidemark.protocol.BatchViolation;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A produced batch before its append. Validation checks it against the topic's config and converts it to the topic's codec. Validation does not touch the log, so a batch that is expensive to decompress can be validated on another thread. */
+/**
+ * A produced batch before its append. Validation checks it against the topic's config and converts
+ * it to the topic's codec. Validation does not touch the log, so a batch that is expensive to
+ * decompress can be validated on another thread.
+ */
 public final class ClientBatch {
   /** The largest uncompressed size of a batch that is rebuilt on the shard. */
-  private static final long RECODED_ON_SHARD_BYTES = 64 << 10;
+  private static final long MAX_REBUILD_ON_SHARD_BYTES = 64 << 10;
 
   /** Rebuilding puts whole records on the heap, and any client can send an irregular batch. */
-  private static final long MAX_IRREGULAR_INFLATED_BYTES = 16 << 20;
+  private static final long MAX_IRREGULAR_DECOMPRESSED_BYTES = 16 << 20;
 
   private final BatchRules rules;
   private ByteBuffer records;
-  private boolean checked;
+  private boolean validated;
 
   ClientBatch(ByteBuffer records, BatchRules rules) {
     this.records = records;
@@ -30,62 +34,68 @@ public final class ClientBatch {
   }
 
   /**
- * Validates the batch if that is cheap: it decompresses within the budget, and is small if it must be rebuilt.
- *
- * @return false if the batch is too expensive, and so is not validated yet
- */
-  boolean checkIfSmall(BatchValidator validator, InflationBudget budget, long wallMs)
-      throws RefusedAppend {
-    if (!checked) {
-      if (recodes() && uncompressedBytes() > RECODED_ON_SHARD_BYTES) {
+   * Validates the batch if that is cheap: it decompresses within the budget, and is small if it
+   * must be rebuilt.
+   *
+   * @return false if the batch is too expensive, and so is not validated yet
+   */
+  boolean validateIfSmall(BatchValidator validator, DecompressionBudget budget, long wallMs)
+      throws AppendRejectedException {
+    if (!validated) {
+      if (changesCodec() && uncompressedBytes() > MAX_REBUILD_ON_SHARD_BYTES) {
         return false;
       }
       BatchViolation violation = validator.check(records, rules, wallMs, budget);
-      if ((violation != null && violation.inflatesTooFar())
-          || ((recodes() || validator.isIrregular())
-              && Math.max(uncompressedBytes(), validator.inflatedBytes())
-                  > RECODED_ON_SHARD_BYTES)) {
+      if ((violation != null && violation.exceedsBudget())
+          || ((changesCodec() || validator.isIrregular())
+              && Math.max(uncompressedBytes(), validator.decompressedBytes())
+                  > MAX_REBUILD_ON_SHARD_BYTES)) {
         return false;
       }
-      take(violation, validator);
+      finishValidation(violation, validator);
     }
     return true;
   }
 
-  /** Validates the batch, however expensive, within {@code budget}. Runs on any thread, but not concurrently. */
-  public void check(InflationBudget budget, long wallMs) throws RefusedAppend {
-    check(new BatchValidator(), budget, wallMs);
+  /**
+   * Validates the batch, however expensive, within {@code budget}. Runs on any thread, but not
+   * concurrently.
+   */
+  public void validate(DecompressionBudget budget, long wallMs) throws AppendRejectedException {
+    validate(new BatchValidator(), budget, wallMs);
   }
 
-  void check(BatchValidator validator, InflationBudget budget, long wallMs) throws RefusedAppend {
-    if (!checked) {
-      take(validator.check(records, rules, wallMs, budget), validator);
+  void validate(BatchValidator validator, DecompressionBudget budget, long wallMs)
+      throws AppendRejectedException {
+    if (!validated) {
+      finishValidation(validator.check(records, rules, wallMs, budget), validator);
     }
   }
 
-  private void take(@Nullable BatchViolation violation, BatchValidator validator)
-      throws RefusedAppend {
-    if ((violation != null && violation.inflatesTooFar())
-        || (validator.isIrregular() && validator.inflatedBytes() > MAX_IRREGULAR_INFLATED_BYTES)) {
+  private void finishValidation(@Nullable BatchViolation violation, BatchValidator validator)
+      throws AppendRejectedException {
+    if ((violation != null && violation.exceedsBudget())
+        || (validator.isIrregular()
+            && validator.decompressedBytes() > MAX_IRREGULAR_DECOMPRESSED_BYTES)) {
       // Producers split a batch and retry on this error.
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.MESSAGE_TOO_LARGE,
           "The record batch for "
               + rules.partition()
               + " exceeds "
-              + validator.inflatedBytes()
+              + validator.decompressedBytes()
               + " bytes when decompressed; send smaller batches.");
     }
     if (violation != null) {
-      throw refusal(violation);
+      throw rejection(violation);
     }
-    if (recodes() || validator.isIrregular()) {
-      recode(validator.inflatedBytes());
+    if (changesCodec() || validator.isIrregular()) {
+      rebuild(validator.decompressedBytes());
     }
-    checked = true;
+    validated = true;
   }
 
-  private boolean recodes() {
+  private boolean changesCodec() {
     return rules.compressionId() >= 0 && rules.compressionId() != compressionId();
   }
 
@@ -99,27 +109,27 @@ public final class ClientBatch {
     return compressionId() == 0 ? records.remaining() : 0;
   }
 
-  private void recode(long inflatedBytes) throws RefusedAppend {
+  private void rebuild(long decompressedBytes) throws AppendRejectedException {
 
-    if (rules.compressionId() == 0 && inflatedBytes > rules.maxMessageBytes()) {
-      throw tooLarge(inflatedBytes);
+    if (rules.compressionId() == 0 && decompressedBytes > rules.maxMessageBytes()) {
+      throw tooLarge(decompressedBytes);
     }
-    ByteBuffer recoded;
+    ByteBuffer rebuilt;
     try {
-      recoded = BatchRecords.rebuild(records, rules);
+      rebuilt = BatchRecords.rebuild(records, rules);
     } catch (IllegalArgumentException e) { // such as a negative timestamp
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.INVALID_RECORD,
           "The record batch for " + rules.partition() + " is invalid: " + e.getMessage());
     }
-    if (recoded.remaining() > rules.maxMessageBytes()) {
-      throw tooLarge(recoded.remaining());
+    if (rebuilt.remaining() > rules.maxMessageBytes()) {
+      throw tooLarge(rebuilt.remaining());
     }
-    records = recoded;
+    records = rebuilt;
   }
 
-  private RefusedAppend tooLarge(long bytes) {
-    return new RefusedAppend(
+  private AppendRejectedException tooLarge(long bytes) {
+    return new AppendRejectedException(
         Errors.MESSAGE_TOO_LARGE,
         "The record batch for "
             + rules.partition()
@@ -130,12 +140,12 @@ public final class ClientBatch {
             + ".");
   }
 
-  private static RefusedAppend refusal(BatchViolation violation) {
-    List<RefusedAppend.RecordError> errors = new ArrayList<>(violation.records().size());
-    for (BatchViolation.AtRecord record : violation.records()) {
-      errors.add(new RefusedAppend.RecordError(record.index(), record.message()));
+  private static AppendRejectedException rejection(BatchViolation violation) {
+    List<AppendRejectedException.RecordError> errors = new ArrayList<>(violation.records().size());
+    for (BatchViolation.RecordError record : violation.records()) {
+      errors.add(new AppendRejectedException.RecordError(record.index(), record.message()));
     }
-    return new RefusedAppend(violation.error(), violation.message(), errors);
+    return new AppendRejectedException(violation.error(), violation.message(), errors);
   }
 
   /** The size as stored, once the batch is validated. */
@@ -143,9 +153,10 @@ public final class ClientBatch {
     return records.remaining();
   }
 
-  ByteBuffer checkedRecords() {
-    if (!checked) {
-      throw new IllegalStateException("The batch for " + rules.partition() + " has not been validated");
+  ByteBuffer validatedRecords() {
+    if (!validated) {
+      throw new IllegalStateException(
+          "The batch for " + rules.partition() + " has not been validated");
     }
     return records;
   }

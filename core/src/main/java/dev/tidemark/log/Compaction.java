@@ -9,21 +9,27 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The part of compaction that runs on the log's shard: finds the dirty section, and replaces old segments with cleaned ones. */
+/**
+ * The part of compaction that runs on the log's shard: finds the dirty section, and replaces old
+ * segments with cleaned ones.
+ */
 public final class Compaction {
   private final LogState state;
   private final LogReader reader;
-  private final LogUse use;
+  private final LogActivity activity;
   private final LogStatus status;
 
-  Compaction(LogState state, LogReader reader, LogUse use, LogStatus status) {
+  Compaction(LogState state, LogReader reader, LogActivity activity, LogStatus status) {
     this.state = state;
     this.reader = reader;
-    this.use = use;
+    this.activity = activity;
     this.status = status;
   }
 
-  /** Returns the section to compact, or null if there is none. A {@code firstDirtyOffset} outside the log is replaced by the log start offset. */
+  /**
+   * Returns the section to compact, or null if there is none. A {@code firstDirtyOffset} outside
+   * the log is replaced by the log start offset.
+   */
   public @Nullable DirtySection dirtySection(long firstDirtyOffset, long highWatermark)
       throws IOException {
     if (status.isClosedOrFailed() || state.segments.count() == 1) {
@@ -32,15 +38,17 @@ public final class Compaction {
     try {
       return dirtySectionBelow(firstDirtyOffset, state.lastStableOffset(highWatermark));
     } finally {
-      use.noteFiles();
+      activity.trackOpenFiles();
     }
   }
 
   /**
- * Starts a pass, whose steps run in the background. The log must be synced up to {@link DirtySection#mustBeSyncedTo}.
- *
- * @param isReplicated if true, a damaged offset or leader epoch fails the pass, because the scrubber can only patch a batch that has not moved
- */
+   * Starts a pass, whose steps run in the background. The log must be synced up to {@link
+   * DirtySection#mustBeSyncedTo}.
+   *
+   * @param isReplicated if true, a damaged offset or leader epoch fails the pass, because the
+   *     scrubber can only patch a batch that has not moved
+   */
   public Cleaner clean(
       DirtySection section, CleanerBounds bounds, Purge purge, boolean isReplicated)
       throws IOException {
@@ -52,8 +60,8 @@ public final class Compaction {
               + " only, too low for "
               + section);
     }
-    use.touch();
-    state.cleanEnd.begin(state.logEndOffset);
+    activity.touch();
+    state.compactionProgress.onPassStarted(state.logEndOffset);
     return new Cleaner(plan(section, isReplicated), bounds, purge);
   }
 
@@ -62,39 +70,50 @@ public final class Compaction {
     return clean(section, bounds, purge, false);
   }
 
-  /** Starts a pass for a log that has no other replica, with no limit on the removal of tombstones. */
+  /**
+   * Starts a pass for a log that has no other replica, with no limit on the removal of tombstones.
+   */
   public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
     return clean(
-        section,
-        bounds,
-        new Purge(PurgeMark.read(state.folder, state.logEndOffset), Long.MAX_VALUE));
-  }
-
-  /** The first dirty offset as reported to {@link #noteCompacted} and lowered by truncations; -1 if unknown. */
-  public long cleanEndOffset() {
-    return state.cleanEnd.offset();
-  }
-
-  /** Records that the log is compacted below {@code endOffsetExclusive}, by a finished pass or according to the checkpoint. The offset is capped at the lowest log end offset since that pass started or the log was opened. */
-  public void noteCompacted(long endOffsetExclusive) {
-    state.cleanEnd.compactedTo(endOffsetExclusive);
-  }
-
-  /** Whether the log still has the segments that the cleaner has yet to read. If not, a failed step does not indicate damage, and the pass must be abandoned. Call between steps. */
-  public boolean holdsSourcesOf(Cleaner cleaner) {
-    return cleaner.truncations() == state.truncations && holds(cleaner.unread());
+        section, bounds, new Purge(PurgeMark.read(state.dir, state.logEndOffset), Long.MAX_VALUE));
   }
 
   /**
- * Replaces the source segments with a cleaned one. The old files are only renamed: see {@link PartitionLog#takeFilesToDelete}.
- *
- * @return false if the log has changed, in which case the pass must be abandoned
- */
-  public boolean adopt(CleanedSegment cleaned) throws IOException {
+   * The first dirty offset as reported to {@link #markCompacted} and lowered by truncations; -1 if
+   * unknown.
+   */
+  public long cleanEndOffset() {
+    return state.compactionProgress.offset();
+  }
+
+  /**
+   * Records that the log is compacted below {@code endOffsetExclusive}, by a finished pass or
+   * according to the checkpoint. The offset is capped at the lowest log end offset since that pass
+   * started or the log was opened.
+   */
+  public void markCompacted(long endOffsetExclusive) {
+    state.compactionProgress.onCompacted(endOffsetExclusive);
+  }
+
+  /**
+   * Whether the log still has the segments that the cleaner has yet to read. If not, a failed step
+   * does not indicate damage, and the pass must be abandoned. Call between steps.
+   */
+  public boolean hasSourcesOf(Cleaner cleaner) {
+    return cleaner.truncations() == state.truncations && hasSegments(cleaner.remainingSources());
+  }
+
+  /**
+   * Replaces the source segments with a cleaned one. The old files are only renamed: see {@link
+   * PartitionLog#takeFilesToDelete}.
+   *
+   * @return false if the log has changed, in which case the pass must be abandoned
+   */
+  public boolean replaceSegments(CleanedSegment cleaned) throws IOException {
     if (status.isClosedOrFailed()) {
       return false;
     }
-    use.touch();
+    activity.touch();
     try {
       return swapIn(cleaned);
     } catch (IOException e) {
@@ -104,12 +123,15 @@ public final class Compaction {
     }
   }
 
-  /** Includes only whole segments below {@code boundExclusive}, the last stable offset, and below the recovery point, so that only synced data is compacted. */
+  /**
+   * Includes only whole segments below {@code boundExclusive}, the last stable offset, and below
+   * the recovery point, so that only synced data is compacted.
+   */
   private @Nullable DirtySection dirtySectionBelow(long firstDirty, long boundExclusive)
       throws IOException {
     long bound = Math.min(boundExclusive, state.flushes.recoveryPoint());
-    boolean known = firstDirty >= state.logStartOffset && firstDirty <= state.logEndOffset;
-    long first = known ? firstDirty : state.logStartOffset;
+    boolean isInLog = firstDirty >= state.logStartOffset && firstDirty <= state.logEndOffset;
+    long first = isInLog ? firstDirty : state.logStartOffset;
     long nowMs = state.clock.wallMs();
     long clean = 0;
     long dirty = 0;
@@ -135,12 +157,12 @@ public final class Compaction {
   }
 
   private boolean isTooYoung(Segment segment, long nowMs) throws IOException {
-    long lagMs = state.settings.minCompactionLagMs();
-    return lagMs > 0 && nowMs - segment.newestMs() < lagMs;
+    long lagMs = state.config.minCompactionLagMs();
+    return lagMs > 0 && nowMs - segment.largestTimestampMs() < lagMs;
   }
 
   private boolean isOverdue(Segment segment, long nowMs) throws IOException {
-    long lagMs = state.settings.maxCompactionLagMs();
+    long lagMs = state.config.maxCompactionLagMs();
     return lagMs < Long.MAX_VALUE && nowMs - segment.firstMs() > lagMs;
   }
 
@@ -162,8 +184,8 @@ public final class Compaction {
     }
     return new CleaningPlan(
         state.id,
-        state.folder,
-        state.settings,
+        state.dir,
+        state.config,
         section,
         sources,
         reader.abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),
@@ -171,25 +193,27 @@ public final class Compaction {
         state.truncations,
         state.clock.wallMs(),
         isReplicated
-            ? new BatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset)
+            ? new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset)
             : null);
   }
 
   /**
- * Renames files so that a crash at any point leaves either all old segments or the new one. The new segment has the suffix .swap until the old ones are gone, and recovery completes an interrupted swap.
- *
- * @return false if the log has changed and nothing was done
- */
+   * Renames files so that a crash at any point leaves either all old segments or the new one. The
+   * new segment has the suffix .swap until the old ones are gone, and recovery completes an
+   * interrupted swap.
+   *
+   * @return false if the log has changed and nothing was done
+   */
   private boolean swapIn(CleanedSegment cleaned) throws IOException {
     int first = indexOf(cleaned.sources());
     if (first < 0 || cleaned.truncations() != state.truncations) {
       return false;
     }
     long base = cleaned.summary().baseOffset();
-    for (String suffix : FileNames.OF_SEGMENT) {
+    for (String suffix : FileNames.SEGMENT_SUFFIXES) {
       String name = FileNames.of(base, suffix);
-      if (state.folder.exists(name + FileNames.CLEANED)) {
-        state.folder.rename(name + FileNames.CLEANED, name + FileNames.SWAP);
+      if (state.dir.exists(name + FileNames.CLEANED)) {
+        state.dir.rename(name + FileNames.CLEANED, name + FileNames.SWAP);
       }
     }
     int last = first + cleaned.sources().size() - 1;
@@ -197,24 +221,24 @@ public final class Compaction {
     for (int i = last; i >= first; i--) {
       state.drop(state.segments.get(i));
     }
-    for (String suffix : FileNames.OF_SEGMENT) {
+    for (String suffix : FileNames.SEGMENT_SUFFIXES) {
       String name = FileNames.of(base, suffix);
-      if (state.folder.exists(name + FileNames.SWAP)) {
-        state.folder.rename(name + FileNames.SWAP, name);
+      if (state.dir.exists(name + FileNames.SWAP)) {
+        state.dir.rename(name + FileNames.SWAP, name);
       }
     }
     state.segments.replace(
         first,
         cleaned.sources().size(),
-        Segment.resumed(state.folder, cleaned.summary(), state.clock.wallMs()));
-    state.forgetPositions();
+        Segment.resumed(state.dir, cleaned.summary(), state.clock.wallMs()));
+    state.clearPositionCache();
     dropSnapshots(end);
-    TxnIndexChecksum.update(state.folder, base, cleaned.txnIndexSum());
+    TxnIndexChecksum.update(state.dir, base, cleaned.txnIndexSum());
     return true;
   }
 
   /** False if a source was deleted, truncated or replaced since the plan was made. */
-  private boolean holds(List<Source> sources) {
+  private boolean hasSegments(List<Source> sources) {
     for (Source source : sources) {
       int index = state.segments.floor(source.baseOffset());
       if (index < 0

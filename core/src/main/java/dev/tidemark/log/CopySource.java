@@ -4,7 +4,11 @@ import dev.tidemark.env.SuggestedCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The source log of one attempt to copy it to another log directory while it keeps changing. Detects when the attempt must start over, and gives the copy the state that its batches do not carry. Methods that take the copy block, and run on the thread that owns the copy. */
+/**
+ * The source log of one attempt to copy it to another log directory while it keeps changing.
+ * Detects when the attempt must start over, and gives the copy the state that its batches do not
+ * carry. Methods that take the copy block, and run on the thread that owns the copy.
+ */
 public final class CopySource {
   private final PartitionLog log;
   private final LogState state;
@@ -22,28 +26,28 @@ public final class CopySource {
     this.view = log.view();
     this.startOffset = state.logStartOffset;
     this.truncations = state.truncations;
-    this.compactions = state.cleanEnd.passes();
-    this.compactedSinceMs = state.cleanEnd.unfinishedSinceMs();
-    this.deleteRetentionMs = state.settings.deleteRetentionMs();
+    this.compactions = state.compactionProgress.passes();
+    this.compactedSinceMs = state.compactionProgress.unfinishedSinceMs();
+    this.deleteRetentionMs = state.config.deleteRetentionMs();
   }
 
   /** Empties the copy, and gives it the producer state as of the log start offset. */
   public void start(PartitionLog copy) throws IOException {
-    LogState before = view.read(this::replayToFirstBatch);
-    if (before == null) {
+    LogState replayed = view.read(this::replayToFirstBatch);
+    if (replayed == null) {
       throw new IOException("the producer state of " + log.id() + " cannot be read");
     }
-    long offset = before.logEndOffset;
+    long offset = replayed.logEndOffset;
     if (copy.logEndOffset() != offset || copy.sizeInBytes() > 0 || !copy.producers().isEmpty()) {
       copy.truncateFullyAndStartAt(offset);
     }
     LogState target = copy.state();
     if (offset > 0 && !target.segments.active().exists()) {
       target.segments.active().create(); // only the file name records an empty log's end offset
-      target.unsynced.noteNamesChanged();
+      target.unsynced.markNamesChanged();
     }
-    if (!before.producers.isEmpty()) {
-      target.producers.replaceWith(before.producers);
+    if (!replayed.producers.isEmpty()) {
+      target.producers.replaceWith(replayed.producers);
       target.snapshots.take(offset, target.producers);
     }
   }
@@ -69,30 +73,36 @@ public final class CopySource {
   }
 
   /** Whether the source has changed so that the copy must start over. Call on the shard. */
-  public boolean hasOutdated(long copyEndOffset) {
+  public boolean isCopyOutdated(long copyEndOffset) {
     return state.truncations != truncations
         || state.logStartOffset > nextOffset(copyEndOffset)
         || mayHaveLostTombstones();
   }
 
-  /** Like any reader, a copy that takes longer than {@code delete.retention.ms} may get a record and miss the tombstone or abort marker that cancels it. */
+  /**
+   * Like any reader, a copy that takes longer than {@code delete.retention.ms} may get a record and
+   * miss the tombstone or abort marker that cancels it.
+   */
   private boolean mayHaveLostTombstones() {
-    long retentionMs = Math.min(deleteRetentionMs, state.settings.deleteRetentionMs());
-    return state.cleanEnd.passes() != compactions
-        && state.cleanEnd.lastPassMs() - compactedSinceMs >= retentionMs;
+    long retentionMs = Math.min(deleteRetentionMs, state.config.deleteRetentionMs());
+    return state.compactionProgress.passes() != compactions
+        && state.compactionProgress.lastPassMs() - compactedSinceMs >= retentionMs;
   }
 
   /** Reads the batches that follow the copy's end. Call on the thread that owns the source log. */
   public Step read(long copyEndOffset, int maxBytes) throws IOException {
     try {
       LogRead read = log.read(nextOffset(copyEndOffset), maxBytes, true, log.logEndOffset());
-      return new Step(read, new BatchRules(LeaderEpochs.of(state.epochs.starts()), startOffset));
-    } catch (OffsetOutOfRange e) {
+      return new Step(
+          read, new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), startOffset));
+    } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  /** Gives a complete copy the leader epochs, including those that end below the log start offset. */
+  /**
+   * Gives a complete copy the leader epochs, including those that end below the log start offset.
+   */
   public void finish(PartitionLog copy) {
     copy.state().epochs = LeaderEpochs.of(state.epochs.startsBelow(state.logEndOffset));
     copy.state().epochs.markChanged();
@@ -101,9 +111,9 @@ public final class CopySource {
   /** A slice of the source's batches. It keeps a file open until it is appended. */
   public static final class Step {
     private final LogRead read;
-    private final BatchRules rules;
+    private final StoredBatchRules rules;
 
-    private Step(LogRead read, BatchRules rules) {
+    private Step(LogRead read, StoredBatchRules rules) {
       this.read = read;
       this.rules = rules;
     }
@@ -120,7 +130,7 @@ public final class CopySource {
     /** Rejects damaged batches, since the scrubber would patch only the source. */
     public void appendTo(PartitionLog copy) throws IOException {
       ByteBuffer batches = read.copyAndRelease(Integer.MAX_VALUE);
-      String fault = rules.faultIn(batches, copy.logEndOffset(), read.nextOffset());
+      String fault = rules.violationIn(batches, copy.logEndOffset(), read.nextOffset());
       if (fault != null) {
         throw new IOException(
             "%s is damaged at or after offset %d (%s). Run '%s', then move it again"
@@ -132,7 +142,7 @@ public final class CopySource {
       }
       try {
         copy.appendReplicated(batches);
-      } catch (RefusedAppend e) {
+      } catch (AppendRejectedException e) {
         throw new IOException("The copy of " + copy.id() + " was rejected: " + e.getMessage(), e);
       }
     }

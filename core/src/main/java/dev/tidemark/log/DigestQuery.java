@@ -1,11 +1,13 @@
 package dev.tidemark.log;
 
 /**
- * Specifies a digest of a log. Replicas with the same history compute the same sums. End offsets are exclusive.
+ * Specifies a digest of a log. Replicas with the same history compute the same sums. End offsets
+ * are exclusive.
  *
  * @param horizon at least {@code endOffset}; markers and records at or above it are ignored
  * @param parts the number of equal parts of the range, each with its own sum
- * @param keyBits for a digest of records, the number of bits of a key's hash that must equal {@code keySlice} for the key to be included
+ * @param keyBits for a digest of records, the number of bits of a key's hash that must equal {@code
+ *     keySlice} for the key to be included
  * @param keySlice the value of those bits
  */
 public record DigestQuery(
@@ -30,7 +32,10 @@ public record DigestQuery(
     CHECKED_BATCHES,
     /** The records that compaction must keep, which do not depend on its progress. */
     LIVE_RECORDS,
-    /** Also includes records without a key. Used for gaps that compaction does not seem to have caused. */
+    /**
+     * Also includes records without a key. Used for gaps that compaction does not seem to have
+     * caused.
+     */
     LIVE_AND_KEYLESS_RECORDS;
 
     public boolean isOfRecords() {
@@ -58,7 +63,7 @@ public record DigestQuery(
   }
 
   /** A finer query for one part of this query's range. */
-  public DigestQuery within(int part) {
+  public DigestQuery forPart(int part) {
     long start = startOffset + part * width();
     long end = start + Math.min(width(), endOffset - start);
     return new DigestQuery(

@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Computes a {@link RangeDigest} in bounded background steps while the log keeps changing. A batch belongs to the range that contains its last offset, which compaction never changes. */
+/**
+ * Computes a {@link RangeDigest} in bounded background steps while the log keeps changing. A batch
+ * belongs to the range that contains its last offset, which compaction never changes.
+ */
 public final class DigestScan {
   private static final int STEP_BYTES = 4 << 20;
 
@@ -45,7 +48,10 @@ public final class DigestScan {
 
   private boolean isAwaitedAborted;
 
-  /** Call on the log's shard. Does no I/O. Records that are missing at or above {@code expectedStartOffset} count as a hole, not as deleted. */
+  /**
+   * Call on the log's shard. Does no I/O. Records that are missing at or above {@code
+   * expectedStartOffset} count as a hole, not as deleted.
+   */
   public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query) {
     this.logStartOffset = expectedStartOffset;
     this.view = log.view();
@@ -80,7 +86,7 @@ public final class DigestScan {
       scan(log, bytesRead + STEP_BYTES);
     } catch (IOException e) {
       Status status =
-          Shortage.FILE_DESCRIPTORS.explains(e.getMessage()) ? Status.UNAVAILABLE : Status.DAMAGED;
+          Shortage.FILE_DESCRIPTORS.matches(e.getMessage()) ? Status.UNAVAILABLE : Status.DAMAGED;
       return Optional.of(RangeDigest.of(status, logStartOffset, nextOffset));
     }
     if (records != null && records.isFull()) {
@@ -118,19 +124,19 @@ public final class DigestScan {
       throws IOException {
     boolean checksCrc = query.kind() != DigestQuery.Kind.BATCHES;
     boolean skips = skipsRecords && !checksCrc;
-    BatchRules rules = new BatchRules(log.epochs, log.logStartOffset);
+    StoredBatchRules rules = new StoredBatchRules(log.epochs, log.logStartOffset);
     BatchScanner scanner =
         new BatchScanner(
             segment.file(), position, segment.size(), skips ? BatchHeader.SIZE : BUFFER_BYTES);
     do {
       if (!scanner.next()) {
-        throw new CorruptLog(segment.path() + " " + scanner.fault());
+        throw new CorruptLogException(segment.path() + " " + scanner.fault());
       }
       BatchHeader batch = scanner.header();
       long lowest = nextOffset == query.startOffset() ? segment.baseOffset() : nextOffset;
       if (rules.violation(batch, lowest, segmentEnd) != null
           || (checksCrc && !scanner.crcMatches())) {
-        throw new CorruptLog(segment.path() + " has a damaged " + batch);
+        throw new CorruptLogException(segment.path() + " has a damaged " + batch);
       }
       add(log, scanner);
       position = (int) scanner.nextPosition();
@@ -158,11 +164,14 @@ public final class DigestScan {
     }
     isRewritten |= batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon();
     boolean isAborted = batch.isTransactional() && !batch.isControl() && isAborted(log, batch);
-    boolean isSingledOut =
+    boolean isSingleOffsetQuery =
         query.endOffset() - query.startOffset() == 1
             && query.kind() != DigestQuery.Kind.BATCHES
             && batch.baseOffset() < query.endOffset();
-    if (isSingledOut && batch.isTransactional() && !batch.isControl() && batch.recordCount() > 0) {
+    if (isSingleOffsetQuery
+        && batch.isTransactional()
+        && !batch.isControl()
+        && batch.recordCount() > 0) {
       awaitedProducerId = batch.producerId();
       isAwaitedAborted = isAborted;
       scanEndOffset = query.horizon();
@@ -171,13 +180,13 @@ public final class DigestScan {
       sums[query.partOf(batch.lastOffset())] +=
           mix(mix(mix(batch.baseOffset(), batch.leaderEpoch()), batch.crc()), isAborted ? 1 : 0);
     } else {
-      scanner.loadWhole();
+      scanner.loadBatch();
       records.add(scanner.header(), scanner.buffer(), isAborted);
     }
   }
 
   private void checkIndexAgainst(BatchScanner marker) throws IOException {
-    marker.loadWhole();
+    marker.loadBatch();
     BatchRecords.EndMarker end =
         BatchRecords.endMarker(marker.buffer(), marker.header().position());
     isIndexWrong = end != null && end.commit() == isAwaitedAborted;
@@ -185,7 +194,10 @@ public final class DigestScan {
     scanEndOffset = sumEndOffset;
   }
 
-  /** The digest includes this flag and not the index entries, which differ between healthy replicas if one started inside a transaction. */
+  /**
+   * The digest includes this flag and not the index entries, which differ between healthy replicas
+   * if one started inside a transaction.
+   */
   private boolean isAborted(LogState log, BatchHeader batch) throws IOException {
     if (transactions == null) {
       List<AbortedTxn> aborted =
@@ -206,7 +218,7 @@ public final class DigestScan {
         Arrays.stream(sums).boxed().toList(),
         logStartOffset,
         firstOffset,
-        isCompacted || isRewritten || (hasHole && log.settings.compact()),
+        isCompacted || isRewritten || (hasHole && log.config.compact()),
         isRewritten,
         hasHole || isIndexWrong,
         bytesRead);

@@ -1,12 +1,16 @@
 package dev.tidemark.log;
 
 /**
- * The part of a log that is ready for compaction: the whole segments from the first dirty offset up to the last stable offset, without the active segment and those younger than min.compaction.lag.ms.
+ * The part of a log that is ready for compaction: the whole segments from the first dirty offset up
+ * to the last stable offset, without the active segment and those younger than
+ * min.compaction.lag.ms.
  *
  * @param cleanBytes the size of the segments below the section
  * @param dirtyBytes the size of the section's segments
  * @param overdue whether the section has a record older than max.compaction.lag.ms
- * @param mustBeSyncedTo the log end offset when the section was computed. A marker below it may decide a transaction, and a power loss must not reopen that transaction after compaction has removed the records that it superseded
+ * @param mustBeSyncedTo the log end offset when the section was computed. A marker below it may
+ *     decide a transaction, and a power loss must not reopen that transaction after compaction has
+ *     removed the records that it superseded
  */
 public record DirtySection(
     long firstDirtyOffset,

@@ -5,9 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A file with the offset up to which a log has evicted producers, so that recovery does not restore more producers than fit into the heap. Losing the file costs only memory. */
+/**
+ * A file with the offset up to which a log has evicted producers, so that recovery does not restore
+ * more producers than fit into the heap. Losing the file costs only memory.
+ */
 final class EvictedProducers {
-  private static final String FILE = FileNames.TIDEMARKS + "evicted-producers";
+  private static final String FILE = FileNames.TIDEMARK_PREFIX + "evicted-producers";
   private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,9})\n");
 
   private EvictedProducers() {}
@@ -17,13 +20,15 @@ final class EvictedProducers {
     state.unsynced.replace(FILE, line.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Returns the offset, or -1. The stored leader epoch shows whether that record was truncated since. */
+  /**
+   * Returns the offset, or -1. The stored leader epoch shows whether that record was truncated
+   * since.
+   */
   static long read(LogState state, long endOffset) throws IOException {
-    if (!state.folder.exists(FILE)) {
+    if (!state.dir.exists(FILE)) {
       return -1;
     }
-    Matcher line =
-        CONTENT.matcher(new String(state.folder.readAll(FILE), StandardCharsets.US_ASCII));
+    Matcher line = CONTENT.matcher(new String(state.dir.readAll(FILE), StandardCharsets.US_ASCII));
     if (!line.matches()) {
       return -1;
     }

@@ -4,9 +4,14 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** A marker file in a partition directory with the log end offset that the cluster may expect of this replica. Recovery removes the evidence of lost records, so the marker preserves it across crashes until the replica has left the ISR and ELR. It also shows the next startup that the log had failed. All methods block. */
+/**
+ * A marker file in a partition directory with the log end offset that the cluster may expect of
+ * this replica. Recovery removes the evidence of lost records, so the marker preserves it across
+ * crashes until the replica has left the ISR and ELR. It also shows the next startup that the log
+ * had failed. All methods block.
+ */
 public final class ExpectedEndMarker {
-  static final String FILE = FileNames.TIDEMARKS + "expected-end";
+  static final String FILE = FileNames.TIDEMARK_PREFIX + "expected-end";
 
   /** An unknown number of records is missing. */
   static final long UNKNOWN = Long.MAX_VALUE;
@@ -32,7 +37,9 @@ public final class ExpectedEndMarker {
     }
   }
 
-  /** Not synced: a marker that reappears only costs an unnecessary withdrawal from the ISR and ELR. */
+  /**
+   * Not synced: a marker that reappears only costs an unnecessary withdrawal from the ISR and ELR.
+   */
   public static void delete(Directory partition) throws IOException {
     partition.delete(FILE);
   }

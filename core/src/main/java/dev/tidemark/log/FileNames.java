@@ -2,7 +2,10 @@ package dev.tidemark.log;
 
 import java.util.List;
 
-/** The names of the files in a partition directory, which follow Kafka's. A segment's files are named after its base offset. */
+/**
+ * The names of the files in a partition directory, which follow Kafka's. A segment's files are
+ * named after its base offset.
+ */
 final class FileNames {
   static final String LOG = ".log";
   static final String OFFSET_INDEX = ".index";
@@ -21,14 +24,16 @@ final class FileNames {
 
   static final String LOST_TAILS = "lost-tails";
 
-  /** The suffixes of a segment's files. The log file is last, because it makes the segment visible. */
-  static final List<String> OF_SEGMENT = List.of(OFFSET_INDEX, TIME_INDEX, TXN_INDEX, LOG);
+  /**
+   * The suffixes of a segment's files. The log file is last, because it makes the segment visible.
+   */
+  static final List<String> SEGMENT_SUFFIXES = List.of(OFFSET_INDEX, TIME_INDEX, TXN_INDEX, LOG);
 
   /** The Raft election state, in the metadata log's directory. */
   static final String QUORUM = "quorum-state";
 
   /** The prefix of Tidemark's additional files. */
-  static final String TIDEMARKS = "tidemark-";
+  static final String TIDEMARK_PREFIX = "tidemark-";
 
   /** The suffixes of complete and partial metadata snapshots. */
   static final String CHECKPOINT = ".checkpoint";
@@ -41,10 +46,10 @@ final class FileNames {
 
   static String of(long offset, String suffix) {
     char[] digits = new char[DIGITS];
-    long left = offset;
+    long remaining = offset;
     for (int i = DIGITS - 1; i >= 0; i--) {
-      digits[i] = (char) ('0' + left % 10);
-      left /= 10;
+      digits[i] = (char) ('0' + remaining % 10);
+      remaining /= 10;
     }
     return new String(digits).concat(suffix);
   }

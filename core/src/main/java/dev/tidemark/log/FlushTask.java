@@ -4,7 +4,11 @@ import dev.tidemark.env.Background;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A flush to pass to {@link Background#run}: {@link #run()} syncs the files on any thread, and {@link #onDone} updates the log on its shard. After a failed sync the log rejects appends until it is reopened, because the kernel may have dropped the unsynced pages. */
+/**
+ * A flush to pass to {@link Background#run}: {@link #run()} syncs the files on any thread, and
+ * {@link #onDone} updates the log on its shard. After a failed sync the log rejects appends until
+ * it is reopened, because the kernel may have dropped the unsynced pages.
+ */
 public final class FlushTask implements Background.Work<Boolean>, Background.Completion<Boolean> {
   private final Flushes flushes;
   private final LogStatus status;
@@ -40,7 +44,8 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
     try {
       if (!flushes.finish(flush, failure) && failure != null) {
         status.fail(
-            (flush.cuts() ? "truncation failed, " : "a sync failed, ") + failure.getMessage());
+            (flush.hasTruncation() ? "truncation failed, " : "a sync failed, ")
+                + failure.getMessage());
       }
     } catch (IOException e) {
       status.fail("closing a file failed, " + e.getMessage());

@@ -8,19 +8,22 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks a log's flushes in progress, its synced end offset and its recovery point. Flushes may complete in any order, but the offsets advance only when all earlier flushes have completed. */
+/**
+ * Tracks a log's flushes in progress, its synced end offset and its recovery point. Flushes may
+ * complete in any order, but the offsets advance only when all earlier flushes have completed.
+ */
 final class Flushes {
   /** Shared by all logs with no flush in progress; never modified. */
   private static final Deque<LogFlush> NONE = new ArrayDeque<>(0);
 
   private final LogState state;
-  private Deque<LogFlush> underWay = NONE;
+  private Deque<LogFlush> inProgress = NONE;
   private long syncedEndOffset;
   private long recoveryPoint;
   private long unsyncedSinceMs = -1;
   private boolean sealedUnsynced;
-  private LogFlush.@Nullable Cut nextCut;
-  private boolean isCutPending;
+  private LogFlush.@Nullable TruncationStep nextTruncation;
+  private boolean isTruncationPending;
 
   /** Flushes that started before a truncation, and so must not advance the offsets. */
   private List<LogFlush> outdated = List.of();
@@ -33,7 +36,10 @@ final class Flushes {
     return syncedEndOffset;
   }
 
-  /** Returns 0 for an empty log. A follower's first batch may start below its log start offset, and recovery would otherwise treat that batch as synced. */
+  /**
+   * Returns 0 for an empty log. A follower's first batch may start below its log start offset, and
+   * recovery would otherwise treat that batch as synced.
+   */
   long recoveryPoint() {
     return state.segments.count() == 1 && state.segments.active().size() == 0 ? 0 : recoveryPoint;
   }
@@ -47,25 +53,27 @@ final class Flushes {
     recoveryPoint = recoverFrom;
   }
 
-  void noteAppend(long monotonicMs) {
+  void onAppend(long monotonicMs) {
     if (unsyncedSinceMs < 0) {
       unsyncedSinceMs = monotonicMs;
     }
   }
 
-  void noteSealed() {
+  void onSealed() {
     sealedUnsynced = true;
   }
 
   /** Makes the next flush complete a truncation. That flush must be prepared immediately. */
-  void beginNextWith(LogFlush.Cut cut) {
-    nextCut = cut;
-    isCutPending = true;
+  void truncateInNextFlush(LogFlush.TruncationStep truncation) {
+    nextTruncation = truncation;
+    isTruncationPending = true;
   }
 
-  /** True while the active segment's file may be longer than the log. Stays true if the flush fails. */
-  boolean isCutPending() {
-    return isCutPending;
+  /**
+   * True while the active segment's file may be longer than the log. Stays true if the flush fails.
+   */
+  boolean isTruncationPending() {
+    return isTruncationPending;
   }
 
   /** Syncs on the calling thread. Blocks. */
@@ -75,20 +83,20 @@ final class Flushes {
     finish(flush, null);
   }
 
-  boolean isUnderWay() {
-    return !underWay.isEmpty();
+  boolean isInProgress() {
+    return !inProgress.isEmpty();
   }
 
-  boolean isDue(LogSettings settings, long monotonicMs) {
+  boolean isDue(LogConfig config, long monotonicMs) {
     long unsynced = state.logEndOffset - syncedEndOffset;
     return sealedUnsynced
-        || (unsynced > 0 && unsynced >= settings.flushMessages())
-        || (unsyncedSinceMs >= 0 && monotonicMs - unsyncedSinceMs >= settings.flushMs());
+        || (unsynced > 0 && unsynced >= config.flushMessages())
+        || (unsyncedSinceMs >= 0 && monotonicMs - unsyncedSinceMs >= config.flushMs());
   }
 
   /** Runs or waits for all flushes in progress. Blocks. */
   void completeAll() throws IOException {
-    for (LogFlush flush : List.copyOf(underWay)) {
+    for (LogFlush flush : List.copyOf(inProgress)) {
       flush.syncFiles();
       finish(flush, null);
     }
@@ -107,32 +115,35 @@ final class Flushes {
     state.writeEpochs();
     LogFlush flush =
         new LogFlush(
-            nextCut,
+            nextTruncation,
             state.logEndOffset,
             nextRecoveryPoint(),
             segments,
             files,
-            state.folder,
+            state.dir,
             state.unsynced.take(),
             state.unsynced.takeNamesChanged());
-    nextCut = null;
+    nextTruncation = null;
     unsyncedSinceMs = -1;
     sealedUnsynced = false;
-    if (underWay == NONE) {
-      underWay = new ArrayDeque<>(1);
+    if (inProgress == NONE) {
+      inProgress = new ArrayDeque<>(1);
     }
-    underWay.add(flush);
+    inProgress.add(flush);
     return flush;
   }
 
-  /** The active segment's indexes are not synced. If it rolled at this offset, a recovery from its end would trust them, so the recovery point stays inside the segment. */
+  /**
+   * The active segment's indexes are not synced. If it rolled at this offset, a recovery from its
+   * end would trust them, so the recovery point stays inside the segment.
+   */
   private long nextRecoveryPoint() {
     boolean withinActive = state.segments.active().size() > 0;
     return withinActive ? state.logEndOffset - 1 : state.logEndOffset;
   }
 
   /** Records that the caller has synced all of the log's files by other means. */
-  void allSynced() {
+  void markAllSynced() {
     syncedEndOffset = state.logEndOffset;
     recoveryPoint = Math.max(recoveryPoint, nextRecoveryPoint());
     unsyncedSinceMs = -1;
@@ -144,38 +155,38 @@ final class Flushes {
   boolean finish(LogFlush flush, @Nullable Throwable failure) throws IOException {
     flush.finish();
     if (failure != null) {
-      underWay.remove(flush);
-      forgetEmpty();
+      inProgress.remove(flush);
+      releaseIfEmpty();
       return false;
     }
-    isCutPending &= !flush.cuts();
-    LogFlush first = underWay.peek();
+    isTruncationPending &= !flush.hasTruncation();
+    LogFlush first = inProgress.peek();
     while (first != null && first.isDone()) {
-      underWay.remove();
+      inProgress.remove();
       if (!outdated.contains(first)) {
         syncedEndOffset = Math.max(syncedEndOffset, first.endOffset());
         recoveryPoint = Math.max(recoveryPoint, first.recoveryPoint());
         state.changed = true;
       }
-      first = underWay.peek();
+      first = inProgress.peek();
     }
-    forgetEmpty();
+    releaseIfEmpty();
     return true;
   }
 
-  private void forgetEmpty() {
-    if (underWay.isEmpty()) {
-      underWay = NONE;
+  private void releaseIfEmpty() {
+    if (inProgress.isEmpty()) {
+      inProgress = NONE;
       outdated = List.of();
     }
   }
 
-  void truncated(long offset) {
+  void onTruncated(long offset) {
     syncedEndOffset = Math.min(syncedEndOffset, offset);
     recoveryPoint = Math.min(recoveryPoint, nextRecoveryPoint());
-    for (LogFlush flush : underWay) {
-      flush.repeat();
+    for (LogFlush flush : inProgress) {
+      flush.invalidate();
     }
-    outdated = List.copyOf(underWay);
+    outdated = List.copyOf(inProgress);
   }
 }

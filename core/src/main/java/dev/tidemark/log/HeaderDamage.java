@@ -7,27 +7,32 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Detects damage to the header fields that the CRC does not cover, during recovery. Without this check, a raised base offset would look like a compaction gap, a changed leader epoch would rewrite the log's epochs, and a changed length or magic would look like an interrupted write. A raised offset or epoch in the last batch would also win an election that compares logs. */
+/**
+ * Detects damage to the header fields that the CRC does not cover, during recovery. Without this
+ * check, a raised base offset would look like a compaction gap, a changed leader epoch would
+ * rewrite the log's epochs, and a changed length or magic would look like an interrupted write. A
+ * raised offset or epoch in the last batch would also win an election that compares logs.
+ */
 final class HeaderDamage {
   private final LogState state;
-  private final LogOpening opening;
+  private final LogOpenOptions options;
   private int lastEpoch = LeaderEpochs.NONE;
 
   /** The index of the last segment with a gap that the following batch has confirmed. */
   private int lastWithGap = -1;
 
-  HeaderDamage(LogState state, LogOpening opening) {
+  HeaderDamage(LogState state, LogOpenOptions options) {
     this.state = state;
-    this.opening = opening;
+    this.options = options;
   }
 
   /**
- * Whether the gap before the scanner's batch is caused by a damaged base offset.
- *
- * @param index the index of the batch's segment
- * @param size the size of that segment's file
- */
-  boolean isDisplaced(int index, int size, BatchScanner scanner, long expectedOffset)
+   * Whether the gap before the scanner's batch is caused by a damaged base offset.
+   *
+   * @param index the index of the batch's segment
+   * @param size the size of that segment's file
+   */
+  boolean hasDamagedBaseOffset(int index, int size, BatchScanner scanner, long expectedOffset)
       throws IOException {
     BatchHeader batch = scanner.header();
     if (batch.baseOffset() == expectedOffset) {
@@ -54,21 +59,25 @@ final class HeaderDamage {
     // marker, so the batch is dropped only if nothing suggests a real gap and another replica can
     // supply it.
     return isActive
-        && opening.isReplicated()
-        && lastOffset > opening.recoveryPoint()
+        && options.isReplicated()
+        && lastOffset > options.recoveryPoint()
         && lastWithGap != index
-        && !SegmentMarkers.isSparse(state.folder, segment.baseOffset());
+        && !SegmentMarkers.isSparse(state.dir, segment.baseOffset());
   }
 
-  /** Whether the batch at {@code position}, whose length or magic is invalid, was written in full: its CRC matches the bytes up to some position. A length of 0 indicates a page lost in a power loss. */
+  /**
+   * Whether the batch at {@code position}, whose length or magic is invalid, was written in full:
+   * its CRC matches the bytes up to some position. A length of 0 indicates a page lost in a power
+   * loss.
+   */
   boolean wasWrittenInFull(LogFile file, long position, int size) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
     if (file.read(bytes, position) < BatchHeader.SIZE || bytes.getInt(Long.BYTES) == 0) {
       return false;
     }
     int stored = new BatchHeader().wrap(bytes, 0).crc();
-    long end = Math.min(size, position + state.settings.maxMessageBytes());
-    ByteBuffer part = ByteBuffer.allocate(BatchScanner.FAR_BYTES);
+    long end = Math.min(size, position + state.config.maxMessageBytes());
+    ByteBuffer part = ByteBuffer.allocate(BatchScanner.LONG_SCAN_BYTES);
     CRC32C crc = new CRC32C();
     for (long at = position + BatchHeader.CRC_COVERS_FROM; at < end; at += part.capacity()) {
       int read = file.read(part.clear().limit((int) Math.min(part.capacity(), end - at)), at);
@@ -88,16 +97,19 @@ final class HeaderDamage {
     return bytes.getLong(0);
   }
 
-  /** Call with each valid batch, in offset order. Returns why its leader epoch or an earlier one is damaged, or null. */
+  /**
+   * Call with each valid batch, in offset order. Returns why its leader epoch or an earlier one is
+   * damaged, or null.
+   */
   @Nullable String checkEpoch(BatchHeader batch) {
     int epoch = batch.leaderEpoch();
     // Restored metadata may be older than a healthy log, whose epoch file then has the higher
     // epoch.
-    if (epoch > opening.maxLeaderEpoch() && epoch > state.epochs.latest()) {
+    if (epoch > options.maxLeaderEpoch() && epoch > state.epochs.latest()) {
       return "has a batch of leader epoch %d, though the last leader had epoch %d"
-          .formatted(epoch, opening.maxLeaderEpoch());
+          .formatted(epoch, options.maxLeaderEpoch());
     }
-    if (opening.isReplicated() && epoch != LeaderEpochs.NONE && epoch < lastEpoch) {
+    if (options.isReplicated() && epoch != LeaderEpochs.NONE && epoch < lastEpoch) {
       return "has a batch of leader epoch %d after one of epoch %d".formatted(epoch, lastEpoch);
     }
     lastEpoch = Math.max(lastEpoch, epoch);

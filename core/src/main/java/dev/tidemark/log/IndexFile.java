@@ -9,15 +9,19 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** A file of sorted entries of fixed size. New entries are buffered and written in chunks, since a lost index can be rebuilt from the log. Written entries are read in blocks, of which one is cached. An idle index needs neither an open file nor heap. */
+/**
+ * A file of sorted entries of fixed size. New entries are buffered and written in chunks, since a
+ * lost index can be rebuilt from the log. Written entries are read in blocks, of which one is
+ * cached. An idle index needs neither an open file nor heap.
+ */
 final class IndexFile {
-  private static final int FIRST_TAIL_ENTRIES = 32;
+  private static final int INITIAL_TAIL_ENTRIES = 32;
   private static final int MAX_TAIL_ENTRIES = 512;
   private static final int UNKNOWN = -1;
 
   private static final int BLOCK_ENTRIES = 512;
 
-  private final Directory folder;
+  private final Directory dir;
   private final String name;
   private final int entryBytes;
   private int written = UNKNOWN;
@@ -25,14 +29,14 @@ final class IndexFile {
   private @Nullable LogFile file;
 
   /** Caches the first entry of each block that a binary search has probed. */
-  private @Nullable ByteBuffer firsts;
+  private @Nullable ByteBuffer firstEntries;
 
-  private final BitSet firstsKnown = new BitSet(1);
+  private final BitSet cachedFirstEntries = new BitSet(1);
   private @Nullable ByteBuffer cachedBlock;
   private int cachedBlockNumber;
 
-  IndexFile(Directory folder, String name, int entryBytes) {
-    this.folder = folder;
+  IndexFile(Directory dir, String name, int entryBytes) {
+    this.dir = dir;
     this.name = name;
     this.entryBytes = entryBytes;
   }
@@ -47,18 +51,18 @@ final class IndexFile {
 
   private int written() throws IOException {
     if (written == UNKNOWN) {
-      written = folder.exists(name) ? Math.toIntExact(folder.size(name) / entryBytes) : 0;
+      written = dir.exists(name) ? Math.toIntExact(dir.size(name) / entryBytes) : 0;
     }
     return written;
   }
 
   /** Whether the file exists and has no partial entry. */
-  boolean looksWhole() throws IOException {
-    return folder.exists(name) && hasWholeEntries();
+  boolean looksValid() throws IOException {
+    return dir.exists(name) && hasWholeEntries();
   }
 
   private boolean hasWholeEntries() throws IOException {
-    return folder.size(name) % entryBytes == 0;
+    return dir.size(name) % entryBytes == 0;
   }
 
   /** A copy of the entries that are not in the file yet. */
@@ -73,7 +77,7 @@ final class IndexFile {
     written();
     ByteBuffer buffer = tail;
     if (buffer == null) {
-      buffer = ByteBuffer.allocate(FIRST_TAIL_ENTRIES * entryBytes);
+      buffer = ByteBuffer.allocate(INITIAL_TAIL_ENTRIES * entryBytes);
     } else if (!buffer.hasRemaining()) {
       if (buffer.capacity() < MAX_TAIL_ENTRIES * entryBytes) {
         buffer = ByteBuffer.allocate(buffer.capacity() * 2).put(buffer.flip());
@@ -99,10 +103,10 @@ final class IndexFile {
         : (int) valueInFile(entry, at, false);
   }
 
-  private long valueInFile(int entry, int at, boolean wide) throws IOException {
+  private long valueInFile(int entry, int at, boolean isLong) throws IOException {
     ByteBuffer block = block(entry / BLOCK_ENTRIES);
     int index = entry % BLOCK_ENTRIES * entryBytes + at;
-    return wide ? block.getLong(index) : block.getInt(index);
+    return isLong ? block.getLong(index) : block.getInt(index);
   }
 
   /** Extracts the field by which entries are compared. */
@@ -165,19 +169,19 @@ final class IndexFile {
 
   /** The first entries of all blocks, of which at least this block's is filled in. */
   private ByteBuffer firstOf(int block) throws IOException {
-    ByteBuffer all = firsts;
+    ByteBuffer all = firstEntries;
     int needed = (block + 1) * entryBytes;
     if (all == null || all.capacity() < needed) {
       int capacity = Math.max(needed, ((written() - 1) / BLOCK_ENTRIES + 1) * entryBytes);
       all = ByteBuffer.allocate(capacity);
-      firsts = all;
-      firstsKnown.clear();
+      firstEntries = all;
+      cachedFirstEntries.clear();
     }
-    if (!firstsKnown.get(block)) {
+    if (!cachedFirstEntries.get(block)) {
       all.limit(needed).position(block * entryBytes);
       readFully(all, (long) block * BLOCK_ENTRIES * entryBytes);
       all.clear();
-      firstsKnown.set(block);
+      cachedFirstEntries.set(block);
     }
     return all;
   }
@@ -201,24 +205,29 @@ final class IndexFile {
     int wanted = target.remaining();
     if (open().read(target, position) != wanted) {
       throw new IOException(
-          "The index " + open().path() + " is too short for a read of " + wanted + " bytes at position " + position);
+          "The index "
+              + open().path()
+              + " is too short for a read of "
+              + wanted
+              + " bytes at position "
+              + position);
     }
   }
 
-  private void forgetCached() {
-    firsts = null;
-    firstsKnown.clear();
+  private void clearCache() {
+    firstEntries = null;
+    cachedFirstEntries.clear();
     cachedBlock = null;
   }
 
   /** Keeps the first {@code count} entries. */
   void truncate(int count) throws IOException {
-    forgetCached();
+    clearCache();
     if (tail != null && count > written()) {
       tail.position((count - written()) * entryBytes);
     } else {
       tail = null;
-      if (count < written() || (folder.exists(name) && !hasWholeEntries())) {
+      if (count < written() || (dir.exists(name) && !hasWholeEntries())) {
         open().truncate((long) count * entryBytes);
         written = count;
       }
@@ -242,7 +251,8 @@ final class IndexFile {
   void complete() throws IOException {
     writeOut();
     if (open().size() != (long) written() * entryBytes) {
-      throw new IOException(open().path() + " has the wrong size for its " + written() + " entries");
+      throw new IOException(
+          open().path() + " has the wrong size for its " + written() + " entries");
     }
     tail = null;
   }
@@ -250,13 +260,13 @@ final class IndexFile {
   LogFile open() throws IOException {
     written();
     if (file == null) {
-      file = folder.open(name, OpenMode.READ_WRITE);
+      file = dir.open(name, OpenMode.READ_WRITE);
     }
     return file;
   }
 
   void close() throws IOException {
-    forgetCached();
+    clearCache();
     if (file != null) {
       file.close();
       file = null;

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the offset map: reads the dirty section and records the latest offset of each key, ignoring control batches and aborted records. */
+/**
+ * Builds the offset map: reads the dirty section and records the latest offset of each key,
+ * ignoring control batches and aborted records.
+ */
 final class KeyScan {
   private final CleaningPlan plan;
   private final OffsetMap map;
@@ -35,8 +38,8 @@ final class KeyScan {
 
   /** Reads about {@code maxBytes}. Returns false when the section has ended or the map is full. */
   boolean step(int maxBytes) throws IOException {
-    int left = maxBytes;
-    while (left > 0 && source < plan.sources().size()) {
+    int remaining = maxBytes;
+    while (remaining > 0 && source < plan.sources().size()) {
       CleaningPlan.Source from = plan.sources().get(source);
       if (from.endOffset() <= plan.section().firstDirtyOffset() || position >= from.size()) {
         endOffset = Math.max(endOffset, from.endOffset());
@@ -44,27 +47,27 @@ final class KeyScan {
         position = 0;
         continue;
       }
-      try (LogFile file = plan.folder().open(from.name(), OpenMode.READ)) {
+      try (LogFile file = plan.dir().open(from.name(), OpenMode.READ)) {
         ByteBuffer batches = reader.read(file, position, from);
-        if (!note(batches)) {
+        if (!addBatches(batches)) {
           return false;
         }
-        left -= batches.limit();
+        remaining -= batches.limit();
         position += batches.limit();
       }
     }
     return source < plan.sources().size();
   }
 
-  private boolean note(ByteBuffer batches) throws IOException {
+  private boolean addBatches(ByteBuffer batches) throws IOException {
     BatchHeader header = new BatchHeader();
     for (int at = 0; at < batches.limit(); at += (int) header.sizeInBytes()) {
       header.wrap(batches, at);
       if (header.lastOffset() < plan.section().firstDirtyOffset()) {
         continue;
       }
-      boolean counts = !header.isControl() && !isAborted(header);
-      if (counts && !noteKeys(batches, at)) {
+      boolean isCommittedData = !header.isControl() && !isAborted(header);
+      if (isCommittedData && !addKeys(batches, at)) {
         if (endOffset == plan.section().firstDirtyOffset()) {
           throw new IOException(
               "%s: the keys of one batch do not fit into log.cleaner.dedupe.buffer.size; increase it"
@@ -82,14 +85,16 @@ final class KeyScan {
         header.isTransactional(), header.producerId(), header.baseOffset(), header.lastOffset());
   }
 
-  private boolean noteKeys(ByteBuffer batches, int at) {
+  private boolean addKeys(ByteBuffer batches, int at) {
     boolean[] fits = {true};
-    BatchRecords.forEachKey(batches, at, (offset, key) -> fits[0] &= noteKey(offset, key));
+    BatchRecords.forEachKey(batches, at, (offset, key) -> fits[0] &= addKey(offset, key));
     return fits[0];
   }
 
-  /** The section may start inside a batch, and the map is sized only for the section's own records. */
-  private boolean noteKey(long offset, @Nullable ByteBuffer key) {
+  /**
+   * The section may start inside a batch, and the map is sized only for the section's own records.
+   */
+  private boolean addKey(long offset, @Nullable ByteBuffer key) {
     return key == null || offset < plan.section().firstDirtyOffset() || map.put(key, offset);
   }
 }

@@ -6,9 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log's leader epoch cache: the start offset of each epoch (KIP-101, KIP-279). Epochs and start offsets both increase strictly, and a new entry removes the entries that conflict with it. The file has Kafka's format: a version, a count, then "epoch offset" lines.
+ * A log's leader epoch cache: the start offset of each epoch (KIP-101, KIP-279). Epochs and start
+ * offsets both increase strictly, and a new entry removes the entries that conflict with it. The
+ * file has Kafka's format: a version, a count, then "epoch offset" lines.
  *
- * <p>The last few epochs below the log start offset are kept, so that a follower that was offline while those records were deleted can still find where it diverges. For clients, the epoch that contains the log start offset starts at that offset.
+ * <p>The last few epochs below the log start offset are kept, so that a follower that was offline
+ * while those records were deleted can still find where it diverges. For clients, the epoch that
+ * contains the log start offset starts at that offset.
  */
 final class LeaderEpochs {
   private static final int VERSION = 0;
@@ -40,12 +44,12 @@ final class LeaderEpochs {
         return null;
       }
       for (int i = 0; i < count; i++) {
-        String[] words = lines[i + 2].trim().split("\\s+", -1);
-        if (words.length != 2
-            || !epochs.isLater(Integer.parseInt(words[0]), Long.parseLong(words[1]))) {
+        String[] fields = lines[i + 2].trim().split("\\s+", -1);
+        if (fields.length != 2
+            || !epochs.isLater(Integer.parseInt(fields[0]), Long.parseLong(fields[1]))) {
           return null;
         }
-        epochs.starts.add(new EpochStart(Integer.parseInt(words[0]), Long.parseLong(words[1])));
+        epochs.starts.add(new EpochStart(Integer.parseInt(fields[0]), Long.parseLong(fields[1])));
       }
     } catch (NumberFormatException e) {
       return null;
@@ -71,9 +75,9 @@ final class LeaderEpochs {
 
   /** Returns whether the file must be rewritten, and clears that flag. */
   boolean takeChanged() {
-    boolean was = changed;
+    boolean wasChanged = changed;
     changed = false;
-    return was;
+    return wasChanged;
   }
 
   void markChanged() {
@@ -108,7 +112,10 @@ final class LeaderEpochs {
     return from;
   }
 
-  /** Records that {@code epoch} starts at {@code startOffset}. Ignores a negative epoch and one that is already recorded. */
+  /**
+   * Records that {@code epoch} starts at {@code startOffset}. Ignores a negative epoch and one that
+   * is already recorded.
+   */
   void assign(int epoch, long startOffset) {
     if (epoch < 0) {
       return;
@@ -127,16 +134,19 @@ final class LeaderEpochs {
     changed = true;
   }
 
-  /** Records an epoch that has no record yet. The file need not be rewritten before the first record, because recovery drops epochs that start at the log end offset. */
+  /**
+   * Records an epoch that has no record yet. The file need not be rewritten before the first
+   * record, because recovery drops epochs that start at the log end offset.
+   */
   void assignAtEnd(int epoch, long logEndOffset) {
-    boolean was = changed;
+    boolean wasChanged = changed;
     assign(epoch, logEndOffset);
     awaitsRecord |= changed;
-    changed = was;
+    changed = wasChanged;
   }
 
   /** After an append, the epoch from {@link #assignAtEnd} must be written to the file. */
-  void noteRecord() {
+  void onAppend() {
     if (awaitsRecord) {
       awaitsRecord = false;
       changed = true;
@@ -147,7 +157,9 @@ final class LeaderEpochs {
     return changed;
   }
 
-  /** Removes the epochs that start at or above {@code endOffset}, even if no record was truncated. */
+  /**
+   * Removes the epochs that start at or above {@code endOffset}, even if no record was truncated.
+   */
   void truncateFromEnd(long endOffset) {
     int last = starts.size() - 1;
     while (last >= 0 && starts.get(last).startOffset() >= endOffset) {
@@ -156,7 +168,9 @@ final class LeaderEpochs {
     }
   }
 
-  /** Removes all but the last {@link #MAX_ENDED} epochs that end at or below {@code startOffset}. */
+  /**
+   * Removes all but the last {@link #MAX_ENDED} epochs that end at or below {@code startOffset}.
+   */
   void truncateFromStart(long startOffset) {
     int ended = floorByOffset(startOffset);
     if (ended > MAX_ENDED) {

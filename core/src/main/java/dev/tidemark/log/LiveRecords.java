@@ -14,7 +14,11 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Sums the records of a range that compaction must keep: each key's last record below the horizon, unless it is a tombstone or aborted, and the start of each transaction that is open at the horizon. Replicas compute the same sums however far each is compacted. */
+/**
+ * Sums the records of a range that compaction must keep: each key's last record below the horizon,
+ * unless it is a tombstone or aborted, and the start of each transaction that is open at the
+ * horizon. Replicas compute the same sums however far each is compacted.
+ */
 final class LiveRecords {
   private static final int MIN_SLOTS = 64;
 
@@ -110,7 +114,7 @@ final class LiveRecords {
   private void put(long keyHash, long offset, long recordHash) {
     int at = find(keyHash);
     if (table[at] == 0) {
-      if (recordHash == 0 || !makeRoom()) {
+      if (recordHash == 0 || !ensureCapacity()) {
         return;
       }
       keys++;
@@ -131,7 +135,7 @@ final class LiveRecords {
     return slot * SLOT;
   }
 
-  private boolean makeRoom() {
+  private boolean ensureCapacity() {
     int slots = table.length / SLOT;
     if (keys < slots / 4 * 3) {
       return true;

@@ -5,13 +5,16 @@ import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords;
 import dev.tidemark.protocol.BatchRules;
 import dev.tidemark.protocol.BatchValidator;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The append path of a log: validates batches, assigns offsets and leader epochs, writes them, and only then advances the log end offset. */
+/**
+ * The append path of a log: validates batches, assigns offsets and leader epochs, writes them, and
+ * only then advances the log end offset.
+ */
 final class LogAppender {
   private final LogState state;
   private final Truncation truncation;
@@ -25,11 +28,13 @@ final class LogAppender {
   }
 
   AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
-      throws RefusedAppend, IOException {
+      throws AppendRejectedException, IOException {
     if (origin == AppendOrigin.CLIENT) {
       ClientBatch batch = clientBatch(records);
-      batch.check(
-          validator, InflationBudget.of(InflationBudget.MAX_OF_BATCH), state.clock.wallMs());
+      batch.validate(
+          validator,
+          DecompressionBudget.of(DecompressionBudget.MAX_BATCH_BYTES),
+          state.clock.wallMs());
       return append(batch, leaderEpoch);
     }
     return write(records, leaderEpoch, origin);
@@ -42,13 +47,15 @@ final class LogAppender {
     return new ClientBatch(records, rules);
   }
 
-  boolean checkIfSmall(ClientBatch batch, InflationBudget budget) throws RefusedAppend {
-    return batch.checkIfSmall(validator, budget, state.clock.wallMs());
+  boolean validateIfSmall(ClientBatch batch, DecompressionBudget budget)
+      throws AppendRejectedException {
+    return batch.validateIfSmall(validator, budget, state.clock.wallMs());
   }
 
   /** Appends a validated batch. */
-  AppendResult append(ClientBatch batch, int leaderEpoch) throws RefusedAppend, IOException {
-    ByteBuffer records = batch.checkedRecords();
+  AppendResult append(ClientBatch batch, int leaderEpoch)
+      throws AppendRejectedException, IOException {
+    ByteBuffer records = batch.validatedRecords();
     ProducerWindow.Batch duplicate = checkSequence(records);
     if (duplicate != null) {
       Probe.DUPLICATE_BATCH.reached();
@@ -63,46 +70,47 @@ final class LogAppender {
   }
 
   private AppendResult write(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
-      throws RefusedAppend, IOException {
+      throws AppendRejectedException, IOException {
     int start = batches.position();
     int end = batches.limit();
-    if (end - start > state.settings.segmentBytes()) {
-      throw new RefusedAppend(
+    if (end - start > state.config.segmentBytes()) {
+      throw new AppendRejectedException(
           Errors.RECORD_LIST_TOO_LARGE,
           (end - start)
               + " bytes of records for "
               + state.id
               + " do not fit into a segment, segment.bytes = "
-              + state.settings.segmentBytes()
+              + state.config.segmentBytes()
               + ".");
     }
     long base = state.logEndOffset;
     long last = assign(batches, leaderEpoch, origin);
     writeRun(batches, start, end, base, last, header.maxTimestampMs(), false);
     long appendTimeMs =
-        origin == AppendOrigin.CLIENT && state.settings.logAppendTime()
+        origin == AppendOrigin.CLIENT && state.config.logAppendTime()
             ? header.maxTimestampMs()
             : -1;
     return new AppendResult(base, last, appendTimeMs, state.logStartOffset, false);
   }
 
   private BatchRules rules() {
-    LogSettings settings = state.settings;
+    LogConfig config = state.config;
     return new BatchRules(
-        state.id.folderName(),
-        settings.compact(),
-        settings.maxMessageBytes(),
-        settings.logAppendTime(),
-        settings.timestampBeforeMaxMs(),
-        settings.timestampAfterMaxMs(),
-        BatchRules.compressionIdOf(settings.compressionType()),
-        settings.gzipLevel(),
-        settings.lz4Level(),
-        settings.zstdLevel(),
-        settings.maxDecompressedMessageBytes());
+        state.id.dirName(),
+        config.compact(),
+        config.maxMessageBytes(),
+        config.logAppendTime(),
+        config.timestampBeforeMaxMs(),
+        config.timestampAfterMaxMs(),
+        BatchRules.compressionIdOf(config.compressionType()),
+        config.gzipLevel(),
+        config.lz4Level(),
+        config.zstdLevel(),
+        config.maxDecompressedMessageBytes());
   }
 
-  private ProducerWindow.@Nullable Batch checkSequence(ByteBuffer batch) throws RefusedAppend {
+  private ProducerWindow.@Nullable Batch checkSequence(ByteBuffer batch)
+      throws AppendRejectedException {
     header.wrap(batch, batch.position());
     if (!header.hasProducerId()) {
       return null;
@@ -116,11 +124,11 @@ final class LogAppender {
 
   /** Assigns offsets and the leader epoch to all batches. Returns the last offset. */
   private long assign(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
-      throws RefusedAppend {
+      throws AppendRejectedException {
     long next = state.logEndOffset;
     int at = batches.position();
     while (at < batches.limit()) {
-      requireWhole(batches, at);
+      requireCompleteBatch(batches, at);
       header.setBaseOffset(next);
       header.setLeaderEpoch(leaderEpoch);
       if (origin != AppendOrigin.CLIENT && header.hasProducerId()) {
@@ -130,20 +138,21 @@ final class LogAppender {
       at += (int) header.sizeInBytes();
     }
     if (next == state.logEndOffset) {
-      throw new RefusedAppend(Errors.INVALID_RECORD, "There is no record batch for " + state.id);
+      throw new AppendRejectedException(
+          Errors.INVALID_RECORD, "There is no record batch for " + state.id);
     }
     return next - 1;
   }
 
-  private void requireWhole(ByteBuffer batches, int at) throws RefusedAppend {
-    int left = batches.limit() - at;
+  private void requireCompleteBatch(ByteBuffer batches, int at) throws AppendRejectedException {
+    int remaining = batches.limit() - at;
     header.wrap(batches, at);
-    if (left < BatchHeader.SIZE
+    if (remaining < BatchHeader.SIZE
         || header.sizeInBytes() < BatchHeader.SIZE
-        || header.sizeInBytes() > left
+        || header.sizeInBytes() > remaining
         || header.magic() != BatchHeader.MAGIC_V2
         || header.lastOffsetDelta() < 0) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.CORRUPT_MESSAGE,
           "The records for "
               + state.id
@@ -154,7 +163,7 @@ final class LogAppender {
     }
   }
 
-  private void checkCoordinatorBatch(ByteBuffer batches) throws RefusedAppend {
+  private void checkCoordinatorBatch(ByteBuffer batches) throws AppendRejectedException {
     state.producers.checkEpoch(header);
     if (header.isControl()) {
       BatchRecords.EndMarker marker = BatchRecords.endMarker(batches, header.position());
@@ -165,17 +174,17 @@ final class LogAppender {
   }
 
   /** Appends batches from the leader. A partial batch at the end is ignored. */
-  AppendResult appendReplicated(ByteBuffer records) throws RefusedAppend, IOException {
+  AppendResult appendReplicated(ByteBuffer records) throws AppendRejectedException, IOException {
     int start = records.position();
     int end = records.limit();
     long base = -1;
     int runStart = start;
     long runBase = -1;
-    long runNewestMs = -1;
+    long runMaxTimestampMs = -1;
     boolean runHasGap = false;
     long last = -1;
     int at = start;
-    while (isWhole(records, at)) {
+    while (isCompleteBatch(records, at)) {
       checkReplicated(at - start, base < 0 ? state.logEndOffset : last + 1);
       int size = (int) header.sizeInBytes();
       if (base < 0) {
@@ -183,53 +192,54 @@ final class LogAppender {
       }
       if (runBase < 0) {
         runBase = header.baseOffset();
-      } else if (at + size - runStart > state.settings.segmentBytes()
+      } else if (at + size - runStart > state.config.segmentBytes()
           || header.lastOffset() - runBase > Integer.MAX_VALUE) {
-        writeRun(records, runStart, at, runBase, last, runNewestMs, runHasGap);
+        writeRun(records, runStart, at, runBase, last, runMaxTimestampMs, runHasGap);
         runHasGap = false;
         header.wrap(records, at);
         runStart = at;
         runBase = header.baseOffset();
-        runNewestMs = -1;
+        runMaxTimestampMs = -1;
       }
       runHasGap |= header.baseOffset() > (last < 0 ? state.logEndOffset : last + 1);
       last = header.lastOffset();
-      runNewestMs = Math.max(runNewestMs, header.maxTimestampMs());
+      runMaxTimestampMs = Math.max(runMaxTimestampMs, header.maxTimestampMs());
       at += size;
     }
     if (at > runStart) {
-      writeRun(records, runStart, at, runBase, last, runNewestMs, runHasGap);
+      writeRun(records, runStart, at, runBase, last, runMaxTimestampMs, runHasGap);
     }
     records.limit(end).position(start);
     return new AppendResult(base, last, -1, state.logStartOffset, false);
   }
 
-  private boolean isWhole(ByteBuffer records, int at) {
-    int left = records.limit() - at;
-    if (left < BatchHeader.SIZE) {
+  private boolean isCompleteBatch(ByteBuffer records, int at) {
+    int remaining = records.limit() - at;
+    if (remaining < BatchHeader.SIZE) {
       return false;
     }
     header.wrap(records, at);
-    return header.sizeInBytes() <= left && header.sizeInBytes() >= BatchHeader.SIZE;
+    return header.sizeInBytes() <= remaining && header.sizeInBytes() >= BatchHeader.SIZE;
   }
 
-  private void checkReplicated(int at, long expectedOffset) throws RefusedAppend, IOException {
+  private void checkReplicated(int at, long expectedOffset)
+      throws AppendRejectedException, IOException {
     if (header.magic() != BatchHeader.MAGIC_V2
         || !header.crcMatches()
         || header.lastOffsetDelta() < 0) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.CORRUPT_MESSAGE,
           "The leader sent a damaged batch for " + state.id + " at byte " + at + ": " + header);
     }
     if (header.baseOffset() < expectedOffset) {
-      boolean holdsStart = header.lastOffset() >= expectedOffset;
-      if (at == 0 && holdsStart && isEmpty()) {
+      boolean containsExpected = header.lastOffset() >= expectedOffset;
+      if (at == 0 && containsExpected && isEmpty()) {
         long logStartOffset = state.logStartOffset;
         truncation.truncateFullyAndStartAt(header.baseOffset()); // changes only file names
         state.logStartOffset = logStartOffset;
         return;
       }
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.OFFSET_OUT_OF_RANGE,
           "The leader sent "
               + header
@@ -247,16 +257,22 @@ final class LogAppender {
 
   /** Writes batches that belong to one segment, and then updates the log's state. */
   private void writeRun(
-      ByteBuffer batches, int from, int to, long base, long last, long newestMs, boolean hasGap)
+      ByteBuffer batches,
+      int from,
+      int to,
+      long base,
+      long last,
+      long maxTimestampMs,
+      boolean hasGap)
       throws IOException {
     Segment active = state.segments.active();
-    if (active.mustRoll(to - from, last, newestMs, state.settings, state.clock.wallMs())) {
+    if (active.mustRoll(to - from, last, maxTimestampMs, state.config, state.clock.wallMs())) {
       rollFor(active, base, last);
       active = state.segments.active();
     }
     if (!active.exists()) {
       active.create();
-      state.unsynced.noteNamesChanged();
+      state.unsynced.markNamesChanged();
     }
     if (hasGap) {
       SegmentMarkers.markSparse(state, active.baseOffset());
@@ -270,10 +286,10 @@ final class LogAppender {
     }
     for (int at = from; at < to; ) {
       header.wrap(batches, at);
-      state.added(header, batches);
+      state.onAppended(header, batches);
       at += (int) header.sizeInBytes();
     }
-    state.flushes.noteAppend(state.clock.monotonicMs());
+    state.flushes.onAppend(state.clock.monotonicMs());
   }
 
   private void rollFor(Segment active, long base, long last) throws IOException {

@@ -40,9 +40,9 @@ final class LogClosing {
     Segment active = state.segments.active();
     if (active.isAnythingDirty()) {
       active.seal();
-      TxnIndexChecksum.update(state.folder, active.baseOffset());
+      TxnIndexChecksum.update(state.dir, active.baseOffset());
     }
-    if (!state.snapshots.has(state.logEndOffset) && state.isLongWithoutSnapshot()) {
+    if (!state.snapshots.has(state.logEndOffset) && state.needsProducerSnapshot()) {
       state.snapshots.take(state.logEndOffset, state.producers);
     }
     state.writeEpochs();
@@ -53,7 +53,7 @@ final class LogClosing {
   /** Closes the log after the caller has synced what {@link #writeOut} wrote. */
   void closeSynced() throws IOException {
     if (status.transitionToClosed()) {
-      state.noteSynced();
+      state.markSynced();
       state.closeFiles();
     }
   }

@@ -12,34 +12,34 @@ final class LogFlush {
   private final long recoveryPoint;
   private final List<Segment> segments;
   private final List<LogFile> files;
-  private final Directory folder;
+  private final Directory dir;
   private final List<String> smallFiles;
   private final boolean namesChanged;
-  private final @Nullable Cut cut;
+  private final @Nullable TruncationStep truncation;
   private boolean done;
   private boolean synced;
   private @Nullable IOException failure;
 
   /** The part of a truncation that blocks on the disk. */
-  interface Cut {
+  interface TruncationStep {
     void run() throws IOException;
   }
 
   LogFlush(
-      @Nullable Cut cut,
+      @Nullable TruncationStep truncation,
       long endOffset,
       long recoveryPoint,
       List<Segment> segments,
       List<LogFile> files,
-      Directory folder,
+      Directory dir,
       List<String> smallFiles,
       boolean namesChanged) {
-    this.cut = cut;
+    this.truncation = truncation;
     this.endOffset = endOffset;
     this.recoveryPoint = recoveryPoint;
     this.segments = segments;
     this.files = files;
-    this.folder = folder;
+    this.dir = dir;
     this.smallFiles = smallFiles;
     this.namesChanged = namesChanged;
   }
@@ -57,15 +57,19 @@ final class LogFlush {
     return files.isEmpty() && smallFiles.isEmpty() && !namesChanged;
   }
 
-  boolean cuts() {
-    return cut != null;
+  boolean hasTruncation() {
+    return truncation != null;
   }
 
   boolean isDone() {
     return done;
   }
 
-  /** Runs on any thread. A concurrent caller, such as a close, waits for the first and gets its result: the kernel reports a failed sync only once, and a second sync would succeed although the pages are lost. Appends and reads never take this monitor. */
+  /**
+   * Runs on any thread. A concurrent caller, such as a close, waits for the first and gets its
+   * result: the kernel reports a failed sync only once, and a second sync would succeed although
+   * the pages are lost. Appends and reads never take this monitor.
+   */
   synchronized void syncFiles() throws IOException {
     if (failure != null) {
       throw new IOException("A sync failed before: " + failure.getMessage(), failure);
@@ -81,19 +85,22 @@ final class LogFlush {
     }
   }
 
-  /** Syncs the directory last, so that a file name does not survive a power loss without its content. */
+  /**
+   * Syncs the directory last, so that a file name does not survive a power loss without its
+   * content.
+   */
   private void syncEach() throws IOException {
-    if (cut != null) {
-      cut.run();
+    if (truncation != null) {
+      truncation.run();
     }
     for (LogFile file : files) {
       file.sync();
     }
     for (String name : smallFiles) {
-      folder.syncFile(name);
+      dir.syncFile(name);
     }
     if (namesChanged) {
-      folder.sync();
+      dir.sync();
     }
   }
 
@@ -106,7 +113,7 @@ final class LogFlush {
   }
 
   /** Marks the segments dirty again, because a truncation has invalidated this flush. */
-  void repeat() {
+  void invalidate() {
     for (Segment segment : segments) {
       segment.markDirty();
     }

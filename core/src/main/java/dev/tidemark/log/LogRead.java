@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a read: complete batches from one segment, and the log's offsets at that moment. The receiver must release the slice.
+ * The result of a read: complete batches from one segment, and the log's offsets at that moment.
+ * The receiver must release the slice.
  *
  * @param slice the batches, or null if there is nothing to read
  * @param length in bytes; 0 without a slice

@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The read path of a log: finds batches by offset, records by timestamp, and aborted transactions. */
+/**
+ * The read path of a log: finds batches by offset, records by timestamp, and aborted transactions.
+ */
 final class LogReader {
   private final LogState state;
 
@@ -17,13 +19,14 @@ final class LogReader {
   }
 
   LogRead read(long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
-      throws OffsetOutOfRange, IOException {
+      throws LogOffsetOutOfRangeException, IOException {
     if (startOffset < state.logStartOffset || startOffset > state.logEndOffset) {
-      throw new OffsetOutOfRange(state.id, startOffset, state.logStartOffset, state.logEndOffset);
+      throw new LogOffsetOutOfRangeException(
+          state.id, startOffset, state.logStartOffset, state.logEndOffset);
     }
     long end = Math.min(endOffsetExclusive, state.logEndOffset);
     if (startOffset >= end || (maxBytes <= 0 && !atLeastOneBatch)) {
-      return nothing(startOffset);
+      return emptyRead(startOffset);
     }
     int index = Math.max(0, state.segments.floor(startOffset));
     int position = position(index, startOffset);
@@ -41,14 +44,14 @@ final class LogReader {
     long segmentEnd = state.segments.endOffset(index, state.logEndOffset);
     int limit = segmentEnd <= end ? segment.size() : position(index, end);
     if (position >= limit) {
-      return nothing(startOffset);
+      return emptyRead(startOffset);
     }
     long nextOffset = Math.min(segmentEnd, end);
     if (maxBytes < limit - position) {
       ReadEnd readEnd = ReadEnd.find(segment, position, startOffset, maxBytes, atLeastOne);
       limit = readEnd.position();
       if (limit == position) {
-        return nothing(startOffset);
+        return emptyRead(startOffset);
       }
       nextOffset = Math.min(nextOffset, readEnd.nextOffset());
       if (readEnd.isBatchStart()) {
@@ -56,7 +59,7 @@ final class LogReader {
       }
     }
     if (index < state.segments.count() - 1) {
-      segment.requireAllOf(segment.file().size()); // the slice is sent without being read
+      segment.requireFileSize(segment.file().size()); // the slice is sent without being read
     }
     int length = limit - position;
     return new LogRead(
@@ -68,7 +71,7 @@ final class LogReader {
         state.logEndOffset);
   }
 
-  private LogRead nothing(long startOffset) {
+  private LogRead emptyRead(long startOffset) {
     return new LogRead(null, 0, startOffset, startOffset, state.logStartOffset, state.logEndOffset);
   }
 
@@ -89,7 +92,7 @@ final class LogReader {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
     int cached = state.positions().get(offset, segment.baseOffset());
     if (cached >= 0) {
-      BatchScanner scanner = segment.near(cached);
+      BatchScanner scanner = segment.shortScan(cached);
       if (scanner.next() && scanner.header().baseOffset() != offset) {
         throw OffsetSearch.outOfOrder(segment, cached);
       }
@@ -116,14 +119,14 @@ final class LogReader {
         return null;
       }
       if (segment.maxTimestampMs() >= timestampMs) {
-        BatchScanner scanner = segment.near(segment.positionBeforeTime(timestampMs));
+        BatchScanner scanner = segment.shortScan(segment.positionBeforeTime(timestampMs));
         while (scanner.next()) {
           TimestampedOffset found = inBatch(scanner, timestampMs);
           if (found != null) {
             return found.offset() < endOffsetExclusive ? found : null;
           }
         }
-        segment.requireWhole(scanner);
+        segment.requireScannedToEnd(scanner);
       }
     }
     return null;
@@ -135,8 +138,8 @@ final class LogReader {
     if (batch.maxTimestampMs() < timestampMs || batch.lastOffset() < state.logStartOffset) {
       return null;
     }
-    scanner.loadWhole();
-    BatchRecords.Found found =
+    scanner.loadBatch();
+    BatchRecords.TimestampAndOffset found =
         BatchRecords.firstAtOrAfter(
             scanner.buffer(), batch.position(), timestampMs, state.logStartOffset);
     return found == null
@@ -152,7 +155,7 @@ final class LogReader {
 
   private @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive, boolean usesIndexes)
       throws IOException {
-    long newestMs = TimeIndex.NO_TIMESTAMP;
+    long maxTimestampMs = TimeIndex.NO_TIMESTAMP;
     for (int i = Math.max(0, state.segments.floor(state.logStartOffset));
         i < state.segments.count() && state.segments.get(i).baseOffset() < endOffsetExclusive;
         i++) {
@@ -160,30 +163,30 @@ final class LogReader {
       boolean whole =
           state.logStartOffset <= segment.baseOffset()
               && state.segments.endOffset(i, state.logEndOffset) <= endOffsetExclusive;
-      newestMs =
+      maxTimestampMs =
           Math.max(
-              newestMs,
+              maxTimestampMs,
               whole && usesIndexes
                   ? segment.maxTimestampMs()
                   : scanMaxTimestamp(segment, endOffsetExclusive));
     }
-    return newestMs == TimeIndex.NO_TIMESTAMP
+    return maxTimestampMs == TimeIndex.NO_TIMESTAMP
         ? null
-        : offsetForTimestamp(newestMs, endOffsetExclusive);
+        : offsetForTimestamp(maxTimestampMs, endOffsetExclusive);
   }
 
   private long scanMaxTimestamp(Segment segment, long endOffsetExclusive) throws IOException {
-    long newestMs = TimeIndex.NO_TIMESTAMP;
-    BatchScanner scanner = segment.far(segment.positionOf(state.logStartOffset));
+    long maxTimestampMs = TimeIndex.NO_TIMESTAMP;
+    BatchScanner scanner = segment.longScan(segment.positionOf(state.logStartOffset));
     while (scanner.next() && scanner.header().lastOffset() < endOffsetExclusive) {
       BatchHeader batch = scanner.header();
       if (batch.baseOffset() < state.logStartOffset) {
-        newestMs = Math.max(newestMs, maxTimestampFromLogStart(scanner));
+        maxTimestampMs = Math.max(maxTimestampMs, maxTimestampFromLogStart(scanner));
       } else if (batch.recordCount() > 0) {
-        newestMs = Math.max(newestMs, batch.maxTimestampMs());
+        maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestampMs());
       }
     }
-    return newestMs;
+    return maxTimestampMs;
   }
 
   /** Uses a binary search, so that a batch of any size is read at most 64 times. */

@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads a log from its partition directory. After a clean shutdown, only file sizes and the end of the last segment are checked. Otherwise every batch from the recovery point on is validated, the indexes are rebuilt, and the log is truncated at the first incomplete batch, invalid batch or unexplained gap. Data below the recovery point was synced, so damage there is a disk fault, which is reported and never silently truncated. */
+/**
+ * Loads a log from its partition directory. After a clean shutdown, only file sizes and the end of
+ * the last segment are checked. Otherwise every batch from the recovery point on is validated, the
+ * indexes are rebuilt, and the log is truncated at the first incomplete batch, invalid batch or
+ * unexplained gap. Data below the recovery point was synced, so damage there is a disk fault, which
+ * is reported and never silently truncated.
+ */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
   private final LogState state;
-  private final LogOpening opening;
-  private final LogFolder files;
+  private final LogOpenOptions options;
+  private final PartitionFiles files;
   private final HeaderDamage headers;
 
   /** Segments below the recovery point whose indexes were rebuilt. */
@@ -26,41 +32,41 @@ final class LogRecovery {
 
   private boolean epochsContradictBatches;
 
-  private LogRecovery(LogState state, LogOpening opening, LogFolder files) {
+  private LogRecovery(LogState state, LogOpenOptions options, PartitionFiles files) {
     this.state = state;
-    this.opening = opening;
+    this.options = options;
     this.files = files;
-    this.headers = new HeaderDamage(state, opening);
+    this.headers = new HeaderDamage(state, options);
   }
 
   static LogState open(
-      LogId id, Directory folder, LogSettings settings, LogOpening opening, Clock clock)
+      LogId id, Directory dir, LogConfig config, LogOpenOptions options, Clock clock)
       throws IOException {
-    LogFolder.requireOwnedBy(id, folder);
-    if (opening.appendsSynced()) {
-      folder.create();
-      SyncedLogCheck.LastBatch last = SyncedLogCheck.run(folder);
-      if (opening.cleanStop()) {
-        requireWhole(folder, last.endOffset(), opening.recoveryPoint());
+    PartitionFiles.requireOwnedBy(id, dir);
+    if (options.appendsSynced()) {
+      dir.create();
+      SyncedLogCheck.LastBatch last = SyncedLogCheck.run(dir);
+      if (options.cleanShutdown()) {
+        requireEndOffset(dir, last.endOffset(), options.recoveryPoint());
       } else {
         // The previous process may have died after a failed sync, so the last batch counts as
         // unsynced.
-        UnsyncedRewrite.run(folder, last.baseOffset(), last.position());
+        UnsyncedRewrite.run(dir, last.baseOffset(), last.position());
       }
     }
-    if (opening.afterFailure()) {
-      folder.create();
-      UnsyncedRewrite.run(folder, opening.recoveryPoint(), 0);
+    if (options.afterFailure()) {
+      dir.create();
+      UnsyncedRewrite.run(dir, options.recoveryPoint(), 0);
     }
-    LogState state = new LogState(id, folder, settings, clock);
+    LogState state = new LogState(id, dir, config, clock);
     try {
-      folder.create();
-      List<String> names = SwapFiles.complete(folder);
-      if (!opening.appendsSynced()) {
-        new SegmentCheck(folder, names, opening, settings).run();
+      dir.create();
+      List<String> names = SwapFiles.complete(dir);
+      if (!options.appendsSynced()) {
+        new SegmentCheck(dir, names, options, config).run();
       }
-      LogFolder files = LogFolder.tidy(id, folder, names, state.unsynced);
-      new LogRecovery(state, opening, files).run();
+      PartitionFiles files = PartitionFiles.load(id, dir, names, state.unsynced);
+      new LogRecovery(state, options, files).run();
       SegmentMarkers.complete(state);
       TxnIndexChecksum.updateAll(state);
       return state;
@@ -75,51 +81,51 @@ final class LogRecovery {
   }
 
   /** No write was in progress at a clean shutdown, so no batch may be torn. */
-  private static void requireWhole(Directory folder, long endOffset, long endOffsetAtStop)
-      throws CorruptLog {
-    if (endOffset < endOffsetAtStop) {
-      throw new CorruptLog(
+  private static void requireEndOffset(Directory dir, long endOffset, long endOffsetAtShutdown)
+      throws CorruptLogException {
+    if (endOffset < endOffsetAtShutdown) {
+      throw new CorruptLogException(
           "%s ends at offset %d, but ended at %d at the last clean shutdown: it was truncated or replaced since. Nothing was changed. Restore the directory from a backup."
-              .formatted(folder.path(), endOffset, endOffsetAtStop));
+              .formatted(dir.path(), endOffset, endOffsetAtShutdown));
     }
   }
 
   private void run() throws IOException {
     for (long offset : files.snapshots()) {
-      state.snapshots.found(offset);
+      state.snapshots.register(offset);
     }
     for (long base : files.segments()) {
-      long bytes = state.folder.size(FileNames.of(base, FileNames.LOG));
+      long bytes = state.dir.size(FileNames.of(base, FileNames.LOG));
       if (bytes > Integer.MAX_VALUE) {
-        throw new CorruptLog(
-            state.folder.path()
+        throw new CorruptLogException(
+            state.dir.path()
                 + "/"
                 + FileNames.of(base, FileNames.LOG)
                 + " has "
                 + bytes
                 + " bytes, more than a segment can have: it does not belong to this log. Move it away.");
       }
-      state.segments.add(new Segment(state.folder, base, (int) bytes, state.clock.wallMs()));
+      state.segments.add(new Segment(state.dir, base, (int) bytes, state.clock.wallMs()));
     }
     boolean isNew = state.segments.count() == 0;
     if (isNew) {
       // The segment file is created by the first append.
-      state.logEndOffset = opening.logStartOffset();
-      state.segments.add(new Segment(state.folder, state.logEndOffset, 0, state.clock.wallMs()));
-    } else if (!opening.cleanStop()) {
-      state.unsynced.noteNamesChanged();
+      state.logEndOffset = options.logStartOffset();
+      state.segments.add(new Segment(state.dir, state.logEndOffset, 0, state.clock.wallMs()));
+    } else if (!options.cleanShutdown()) {
+      state.unsynced.markNamesChanged();
     }
     loadEpochs();
     if (isNew) {
       LOG.debug("{} is empty", state.id);
-    } else if (opening.cleanStop()) {
+    } else if (options.cleanShutdown()) {
       openClean();
     } else {
-      recoverFrom(Math.max(0, state.segments.floor(opening.recoveryPoint())));
+      recoverFrom(Math.max(0, state.segments.floor(options.recoveryPoint())));
     }
-    settleOffsets();
-    settleEpochs();
-    settleProducers();
+    recoverOffsets();
+    recoverEpochs();
+    recoverProducers();
     syncReindexed();
     releaseFiles();
   }
@@ -129,18 +135,18 @@ final class LogRecovery {
   private void openClean() throws IOException {
     int last = state.segments.count() - 1;
     for (int i = 0; i < last; i++) {
-      if (!state.segments.get(i).indexesLookWhole()) {
+      if (!state.segments.get(i).indexesLookValid()) {
         LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
         rebuild(i, true);
       }
     }
     Segment active = state.segments.active();
-    boolean trusted = active.size() == 0 || active.indexesLookWhole();
-    long end = trusted ? active.findEnd(state.settings.indexIntervalBytes()) : -1;
+    boolean trusted = active.size() == 0 || active.indexesLookValid();
+    long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
     // A clean shutdown leaves the recovery point at the log end offset, and no CRC covers a base
     // offset.
     boolean isRaised =
-        end > opening.recoveryPoint() && opening.recoveryPoint() > active.baseOffset();
+        end > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();
     if (end >= 0 && !isRaised) {
       state.logEndOffset = end;
     } else {
@@ -153,7 +159,7 @@ final class LogRecovery {
 
   private void recoverFrom(int first) throws IOException {
     for (int i = 0; i < first; i++) {
-      if (!state.segments.get(i).indexesLookWhole()) {
+      if (!state.segments.get(i).indexesLookValid()) {
         LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
         rebuild(i, true);
       }
@@ -161,10 +167,10 @@ final class LogRecovery {
     state.logEndOffset = state.segments.get(first).baseOffset();
     for (int i = first; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
-      if (!followsOn(segment)) {
+      if (!followsPrevious(segment)) {
         requireUnsynced(segment, 0, "does not start where the previous segment ends");
-        if (opening.marksTruncation(false)) {
-          ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
+        if (options.marksTruncation(false)) {
+          ExpectedEndMarker.raise(state.dir, ExpectedEndMarker.UNKNOWN);
         }
         dropFrom(i, segment, 0, "does not start where the previous segment ends");
         return;
@@ -173,7 +179,7 @@ final class LogRecovery {
         LOG.info(
             "[Log partition={}, dir={}] Recovering unflushed segment {} ({} of {})",
             state.id,
-            state.folder.path(),
+            state.dir.path(),
             segment.baseOffset(),
             i - first + 1,
             state.segments.count() - first);
@@ -182,22 +188,26 @@ final class LogRecovery {
         dropFrom(i + 1, segment, segment.size(), "was truncated");
       } else if (i < state.segments.count() - 1) {
         segment.seal();
-        state.flushes.noteSealed();
+        state.flushes.onSealed();
       }
     }
   }
 
-  /** A gap before a segment means lost records, unless it is below the recovery point or has a gap marker. */
-  private boolean followsOn(Segment segment) throws IOException {
+  /**
+   * A gap before a segment means lost records, unless it is below the recovery point or has a gap
+   * marker.
+   */
+  private boolean followsPrevious(Segment segment) throws IOException {
     long baseOffset = segment.baseOffset();
     if (baseOffset <= state.logEndOffset) {
       return baseOffset == state.logEndOffset;
     }
-    return state.logEndOffset < opening.recoveryPoint()
-        || state.folder.exists(SegmentMarkers.name(SegmentMarkers.GAP, baseOffset));
+    return state.logEndOffset < options.recoveryPoint()
+        || state.dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, baseOffset));
   }
 
-  private void dropFrom(int index, Segment where, int position, String why) throws IOException {
+  private void dropFrom(int index, Segment faultySegment, int position, String reason)
+      throws IOException {
     while (state.segments.count() > index) {
       Segment stray = state.segments.active();
       LOG.warn(
@@ -205,43 +215,43 @@ final class LogRecovery {
           stray.path(),
           stray.size(),
           state.id,
-          where.path(),
-          why,
+          faultySegment.path(),
+          reason,
           position);
       state.segments.removeLast();
       state.drop(stray);
     }
-    state.folder.sync();
+    state.dir.sync();
   }
 
   /**
- * Validates each batch of a segment and rebuilds its indexes. Returns true if it had to be truncated.
- *
- * @param synced true if the whole segment was synced, so that it must not be truncated
- */
+   * Validates each batch of a segment and rebuilds its indexes. Returns true if it had to be
+   * truncated.
+   *
+   * @param synced true if the whole segment was synced, so that it must not be truncated
+   */
   private boolean rebuild(int index, boolean synced) throws IOException {
     Segment segment = state.segments.get(index);
     int bytes = segment.size();
     if (synced) {
-      TxnIndexChecksum.beginRebuild(state.folder, segment.baseOffset());
+      TxnIndexChecksum.startRebuild(state.dir, segment.baseOffset());
       reindexed.add(segment);
     }
     segment.startRebuild();
     long next = segment.baseOffset();
     LogFile file = segment.file();
-    BatchScanner scanner = new BatchScanner(file, 0, bytes, BatchScanner.FAR_BYTES);
+    BatchScanner scanner = new BatchScanner(file, 0, bytes, BatchScanner.LONG_SCAN_BYTES);
     String fault = null;
     while (fault == null && scanner.next()) {
       fault = faultOf(scanner, next);
-      if (fault == null && headers.isDisplaced(index, bytes, scanner, next)) {
+      if (fault == null && headers.hasDamagedBaseOffset(index, bytes, scanner, next)) {
         fault =
-            "has a batch at offset %d instead of %d"
-                .formatted(scanner.header().baseOffset(), next);
+            "has a batch at offset %d instead of %d".formatted(scanner.header().baseOffset(), next);
       }
       if (fault == null) {
         requireEpochInOrder(segment, scanner);
-        noteEpoch(scanner.header());
-        segment.added(scanner.header(), state.settings.indexIntervalBytes());
+        recordEpoch(scanner.header());
+        segment.onAppended(scanner.header(), state.config.indexIntervalBytes());
         next = scanner.header().lastOffset() + 1;
       }
     }
@@ -257,13 +267,13 @@ final class LogRecovery {
       return false;
     }
     long position = scanner.position();
-    if (synced || next < opening.recoveryPoint()) {
+    if (synced || next < options.recoveryPoint()) {
       requireUnsynced(segment, position, fault);
       throw damaged(segment, position, fault);
     }
-    if (opening.marksTruncation(
+    if (options.marksTruncation(
         isCompleteBatch || headers.wasWrittenInFull(file, position, bytes))) {
-      ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
+      ExpectedEndMarker.raise(state.dir, ExpectedEndMarker.UNKNOWN);
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();
     LOG.warn(
@@ -293,31 +303,36 @@ final class LogRecovery {
     return scanner.crcMatches() ? null : "has a batch whose CRC does not match";
   }
 
-  /** An interrupted write cannot cause an epoch out of order, and either of the two batches may be the damaged one. */
-  private void requireEpochInOrder(Segment segment, BatchScanner scanner) throws CorruptLog {
+  /**
+   * An interrupted write cannot cause an epoch out of order, and either of the two batches may be
+   * the damaged one.
+   */
+  private void requireEpochInOrder(Segment segment, BatchScanner scanner)
+      throws CorruptLogException {
     String fault = headers.checkEpoch(scanner.header());
     if (fault != null) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s is damaged at or before position %d: it %s. %s stays offline until it is copied again from a leader on another broker. If there is none, restore it from a backup."
               .formatted(segment.path(), scanner.position(), fault, state.id));
     }
   }
 
-  private void requireUnsynced(Segment segment, long position, String fault) throws CorruptLog {
-    if (state.logEndOffset < opening.recoveryPoint() && !opening.cleanStop()) {
+  private void requireUnsynced(Segment segment, long position, String fault)
+      throws CorruptLogException {
+    if (state.logEndOffset < options.recoveryPoint() && !options.cleanShutdown()) {
       throw damaged(segment, position, fault);
     }
   }
 
-  private CorruptLog damaged(Segment segment, long position, String fault) {
-    return new CorruptLog(
+  private CorruptLogException damaged(Segment segment, long position, String fault) {
+    return new CorruptLogException(
         segment.path()
             + " is damaged at position "
             + position
             + ": it "
             + fault
             + ". The log was synced up to offset "
-            + opening.recoveryPoint()
+            + options.recoveryPoint()
             + " before, so this is not an interrupted write. "
             + state.id
             + " stays offline until it is copied again from a leader on another broker. If there is none, restore it from a backup.");
@@ -325,17 +340,17 @@ final class LogRecovery {
 
   // --- state derived from the segments ---
 
-  private void settleOffsets() throws IOException {
+  private void recoverOffsets() throws IOException {
     long first = state.segments.first().baseOffset();
-    state.logStartOffset = Math.max(opening.logStartOffset(), first);
-    long synced = opening.cleanStop() ? state.logEndOffset : opening.recoveryPoint();
+    state.logStartOffset = Math.max(options.logStartOffset(), first);
+    long synced = options.cleanShutdown() ? state.logEndOffset : options.recoveryPoint();
     state.flushes.startAt(Math.min(synced, state.logEndOffset));
-    if (!opening.cleanStop() && state.logEndOffset < opening.recoveryPoint()) {
+    if (!options.cleanShutdown() && state.logEndOffset < options.recoveryPoint()) {
       LOG.warn(
           "{} ends at {}, but was synced up to {} before: files are missing or were replaced",
           state.id,
           state.logEndOffset,
-          opening.recoveryPoint());
+          options.recoveryPoint());
     }
     if (state.logStartOffset > state.logEndOffset) {
       LOG.warn(
@@ -350,21 +365,21 @@ final class LogRecovery {
 
   private void loadEpochs() throws IOException {
     LeaderEpochs loaded =
-        files.hasEpochs() ? LeaderEpochs.parse(state.folder.readAll(FileNames.EPOCHS)) : null;
+        files.hasEpochs() ? LeaderEpochs.parse(state.dir.readAll(FileNames.EPOCHS)) : null;
     if (loaded != null) {
       state.epochs = loaded;
     } else {
       if (files.hasEpochs()) {
         LOG.warn(
             "{}/{} is damaged; rebuilding the leader epochs from the batches",
-            state.folder.path(),
+            state.dir.path(),
             FileNames.EPOCHS);
       }
       epochsContradictBatches = state.segments.sizeInBytes() > 0 || files.hasEpochs();
     }
   }
 
-  private void noteEpoch(BatchHeader batch) {
+  private void recordEpoch(BatchHeader batch) {
     if (batch.leaderEpoch() > state.epochs.latest()) {
       state.epochs.assign(batch.leaderEpoch(), batch.baseOffset());
     } else if (batch.leaderEpoch() >= 0
@@ -373,8 +388,11 @@ final class LogRecovery {
     }
   }
 
-  /** After a kill, the log start offset may fall back to its checkpointed value while the epoch file reflects a later one. The file then lacks the epochs of the records in between. */
-  private boolean epochsBeginTooLate() throws IOException {
+  /**
+   * After a kill, the log start offset may fall back to its checkpointed value while the epoch file
+   * reflects a later one. The file then lacks the epochs of the records in between.
+   */
+  private boolean epochsStartTooLate() throws IOException {
     long first =
         state.epochs.starts().isEmpty()
             ? Long.MAX_VALUE
@@ -382,8 +400,8 @@ final class LogRecovery {
     if (first <= state.logStartOffset || state.logEndOffset <= state.logStartOffset) {
       return false;
     }
-    int holding = Math.max(0, state.segments.floor(state.logStartOffset));
-    BatchScanner scanner = state.segments.get(holding).far(0);
+    int startIndex = Math.max(0, state.segments.floor(state.logStartOffset));
+    BatchScanner scanner = state.segments.get(startIndex).longScan(0);
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
       if (batch.lastOffset() >= state.logStartOffset) {
@@ -394,12 +412,12 @@ final class LogRecovery {
     return false;
   }
 
-  private void settleEpochs() throws IOException {
-    if (epochsContradictBatches || epochsBeginTooLate()) {
+  private void recoverEpochs() throws IOException {
+    if (epochsContradictBatches || epochsStartTooLate()) {
       Probe.RECOVERY_REBUILDS_EPOCHS.reached();
       LeaderEpochs rebuilt = new LeaderEpochs();
       for (int i = 0; i < state.segments.count(); i++) {
-        BatchScanner scanner = state.segments.get(i).far(0);
+        BatchScanner scanner = state.segments.get(i).longScan(0);
         while (scanner.next()) {
           rebuilt.assign(scanner.header().leaderEpoch(), scanner.header().baseOffset());
         }
@@ -409,23 +427,27 @@ final class LogRecovery {
     }
     state.epochs.truncateFromEnd(state.logEndOffset);
     state.epochs.truncateFromStart(state.logStartOffset);
-    if (!opening.cleanStop() && files.hasEpochs()) {
+    if (!options.cleanShutdown() && files.hasEpochs()) {
       // The previous process may not have synced the file or its name.
-      state.unsynced.noteWritten(FileNames.EPOCHS);
+      state.unsynced.markWritten(FileNames.EPOCHS);
     }
     state.writeEpochs();
   }
 
-  private void settleProducers() throws IOException {
+  private void recoverProducers() throws IOException {
     state.snapshots.deleteAbove(state.logEndOffset);
-    new ProducerReplay(state, true).at(opening).run(state.logEndOffset);
+    new ProducerReplay(state, true).at(options).run(state.logEndOffset);
     state.snapshots.deleteStray(state.segments);
   }
 
-  /** Syncs the rebuilt indexes here, because the next flush may be far off and the cleaner stops at an unsynced segment. */
+  /**
+   * Syncs the rebuilt indexes here, because the next flush may be far off and the cleaner stops at
+   * an unsynced segment.
+   */
   private void syncReindexed() throws IOException {
     for (Segment segment : reindexed) {
-      if (state.segments.first().baseOffset() <= segment.baseOffset()) { // unless the log was fully truncated
+      if (state.segments.first().baseOffset()
+          <= segment.baseOffset()) { // unless the log was fully truncated
         for (LogFile file : segment.takeUnsynced()) {
           file.sync();
         }
@@ -433,7 +455,7 @@ final class LogRecovery {
       }
     }
     if (!reindexed.isEmpty()) {
-      state.folder.sync();
+      state.dir.sync();
     }
   }
 

@@ -9,59 +9,64 @@ final class LogResumption {
   private LogResumption() {}
 
   /**
- * Builds the state.
- *
- * @param cleanStop true if the whole log was synced
- * @throws CorruptLog if the summary is inconsistent
- */
+   * Builds the state.
+   *
+   * @param cleanShutdown true if the whole log was synced
+   * @throws CorruptLogException if the summary is inconsistent
+   */
   static LogState resume(
       LogId id,
-      Directory folder,
-      LogSettings settings,
-      LogSummary left,
-      boolean cleanStop,
+      Directory dir,
+      LogConfig config,
+      LogSummary summary,
+      boolean cleanShutdown,
       Clock clock)
-      throws CorruptLog {
-    LogState state = new LogState(id, folder, settings, clock);
+      throws CorruptLogException {
+    LogState state = new LogState(id, dir, config, clock);
     long nowMs = clock.wallMs();
-    for (SegmentSummary segment : left.segments) {
-      state.segments.add(Segment.resumed(folder, segment, nowMs));
+    for (SegmentSummary segment : summary.segments) {
+      state.segments.add(Segment.resumed(dir, segment, nowMs));
     }
-    state.logStartOffset = left.logStartOffset;
-    state.logEndOffset = left.logEndOffset;
-    state.epochs = LeaderEpochs.of(left.epochs);
-    for (long snapshot : left.snapshots) {
-      state.snapshots.found(snapshot);
+    state.logStartOffset = summary.logStartOffset;
+    state.logEndOffset = summary.logEndOffset;
+    state.epochs = LeaderEpochs.of(summary.epochs);
+    for (long snapshot : summary.snapshots) {
+      state.snapshots.register(snapshot);
     }
-    restoreProducers(state, left);
-    if (cleanStop) {
-      state.flushes.startAt(left.logEndOffset);
+    restoreProducers(state, summary);
+    if (cleanShutdown) {
+      state.flushes.startAt(summary.logEndOffset);
     } else {
-      state.flushes.startAt(left.syncedEndOffset, left.recoveryPoint);
-      markUnsynced(state, left);
+      state.flushes.startAt(summary.syncedEndOffset, summary.recoveryPoint);
+      markUnsynced(state, summary);
     }
-    state.changed = !cleanStop;
+    state.changed = !cleanShutdown;
     return state;
   }
 
-  private static void restoreProducers(LogState state, LogSummary left) throws CorruptLog {
-    if (left.producers.length == 0) {
+  private static void restoreProducers(LogState state, LogSummary summary)
+      throws CorruptLogException {
+    if (summary.producers.length == 0) {
       return;
     }
-    List<ProducerWindow> windows = ProducerSnapshot.parse(left.producers);
+    List<ProducerWindow> windows = ProducerSnapshot.parse(summary.producers);
     if (windows == null) {
-      throw new CorruptLog("The checkpointed producer state of " + state.id + " is damaged");
+      throw new CorruptLogException(
+          "The checkpointed producer state of " + state.id + " is damaged");
     }
     windows.forEach(state.producers::restore);
-    state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
+    state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
   }
 
-  /** Schedules a sync of the segments that the previous process had not synced, and of the epoch file. */
-  private static void markUnsynced(LogState state, LogSummary left) {
+  /**
+   * Schedules a sync of the segments that the previous process had not synced, and of the epoch
+   * file.
+   */
+  private static void markUnsynced(LogState state, LogSummary summary) {
     for (int i = 0; i < state.segments.count(); i++) {
-      if (state.segments.endOffset(i, left.logEndOffset) > left.syncedEndOffset) {
+      if (state.segments.endOffset(i, summary.logEndOffset) > summary.syncedEndOffset) {
         state.segments.get(i).markDirty();
-        state.unsynced.noteNamesChanged();
+        state.unsynced.markNamesChanged();
         state.epochs.markChanged();
       }
     }

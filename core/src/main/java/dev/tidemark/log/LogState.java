@@ -13,15 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The mutable state of a log, shared by the classes that append, read, truncate, delete and recover. */
+/**
+ * The mutable state of a log, shared by the classes that append, read, truncate, delete and
+ * recover.
+ */
 final class LogState {
   private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
 
   /** Opening a log can replay this much of a segment cheaply, without a producer snapshot. */
-  private static final int SNAPSHOT_BYTES = 1 << 20;
+  private static final int MAX_REPLAY_BYTES = 1 << 20;
 
   final LogId id;
-  final Directory folder;
+  final Directory dir;
   final Clock clock;
   final Segments segments = new Segments();
   final UnsyncedFiles unsynced;
@@ -29,13 +32,15 @@ final class LogState {
   final ProducerState producers;
   final Flushes flushes;
   List<String> filesToDelete = List.of();
-  final CleanEnd cleanEnd;
-  LogSettings settings;
+  final CompactionProgress compactionProgress;
+  LogConfig config;
   LeaderEpochs epochs = new LeaderEpochs();
   long logStartOffset;
   long logEndOffset;
 
-  /** Counts truncations, so that a reader on another thread can detect that its bytes were replaced. */
+  /**
+   * Counts truncations, so that a reader on another thread can detect that its bytes were replaced.
+   */
   int truncations;
 
   /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
@@ -43,14 +48,14 @@ final class LogState {
 
   private @Nullable PositionCache positions;
 
-  LogState(LogId id, Directory folder, LogSettings settings, Clock clock) {
+  LogState(LogId id, Directory dir, LogConfig config, Clock clock) {
     this.id = id;
-    this.folder = folder;
-    this.settings = settings;
+    this.dir = dir;
+    this.config = config;
     this.clock = clock;
-    this.cleanEnd = new CleanEnd(clock);
-    this.unsynced = new UnsyncedFiles(folder);
-    this.snapshots = new ProducerSnapshots(folder, unsynced);
+    this.compactionProgress = new CompactionProgress(clock);
+    this.unsynced = new UnsyncedFiles(dir);
+    this.snapshots = new ProducerSnapshots(dir, unsynced);
     this.producers = new ProducerState(id);
     this.flushes = new Flushes(this);
   }
@@ -67,23 +72,23 @@ final class LogState {
     return positions;
   }
 
-  void forgetPositions() {
+  void clearPositionCache() {
     positions = null;
   }
 
   /** Updates the state for a batch that was written at the end of the active segment. */
-  void added(BatchHeader batch, ByteBuffer buffer) throws IOException {
+  void onAppended(BatchHeader batch, ByteBuffer buffer) throws IOException {
     Segment active = segments.active();
     positions().put(batch.baseOffset(), active.baseOffset(), active.size());
-    active.added(batch, settings.indexIntervalBytes());
+    active.onAppended(batch, config.indexIntervalBytes());
     logEndOffset = batch.lastOffset() + 1;
-    epochs.noteRecord();
+    epochs.onAppend();
     changed = true;
     if (batch.leaderEpoch() > epochs.latest()) {
       epochs.assign(batch.leaderEpoch(), batch.baseOffset());
     }
     if (batch.hasProducerId()) {
-      AbortedTxn aborted = noteProducer(batch, buffer);
+      AbortedTxn aborted = updateProducer(batch, buffer);
       if (aborted != null) {
         index(active, aborted);
       }
@@ -93,7 +98,7 @@ final class LogState {
   private void index(Segment active, AbortedTxn aborted) throws IOException {
     try {
       if (active.txnIndex().startsGrowing()) {
-        TxnIndexChecksum.begin(folder, active.baseOffset());
+        TxnIndexChecksum.markGrowing(dir, active.baseOffset());
       }
       active.txnIndex().append(aborted);
     } catch (IOException | RuntimeException e) {
@@ -102,34 +107,34 @@ final class LogState {
       throw e;
     }
     if (active.txnIndex().count() % TxnIndexChecksum.MAX_LAG_ENTRIES == 0) {
-      TxnIndexChecksum.catchUp(folder, active.baseOffset());
+      TxnIndexChecksum.catchUp(dir, active.baseOffset());
     }
   }
 
   /** Applies a batch to the producer state. A control batch must be entirely in the buffer. */
-  @Nullable AbortedTxn noteProducer(BatchHeader batch, ByteBuffer buffer) {
+  @Nullable AbortedTxn updateProducer(BatchHeader batch, ByteBuffer buffer) {
     if (!batch.isControl()) {
-      producers.added(batch);
+      producers.applyBatch(batch);
       return null;
     }
     EndMarker marker = BatchRecords.endMarker(buffer, batch.position());
-    return marker == null ? null : producers.ended(batch, marker);
+    return marker == null ? null : producers.applyMarker(batch, marker);
   }
 
   /** Creates a new active segment, which is durable after the next flush. */
   void startSegment(long baseOffset) throws IOException {
-    Segment segment = new Segment(folder, baseOffset, 0, clock.wallMs());
+    Segment segment = new Segment(dir, baseOffset, 0, clock.wallMs());
     segment.create();
     segments.add(segment);
-    unsynced.noteNamesChanged();
+    unsynced.markNamesChanged();
   }
 
   void roll(long baseOffset) throws IOException {
     changed = true;
     segments.active().seal();
-    TxnIndexChecksum.update(folder, segments.active().baseOffset());
+    TxnIndexChecksum.update(dir, segments.active().baseOffset());
     boolean followsGap = segments.active().endsBelow(baseOffset);
-    flushes.noteSealed();
+    flushes.onSealed();
     if (!snapshots.has(baseOffset)) {
       snapshots.take(baseOffset, producers);
     }
@@ -138,7 +143,7 @@ final class LogState {
     LOG.info(
         "[Log partition={}, dir={}] Rolled new log segment at offset {}",
         id,
-        folder.path(),
+        dir.path(),
         baseOffset);
   }
 
@@ -161,22 +166,25 @@ final class LogState {
     return !unsynced.hasChangedNames() && !epochs.isChanged();
   }
 
-  /** Whether loading the log from its files would need a long replay to rebuild the producer state. Resuming from a summary needs none. */
-  boolean isLongWithoutSnapshot() {
+  /**
+   * Whether loading the log from its files would need a long replay to rebuild the producer state.
+   * Resuming from a summary needs none.
+   */
+  boolean needsProducerSnapshot() {
     Segment active = segments.active();
     long newest = snapshots.newestAtOrBelow(logEndOffset);
-    return active.size() > SNAPSHOT_BYTES
+    return active.size() > MAX_REPLAY_BYTES
         || (segments.count() > 1 && newest < active.baseOffset())
         || newest > active.baseOffset();
   }
 
   /** Records that all of the log's files have been synced. */
-  void noteSynced() {
+  void markSynced() {
     for (int i = 0; i < segments.count(); i++) {
       segments.get(i).markSynced();
     }
     unsynced.clear();
-    flushes.allSynced();
+    flushes.markAllSynced();
   }
 
   /** Writes the epoch file if it changed; durable with the next flush. */
@@ -200,6 +208,6 @@ final class LogState {
     }
     filesToDelete.addAll(segment.markDeleted());
     changed = true;
-    unsynced.noteNamesChanged();
+    unsynced.markNamesChanged();
   }
 }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a log is open, failed or closed, and which operations it allows. Owned by the log's shard. */
+/**
+ * Whether a log is open, failed or closed, and which operations it allows. Owned by the log's
+ * shard.
+ */
 final class LogStatus {
   private final PartitionLog log;
   private PartitionLog.@Nullable FailureListener listener;
@@ -54,7 +57,7 @@ final class LogStatus {
   boolean allows(Retention retention) {
     return !closed
         && (failure == null
-            || (Shortage.DISK_SPACE.explains(failure)
+            || (Shortage.DISK_SPACE.matches(failure)
                 && !inconsistent
                 && !retention.isInterrupted()));
   }
@@ -74,17 +77,18 @@ final class LogStatus {
     }
   }
 
-  void requireWritable() throws RefusedAppend {
+  void requireWritable() throws AppendRejectedException {
     if (closed) {
-      throw new RefusedAppend(Errors.NOT_LEADER_OR_FOLLOWER, "The log " + log.id() + " is closed.");
+      throw new AppendRejectedException(
+          Errors.NOT_LEADER_OR_FOLLOWER, "The log " + log.id() + " is closed.");
     }
-    if (Shortage.FILE_DESCRIPTORS.explains(failure) || hasFailedUnexpectedly()) {
-      throw new RefusedAppend(
+    if (Shortage.FILE_DESCRIPTORS.matches(failure) || hasFailedUnexpectedly()) {
+      throw new AppendRejectedException(
           Errors.KAFKA_STORAGE_ERROR,
           "The log %s is about to be reopened: %s.".formatted(log.id(), failure));
     }
     if (failure != null) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.KAFKA_STORAGE_ERROR,
           damaged
               ? "The log %s rejects appends because its files are damaged: %s."
@@ -96,10 +100,10 @@ final class LogStatus {
 
   /** Fails the log and returns {@code cause} for the caller to throw. */
   IOException failed(String operation, IOException cause) {
-    if (CorruptLog.isLoss(cause) && !isClosedOrFailed()) {
+    if (CorruptLogException.isLoss(cause) && !isClosedOrFailed()) {
       SegmentMarkers.onLoss(log.state());
     }
-    damaged |= failure == null && cause instanceof CorruptLog;
+    damaged |= failure == null && cause instanceof CorruptLogException;
     fail(operation + " failed, " + cause.getMessage());
     return cause;
   }
@@ -134,10 +138,10 @@ final class LogStatus {
 
   /** Reports a failed read and returns {@code cause}. Only a lost file fails the log. */
   IOException readFailed(IOException cause) {
-    if (CorruptLog.isLoss(cause)) {
+    if (CorruptLogException.isLoss(cause)) {
       return failed("read", cause);
     }
-    if (listener != null && !(cause instanceof CorruptLog)) {
+    if (listener != null && !(cause instanceof CorruptLogException)) {
       listener.onReadFailed(log);
     }
     return cause;

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The state needed to open a log without reading its files. It is valid only if nothing was written since it was taken, which a clean shutdown or {@link #isStillTrue} proves. Immutable. */
+/**
+ * The state needed to open a log without reading its files. It is valid only if nothing was written
+ * since it was taken, which a clean shutdown or {@link #matchesFiles} proves. Immutable.
+ */
 public final class LogSummary {
   /** A log with more segments or producers has no summary, and is loaded from its files. */
   static final int MAX_SEGMENTS = 1000;
@@ -73,16 +76,19 @@ public final class LogSummary {
     return logEndOffset;
   }
 
-  /** Whether the partition directory has exactly the summary's segments and sizes, which proves that nothing was appended since. Blocks. */
-  public boolean isStillTrue(Directory folder) throws IOException {
+  /**
+   * Whether the partition directory has exactly the summary's segments and sizes, which proves that
+   * nothing was appended since. Blocks.
+   */
+  public boolean matchesFiles(Directory dir) throws IOException {
     SegmentSummary active = segments.get(segments.size() - 1);
     boolean foundActive = false;
     int found = 0;
-    List<String> names = folder.list();
+    List<String> names = dir.list();
     for (String name : names) {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= 0) {
-        if (!holds(base, folder.size(name))) {
+        if (!hasSegment(base, dir.size(name))) {
           return false;
         }
         found++;
@@ -92,22 +98,25 @@ public final class LogSummary {
       }
     }
     // A new log's segment file is created by the first append. No other file may be missing.
-    boolean activeIsToCome = !foundActive && active.size() == 0;
-    return found + (activeIsToCome ? 1 : 0) == segments.size()
-        && TxnIndexChecksum.unconfirmed(folder, names).isEmpty();
+    boolean isActiveUncreated = !foundActive && active.size() == 0;
+    return found + (isActiveUncreated ? 1 : 0) == segments.size()
+        && TxnIndexChecksum.unverified(dir, names).isEmpty();
   }
 
-  /** Writes the segment markers for a summary from a clean shutdown, so that recovery detects missing segments even if an earlier release wrote the log. Blocks. */
-  public void markSegmentsIn(LogId id, Directory folder) throws IOException {
-    LogFolder.requireOwnedBy(id, folder);
+  /**
+   * Writes the segment markers for a summary from a clean shutdown, so that recovery detects
+   * missing segments even if an earlier release wrote the log. Blocks.
+   */
+  public void markSegmentsIn(LogId id, Directory dir) throws IOException {
+    PartitionFiles.requireOwnedBy(id, dir);
     for (SegmentSummary segment : segments) {
       if (segments.size() > 1 && segment.size() > 0) {
-        SegmentMarkers.create(folder, SegmentMarkers.SEGMENT, segment.baseOffset());
+        SegmentMarkers.create(dir, SegmentMarkers.SEGMENT, segment.baseOffset());
       }
     }
   }
 
-  private boolean holds(long baseOffset, long bytes) {
+  private boolean hasSegment(long baseOffset, long bytes) {
     for (SegmentSummary segment : segments) {
       if (segment.baseOffset() == baseOffset) {
         return segment.size() == bytes;
@@ -146,10 +155,10 @@ public final class LogSummary {
   }
 
   /**
- * Reads the output of {@link #write}.
- *
- * @throws BufferUnderflowException or IllegalArgumentException if the data is malformed
- */
+   * Reads the output of {@link #write}.
+   *
+   * @throws BufferUnderflowException or IllegalArgumentException if the data is malformed
+   */
   public static LogSummary read(ByteBuffer from) {
     long recoveryPoint = from.getLong();
     long syncedEndOffset = from.getLong();

@@ -6,7 +6,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A snapshot of a log for a long read on a background thread. It opens the files itself, read-only, and shares no state with the log. The shard may change those files meanwhile, so a result is valid only if the view {@linkplain #isCurrent is still current} afterwards. */
+/**
+ * A snapshot of a log for a long read on a background thread. It opens the files itself, read-only,
+ * and shares no state with the log. The shard may change those files meanwhile, so a result is
+ * valid only if the view {@linkplain #isCurrent is still current} afterwards.
+ */
 final class LogView {
   private static final Logger LOG = LoggerFactory.getLogger(LogView.class);
 
@@ -23,8 +27,8 @@ final class LogView {
   LogView(LogState original) {
     this.original = original;
     this.segmentRemovals = original.segments.removals();
-    Directory directory = new ReadOnlyDirectory(original.folder);
-    copy = new LogState(original.id, directory, original.settings, original.clock);
+    Directory directory = new ReadOnlyDirectory(original.dir);
+    copy = new LogState(original.id, directory, original.config, original.clock);
     copy.logStartOffset = original.logStartOffset;
     copy.logEndOffset = original.logEndOffset;
     copy.truncations = original.truncations;
@@ -33,7 +37,7 @@ final class LogView {
       copy.segments.add(original.segments.get(i).copyIn(directory));
     }
     for (long offset : original.snapshots.offsets()) {
-      copy.snapshots.found(offset);
+      copy.snapshots.register(offset);
     }
   }
 
@@ -54,7 +58,9 @@ final class LogView {
     }
   }
 
-  /** Call on the log's shard. False if records were removed or rewritten since the view was taken. */
+  /**
+   * Call on the log's shard. False if records were removed or rewritten since the view was taken.
+   */
   boolean isCurrent() {
     return original.truncations == copy.truncations
         && original.logStartOffset == copy.logStartOffset

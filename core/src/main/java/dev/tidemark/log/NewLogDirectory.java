@@ -7,12 +7,16 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of a new log, which can serve requests before the directory exists. A background thread calls {@link #create}. If a write comes first, it creates the directory on the shard, or waits for the thread that is creating it. Thread-safe. */
+/**
+ * The directory of a new log, which can serve requests before the directory exists. A background
+ * thread calls {@link #create}. If a write comes first, it creates the directory on the shard, or
+ * waits for the thread that is creating it. Thread-safe.
+ */
 public final class NewLogDirectory implements Directory {
   private static final String FIRST_SEGMENT = FileNames.of(0, FileNames.LOG);
 
   private final LogId id;
-  private final Directory folder;
+  private final Directory dir;
 
   /** Null once the directory exists. */
   private volatile @Nullable Precondition precondition;
@@ -22,9 +26,9 @@ public final class NewLogDirectory implements Directory {
     void check() throws IOException;
   }
 
-  public NewLogDirectory(LogId id, Directory folder, Precondition precondition) {
+  public NewLogDirectory(LogId id, Directory dir, Precondition precondition) {
     this.id = id;
-    this.folder = folder;
+    this.dir = dir;
     this.precondition = precondition;
   }
 
@@ -40,12 +44,12 @@ public final class NewLogDirectory implements Directory {
       return;
     }
     pending.check();
-    folder.create();
-    if (!folder.list().isEmpty()) {
-      throw new IOException(folder.path() + " exists and is not empty");
+    dir.create();
+    if (!dir.list().isEmpty()) {
+      throw new IOException(dir.path() + " exists and is not empty");
     }
-    new UnsyncedFiles(folder).create(FileNames.METADATA, LogFolder.metadataOf(id));
-    folder.open(FIRST_SEGMENT, OpenMode.READ_WRITE).close();
+    new UnsyncedFiles(dir).create(FileNames.METADATA, PartitionFiles.metadataOf(id));
+    dir.open(FIRST_SEGMENT, OpenMode.READ_WRITE).close();
     precondition = null;
   }
 
@@ -53,30 +57,33 @@ public final class NewLogDirectory implements Directory {
     if (!isCreated()) {
       create();
     }
-    return folder;
+    return dir;
   }
 
   @Override
   public String path() {
-    return folder.path();
+    return dir.path();
   }
 
-  /** Reports the first files before they are created, or a truncation would leave the first segment behind. */
+  /**
+   * Reports the first files before they are created, or a truncation would leave the first segment
+   * behind.
+   */
   @Override
   public boolean exists(String name) throws IOException {
     return isCreated()
-        ? folder.exists(name)
+        ? dir.exists(name)
         : name.equals(FIRST_SEGMENT) || name.equals(FileNames.METADATA);
   }
 
   @Override
   public boolean isDirectory(String name) throws IOException {
-    return isCreated() && folder.isDirectory(name);
+    return isCreated() && dir.isDirectory(name);
   }
 
   @Override
   public Directory directory(String name) {
-    return folder.directory(name);
+    return dir.directory(name);
   }
 
   @Override

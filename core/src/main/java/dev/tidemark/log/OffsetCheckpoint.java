@@ -7,7 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
-/** A checkpoint file in Kafka's text format: a version (0), the number of entries, then one line per partition with topic, partition and offset. These files are written for Kafka's tools; the broker does not read them. All methods block. */
+/**
+ * A checkpoint file in Kafka's text format: a version (0), the number of entries, then one line per
+ * partition with topic, partition and offset. These files are written for Kafka's tools; the broker
+ * does not read them. All methods block.
+ */
 public final class OffsetCheckpoint {
   public static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   public static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
@@ -20,34 +24,35 @@ public final class OffsetCheckpoint {
   private OffsetCheckpoint() {}
 
   /**
- * Reads a file. Returns an empty map if it does not exist.
- *
- * @throws CorruptLog if it is damaged
- */
-  public static Map<TopicPartition, Long> read(Directory folder, String name) throws IOException {
+   * Reads a file. Returns an empty map if it does not exist.
+   *
+   * @throws CorruptLogException if it is damaged
+   */
+  public static Map<TopicPartition, Long> read(Directory dir, String name) throws IOException {
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    if (!folder.exists(name)) {
+    if (!dir.exists(name)) {
       return offsets;
     }
-    String[] lines = new String(folder.readAll(name), StandardCharsets.UTF_8).split("\n", -1);
+    String[] lines = new String(dir.readAll(name), StandardCharsets.UTF_8).split("\n", -1);
     try {
       if (!lines[0].equals(VERSION)) {
         throw new NumberFormatException("unsupported version " + lines[0]);
       }
       int count = Integer.parseInt(lines[1]);
       for (int i = 2; i < 2 + count; i++) {
-        String[] words = lines[i].split(" ", -1);
+        String[] fields = lines[i].split(" ", -1);
         offsets.put(
-            new TopicPartition(words[0], Integer.parseInt(words[1])), Long.parseLong(words[2]));
+            new TopicPartition(fields[0], Integer.parseInt(fields[1])), Long.parseLong(fields[2]));
       }
       return offsets;
     } catch (IndexOutOfBoundsException | NumberFormatException e) {
-      throw new CorruptLog("%s/%s is damaged: %s".formatted(folder.path(), name, e.getMessage()));
+      throw new CorruptLogException(
+          "%s/%s is damaged: %s".formatted(dir.path(), name, e.getMessage()));
     }
   }
 
   /** Replaces the file atomically and durably. */
-  public static void write(Directory folder, String name, Map<TopicPartition, Long> offsets)
+  public static void write(Directory dir, String name, Map<TopicPartition, Long> offsets)
       throws IOException {
     StringBuilder text = new StringBuilder(16 + 32 * offsets.size());
     text.append(VERSION).append('\n').append(offsets.size()).append('\n');
@@ -59,6 +64,6 @@ public final class OffsetCheckpoint {
                 .append(' ')
                 .append((long) offset)
                 .append('\n'));
-    folder.writeAtomically(name, text.toString().getBytes(StandardCharsets.UTF_8));
+    dir.writeAtomically(name, text.toString().getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -3,7 +3,10 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 
-/** The sparse index from offset to file position. An entry has a batch's last offset, relative to the segment's base offset, and the batch's position. */
+/**
+ * The sparse index from offset to file position. An entry has a batch's last offset, relative to
+ * the segment's base offset, and the batch's position.
+ */
 final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
 
@@ -13,10 +16,10 @@ final class OffsetIndex {
   private final long baseOffset;
   final IndexFile entries;
 
-  OffsetIndex(Directory folder, long baseOffset) {
+  OffsetIndex(Directory dir, long baseOffset) {
     this.baseOffset = baseOffset;
     this.entries =
-        new IndexFile(folder, FileNames.of(baseOffset, FileNames.OFFSET_INDEX), ENTRY_BYTES);
+        new IndexFile(dir, FileNames.of(baseOffset, FileNames.OFFSET_INDEX), ENTRY_BYTES);
   }
 
   void append(long lastOffset, int position) throws IOException {

@@ -4,7 +4,11 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The cleaner's map from key to latest offset, in a fixed amount of memory. It is a hash table with open addressing that stores 16 bytes of the key's SHA-256 instead of the key, so that even crafted keys do not collide in practice. */
+/**
+ * The cleaner's map from key to latest offset, in a fixed amount of memory. It is a hash table with
+ * open addressing that stores 16 bytes of the key's SHA-256 instead of the key, so that even
+ * crafted keys do not collide in practice.
+ */
 final class OffsetMap {
   static final int ENTRY_BYTES = 24;
 
@@ -39,7 +43,10 @@ final class OffsetMap {
     return keys >= maxKeys;
   }
 
-  /** Records a key's offset; offsets must increase. Returns false if the key is new and the map is full. */
+  /**
+   * Records a key's offset; offsets must increase. Returns false if the key is new and the map is
+   * full.
+   */
   boolean put(ByteBuffer key, long offset) {
     int at = find(key);
     if (!isTaken(at)) {

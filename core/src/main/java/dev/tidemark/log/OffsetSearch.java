@@ -5,16 +5,17 @@ import java.io.IOException;
 
 /** Finds the first batch of a segment that ends at or after an offset. */
 final class OffsetSearch {
-  private static final int NOT_THERE = -1;
+  private static final int NOT_FOUND = -1;
 
   private final Segment segment;
   private final long offset;
   private final boolean checksOrder;
 
   /**
-   * @param checksOrder whether to throw {@link CorruptLog} at a base offset that its neighbours
-   *     contradict. No CRC covers it, and a reader would skip records or get others in their place.
-   *     The same goes for a gap after a damaged batch. Repair has to get past such a batch.
+   * @param checksOrder whether to throw {@link CorruptLogException} at a base offset that its
+   *     neighbours contradict. No CRC covers it, and a reader would skip records or get others in
+   *     their place. The same goes for a gap after a damaged batch. Repair has to get past such a
+   *     batch.
    */
   OffsetSearch(Segment segment, long offset, boolean checksOrder) {
     this.segment = segment;
@@ -22,31 +23,37 @@ final class OffsetSearch {
     this.checksOrder = checksOrder;
   }
 
-  /** The offset that a checked search looks up in the index, since it also needs the preceding batch. */
-  static long checkedFrom(long offset) {
+  /**
+   * The offset that a checked search looks up in the index, since it also needs the preceding
+   * batch.
+   */
+  static long checkedLookupOffset(long offset) {
     return offset - 1;
   }
 
   /** The batch's position, or the segment's size if there is none. */
   int run(OffsetIndex index) throws IOException {
-    int indexed = index.positionBefore(checksOrder ? checkedFrom(offset) : offset);
-    int found = indexed > 0 && indexed < segment.size() ? scanFrom(indexed) : NOT_THERE;
+    int indexed = index.positionBefore(checksOrder ? checkedLookupOffset(offset) : offset);
+    int found = indexed > 0 && indexed < segment.size() ? scanFrom(indexed) : NOT_FOUND;
     // A corrupt index must only cost time.
-    return found == NOT_THERE ? scanFrom(0) : found;
+    return found == NOT_FOUND ? scanFrom(0) : found;
   }
 
-  /** Returns {@link #NOT_THERE} if an indexed {@code start} is past the batch or is not a batch boundary. */
+  /**
+   * Returns {@link #NOT_FOUND} if an indexed {@code start} is past the batch or is not a batch
+   * boundary.
+   */
   private int scanFrom(int start) throws IOException {
-    BatchScanner scanner = segment.near(start);
+    BatchScanner scanner = segment.shortScan(start);
     long expectedOffset = segment.baseOffset();
-    int previous = NOT_THERE;
+    int previous = NOT_FOUND;
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
       int position = (int) scanner.position();
       long baseOffset = batch.baseOffset();
       long lastOffset = batch.lastOffset();
       if (start > 0 && position == start && (baseOffset > offset || baseOffset < expectedOffset)) {
-        return NOT_THERE;
+        return NOT_FOUND;
       }
       requireInOrder(baseOffset >= expectedOffset, position);
       if (lastOffset >= offset) {
@@ -59,8 +66,8 @@ final class OffsetSearch {
       previous = position;
     }
     return start == 0 || scanner.position() == segment.size()
-        ? afterGap(previous, segment.requireWhole(scanner))
-        : NOT_THERE;
+        ? afterGap(previous, segment.requireScannedToEnd(scanner))
+        : NOT_FOUND;
   }
 
   /**
@@ -68,9 +75,9 @@ final class OffsetSearch {
    * length can cover whole batches, and a lowered last offset hides records; the CRC shows both.
    */
   private int afterGap(int previous, int position) throws IOException {
-    if (checksOrder && previous != NOT_THERE) {
+    if (checksOrder && previous != NOT_FOUND) {
       BatchScanner scanner =
-          new BatchScanner(segment.file(), previous, position, BatchScanner.FAR_BYTES);
+          new BatchScanner(segment.file(), previous, position, BatchScanner.LONG_SCAN_BYTES);
       if (!scanner.next() || !scanner.crcMatches()) {
         throw wrongCrc(segment, previous);
       }
@@ -78,20 +85,20 @@ final class OffsetSearch {
     return position;
   }
 
-  private void requireInOrder(boolean isInOrder, int position) throws CorruptLog {
+  private void requireInOrder(boolean isInOrder, int position) throws CorruptLogException {
     if (checksOrder && !isInOrder) {
       throw outOfOrder(segment, position);
     }
   }
 
-  static CorruptLog outOfOrder(Segment segment, int position) {
-    return new CorruptLog(
+  static CorruptLogException outOfOrder(Segment segment, int position) {
+    return new CorruptLogException(
         "%s has a base offset that is out of order, near position %d. Run 'tidemark verify' to repair it"
             .formatted(segment.path(), position));
   }
 
-  static CorruptLog wrongCrc(Segment segment, int position) {
-    return new CorruptLog(
+  static CorruptLogException wrongCrc(Segment segment, int position) {
+    return new CorruptLogException(
         "%s has a batch whose CRC does not match, at position %d. Run 'tidemark verify' to repair it"
             .formatted(segment.path(), position));
   }

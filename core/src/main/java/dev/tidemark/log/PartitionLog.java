@@ -2,79 +2,86 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one partition: record batches in offset order, stored in Apache Kafka's layout. Owned by one shard; only {@link #open} and the work of a {@link FlushTask} may run on other threads. End offsets are exclusive.
+ * The log of one partition: record batches in offset order, stored in Apache Kafka's layout. Owned
+ * by one shard; only {@link #open} and the work of a {@link FlushTask} may run on other threads.
+ * End offsets are exclusive.
  *
- * <p>After a failed write or sync the state of the disk is unknown, so the log rejects appends until it is reopened ({@link LogOpening#afterFailure}). It still serves reads.
+ * <p>After a failed write or sync the state of the disk is unknown, so the log rejects appends
+ * until it is reopened ({@link LogOpenOptions#afterFailure}). It still serves reads.
  */
 public final class PartitionLog implements AutoCloseable {
   private final LogState state;
   private final Retention retention;
-  private final LogUse use;
+  private final LogActivity activity;
   private final LogStatus status;
   private @Nullable LogAppender appender;
-  private @Nullable LogFaults faults;
+  private @Nullable FailureLogLimiter failureLog;
 
   private PartitionLog(LogState state) {
     this.state = state;
-    state.cleanEnd.opened(state.logEndOffset);
+    state.compactionProgress.onOpened(state.logEndOffset);
     this.retention = new Retention(state);
     this.status = new LogStatus(this);
-    this.use = new LogUse(this, state, retention, status);
+    this.activity = new LogActivity(this, state, retention, status);
   }
 
   /**
- * Opens or creates the log in {@code dir}. Blocks, after an unclean shutdown for as long as it takes to read the data above the recovery point. May run on a background thread.
- *
- * @throws CorruptLog if data that was synced is damaged
- * @throws IOException also if the directory belongs to another topic id
- */
+   * Opens or creates the log in {@code dir}. Blocks, after an unclean shutdown for as long as it
+   * takes to read the data above the recovery point. May run on a background thread.
+   *
+   * @throws CorruptLogException if data that was synced is damaged
+   * @throws IOException also if the directory belongs to another topic id
+   */
   public static PartitionLog open(
-      LogId id, Directory folder, LogSettings settings, LogOpening opening, Clock clock)
+      LogId id, Directory dir, LogConfig config, LogOpenOptions options, Clock clock)
       throws IOException {
-    return new PartitionLog(LogRecovery.open(id, folder, settings, opening, clock));
+    return new PartitionLog(LogRecovery.open(id, dir, config, options, clock));
   }
 
   /**
- * Opens a log from its summary, without I/O. If the files turn out to have changed, the first operation that uses them fails.
- *
- * @param cleanStop true if the summary was taken after everything was synced
- * @throws CorruptLog if the summary is inconsistent
- */
+   * Opens a log from its summary, without I/O. If the files turn out to have changed, the first
+   * operation that uses them fails.
+   *
+   * @param cleanShutdown true if the summary was taken after everything was synced
+   * @throws CorruptLogException if the summary is inconsistent
+   */
   public static PartitionLog resume(
       LogId id,
-      Directory folder,
-      LogSettings settings,
-      LogSummary left,
-      boolean cleanStop,
+      Directory dir,
+      LogConfig config,
+      LogSummary summary,
+      boolean cleanShutdown,
       Clock clock)
-      throws CorruptLog {
-    return new PartitionLog(LogResumption.resume(id, folder, settings, left, cleanStop, clock));
+      throws CorruptLogException {
+    return new PartitionLog(LogResumption.resume(id, dir, config, summary, cleanShutdown, clock));
   }
 
   /** Creates an empty log, which does no I/O until it is written to or {@code dir} is created. */
-  public static PartitionLog empty(
-      LogId id, NewLogDirectory folder, LogSettings settings, Clock clock) {
-    LogState state = new LogState(id, folder, settings, clock);
-    state.segments.add(new Segment(folder, 0, 0, clock.wallMs()));
-    state.unsynced.noteWritten(FileNames.METADATA);
+  public static PartitionLog empty(LogId id, NewLogDirectory dir, LogConfig config, Clock clock) {
+    LogState state = new LogState(id, dir, config, clock);
+    state.segments.add(new Segment(dir, 0, 0, clock.wallMs()));
+    state.unsynced.markWritten(FileNames.METADATA);
     return new PartitionLog(state);
   }
 
-  /** Writes the missing segment markers of a resumed log whose files were checked, as {@link #open} does. Blocks. */
+  /**
+   * Writes the missing segment markers of a resumed log whose files were checked, as {@link #open}
+   * does. Blocks.
+   */
   public void markSegments() {
     SegmentMarkers.complete(state);
   }
 
   /** False for an {@link #empty} log until its directory is created. */
   public boolean hasDirectory() {
-    return !(state.folder instanceof NewLogDirectory awaited) || awaited.isCreated();
+    return !(state.dir instanceof NewLogDirectory newDir) || newDir.isCreated();
   }
 
   /** The input for {@link #resume}, or null if the log must be loaded from its files next time. */
@@ -86,30 +93,32 @@ public final class PartitionLog implements AutoCloseable {
     return state.id;
   }
 
-  public Directory folder() {
-    return state.folder;
+  public Directory dir() {
+    return state.dir;
   }
 
-  public LogSettings settings() {
-    return state.settings;
+  public LogConfig config() {
+    return state.config;
   }
 
-  public void updateSettings(LogSettings settings) {
-    state.settings = settings;
+  public void updateConfig(LogConfig config) {
+    state.config = config;
     appender = null; // it caches rules derived from the config
-    use.touch();
+    activity.touch();
   }
 
   // --- appending ---
 
   /**
- * Appends records from a Produce request or a coordinator, without syncing. Offsets and the leader epoch are set in place, so the buffer must be writable; its position and limit are preserved. For a duplicate batch, returns the original offsets and writes nothing.
- *
- * @throws RefusedAppend if the records are invalid; nothing was written
- * @throws IOException if the disk fails; the log then rejects further appends
- */
+   * Appends records from a Produce request or a coordinator, without syncing. Offsets and the
+   * leader epoch are set in place, so the buffer must be writable; its position and limit are
+   * preserved. For a duplicate batch, returns the original offsets and writes nothing.
+   *
+   * @throws AppendRejectedException if the records are invalid; nothing was written
+   * @throws IOException if the disk fails; the log then rejects further appends
+   */
   public AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
-      throws RefusedAppend, IOException {
+      throws AppendRejectedException, IOException {
     requireWritable();
     try {
       return appender().append(records, leaderEpoch, origin);
@@ -126,21 +135,22 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
- * Validates {@code batch} if that is cheap and within {@code budget}.
- *
- * @return false if the caller must validate the batch in the background instead
- * @throws RefusedAppend if the batch is invalid
- */
-  public boolean checkIfSmall(ClientBatch batch, InflationBudget budget) throws RefusedAppend {
-    return appender().checkIfSmall(batch, budget);
+   * Validates {@code batch} if that is cheap and within {@code budget}.
+   *
+   * @return false if the caller must validate the batch in the background instead
+   * @throws AppendRejectedException if the batch is invalid
+   */
+  public boolean validateIfSmall(ClientBatch batch, DecompressionBudget budget)
+      throws AppendRejectedException {
+    return appender().validateIfSmall(batch, budget);
   }
 
   /** Appends a validated batch, as {@link #append(ByteBuffer, int, AppendOrigin)} does. */
-  public AppendResult append(ClientBatch checked, int leaderEpoch)
-      throws RefusedAppend, IOException {
+  public AppendResult append(ClientBatch validated, int leaderEpoch)
+      throws AppendRejectedException, IOException {
     requireWritable();
     try {
-      return appender().append(checked, leaderEpoch);
+      return appender().append(validated, leaderEpoch);
     } catch (IOException e) {
       throw status.failed("append", e);
     } catch (RuntimeException e) {
@@ -148,8 +158,14 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** Appends batches with the offsets and epochs that the leader assigned. They must start at or above the log end offset. An empty log also accepts a batch that straddles it, because a log start offset need not be a batch boundary (KAFKA-6975). A partial batch at the end is ignored; the result's offsets are -1 if there was no complete batch. */
-  public AppendResult appendReplicated(ByteBuffer records) throws RefusedAppend, IOException {
+  /**
+   * Appends batches with the offsets and epochs that the leader assigned. They must start at or
+   * above the log end offset. An empty log also accepts a batch that straddles it, because a log
+   * start offset need not be a batch boundary (KAFKA-6975). A partial batch at the end is ignored;
+   * the result's offsets are -1 if there was no complete batch.
+   */
+  public AppendResult appendReplicated(ByteBuffer records)
+      throws AppendRejectedException, IOException {
     requireWritable();
     try {
       return appender().appendReplicated(records);
@@ -167,17 +183,17 @@ public final class PartitionLog implements AutoCloseable {
     return appender;
   }
 
-  private void requireWritable() throws RefusedAppend {
-    use.touch();
+  private void requireWritable() throws AppendRejectedException {
+    activity.touch();
     status.requireWritable();
-    if (state.flushes.isCutPending()) {
+    if (state.flushes.isTruncationPending()) {
       throw new IllegalStateException(
           state.id + " cannot be appended to before its truncation is durable");
     }
   }
 
   private void requireOpen() throws IOException {
-    use.touch();
+    activity.touch();
     status.requireOpen();
   }
 
@@ -204,7 +220,9 @@ public final class PartitionLog implements AutoCloseable {
     return status.failedUnexpectedly(operation, cause);
   }
 
-  /** Whether the {@link #failure} came from {@link #failUnexpectedly}, and so is not a disk fault. */
+  /**
+   * Whether the {@link #failure} came from {@link #failUnexpectedly}, and so is not a disk fault.
+   */
   public boolean hasFailedUnexpectedly() {
     return status.hasFailedUnexpectedly();
   }
@@ -215,13 +233,13 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /** The rate-limited logger for failed operations on this log. */
-  public LogFaults faults() {
-    LogFaults known = faults;
-    if (known == null) {
-      known = new LogFaults(state);
-      faults = known;
+  public FailureLogLimiter failureLog() {
+    FailureLogLimiter limiter = failureLog;
+    if (limiter == null) {
+      limiter = new FailureLogLimiter(state);
+      failureLog = limiter;
     }
-    return known;
+    return limiter;
   }
 
   /** Why the log has failed and rejects appends, or null. */
@@ -232,14 +250,14 @@ public final class PartitionLog implements AutoCloseable {
   // --- reading ---
 
   /**
- * Reads complete batches, starting with the one that contains or follows {@code startOffset}.
- *
- * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
- * @param endOffsetExclusive batches that end at or above this offset are excluded
- */
+   * Reads complete batches, starting with the one that contains or follows {@code startOffset}.
+   *
+   * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
+   * @param endOffsetExclusive batches that end at or above this offset are excluded
+   */
   public LogRead read(
       long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
-      throws OffsetOutOfRange, IOException {
+      throws LogOffsetOutOfRangeException, IOException {
     requireOpen();
     try {
       return reader().read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive);
@@ -332,7 +350,11 @@ public final class PartitionLog implements AutoCloseable {
     return state.epochs.endOffsetFor(epoch, state.logStartOffset, state.logEndOffset);
   }
 
-  /** Like {@link #endOffsetForEpoch}, but the result may be below the log start offset, for a follower that still has older records. It is too high for an epoch that has been dropped from the cache. */
+  /**
+   * Like {@link #endOffsetForEpoch}, but the result may be below the log start offset, for a
+   * follower that still has older records. It is too high for an epoch that has been dropped from
+   * the cache.
+   */
   public EpochEnd trueEndOffsetForEpoch(int epoch) {
     return state.epochs.trueEndOffsetFor(epoch, state.logEndOffset);
   }
@@ -347,7 +369,10 @@ public final class PartitionLog implements AutoCloseable {
     return state.epochs.startsFrom(state.logStartOffset);
   }
 
-  /** Records after an election that {@code epoch} starts at the log end offset, even if no record follows (KAFKA-7415). The entry is written with the flush of the epoch's first records. */
+  /**
+   * Records after an election that {@code epoch} starts at the log end offset, even if no record
+   * follows (KAFKA-7415). The entry is written with the flush of the epoch's first records.
+   */
   public void assignEpochStart(int epoch) {
     state.epochs.assignAtEnd(epoch, state.logEndOffset);
   }
@@ -359,22 +384,28 @@ public final class PartitionLog implements AutoCloseable {
     return state.flushes.syncedEndOffset();
   }
 
-  /** The offset at which recovery starts after an unclean shutdown, as in recovery-point-offset-checkpoint. At most the synced end offset, and often one less. */
+  /**
+   * The offset at which recovery starts after an unclean shutdown, as in
+   * recovery-point-offset-checkpoint. At most the synced end offset, and often one less.
+   */
   public long recoveryPoint() {
     return state.flushes.recoveryPoint();
   }
 
   /** Whether flush.messages or flush.ms requires a flush, or a rolled segment is not synced. */
   public boolean needsFlush() {
-    return state.flushes.isDue(state.settings, state.clock.monotonicMs());
+    return state.flushes.isDue(state.config, state.clock.monotonicMs());
   }
 
   /** Whether a flush is in progress, in which case starting another seldom helps. */
   public boolean isFlushing() {
-    return state.flushes.isUnderWay();
+    return state.flushes.isInProgress();
   }
 
-  /** Prepares a flush of everything appended so far. Unless the task is empty, the caller must run and complete it. */
+  /**
+   * Prepares a flush of everything appended so far. Unless the task is empty, the caller must run
+   * and complete it.
+   */
   public FlushTask flush() throws IOException {
     try {
       LogFlush flush = state.flushes.prepare();
@@ -387,7 +418,7 @@ public final class PartitionLog implements AutoCloseable {
     } catch (RuntimeException e) {
       throw failUnexpectedly("flush", e);
     } finally {
-      use.noteFiles();
+      activity.trackOpenFiles();
     }
   }
 
@@ -396,7 +427,10 @@ public final class PartitionLog implements AutoCloseable {
     flush().runAndComplete();
   }
 
-  /** Like {@link #flushAndWait}, but first rewrites the unsynced data, because the process that wrote it may have died after a failed sync. Blocks. */
+  /**
+   * Like {@link #flushAndWait}, but first rewrites the unsynced data, because the process that
+   * wrote it may have died after a failed sync. Blocks.
+   */
   public void rewriteAndWait() throws IOException {
     UnsyncedRewrite.run(state);
     flushAndWait();
@@ -411,12 +445,15 @@ public final class PartitionLog implements AutoCloseable {
 
   /** The operations that the log cleaner runs on this log. */
   public Compaction compaction() {
-    return new Compaction(state, reader(), use, status);
+    return new Compaction(state, reader(), activity, status);
   }
 
-  /** Deletes the segments that are past retention or below the log start offset, and returns their number. The files are only renamed: see {@link #takeFilesToDelete}. */
+  /**
+   * Deletes the segments that are past retention or below the log start offset, and returns their
+   * number. The files are only renamed: see {@link #takeFilesToDelete}.
+   */
   public int deleteOldSegments(long highWatermark) throws IOException {
-    if (!status.allows(retention) || state.flushes.isCutPending()) {
+    if (!status.allows(retention) || state.flushes.isTruncationPending()) {
       return 0;
     }
     try {
@@ -426,7 +463,7 @@ public final class PartitionLog implements AutoCloseable {
     } catch (RuntimeException e) {
       throw failUnexpectedly("retention", e);
     } finally {
-      use.noteFiles();
+      activity.trackOpenFiles();
     }
   }
 
@@ -447,13 +484,13 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
- * Raises the log start offset, as DeleteRecords does. Ignores an offset that is not higher.
- *
- * @throws OffsetOutOfRange if {@code newStart} is above the high watermark
- */
+   * Raises the log start offset, as DeleteRecords does. Ignores an offset that is not higher.
+   *
+   * @throws LogOffsetOutOfRangeException if {@code newStart} is above the high watermark
+   */
   public void advanceLogStartOffset(long newStart, long highWatermark)
-      throws OffsetOutOfRange, IOException {
-    use.touch();
+      throws LogOffsetOutOfRangeException, IOException {
+    activity.touch();
     try {
       retention.advanceStart(newStart, highWatermark);
     } catch (IOException e) {
@@ -463,10 +500,14 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** Removes the records and leader epochs from {@code offset} on, including the whole batch that contains it. Blocks until that is durable. The caller must lower a checkpointed recovery point before the next append. */
+  /**
+   * Removes the records and leader epochs from {@code offset} on, including the whole batch that
+   * contains it. Blocks until that is durable. The caller must lower a checkpointed recovery point
+   * before the next append.
+   */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
-    shorten(() -> truncation().truncateTo(offset, null));
+    runTruncation(() -> truncation().truncateTo(offset, null));
     if (removesRecords) {
       flushAndWait();
     }
@@ -474,26 +515,29 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Empties the log and restarts it at {@code offset}. Blocks until that is durable. */
   public void truncateFullyAndStartAt(long offset) throws IOException {
-    beginTruncateFullyAndStartAt(offset).runAndComplete();
+    truncateFullyAndStartAtAsync(offset).runAndComplete();
   }
 
-  /** Like {@link #truncateTo}, but without waiting for the sync. The log is shorter immediately, but accepts appends only after the returned task has completed. */
-  public FlushTask beginTruncateTo(long offset, @Nullable PreparedTruncation prepared)
+  /**
+   * Like {@link #truncateTo}, but without waiting for the sync. The log is shorter immediately, but
+   * accepts appends only after the returned task has completed.
+   */
+  public FlushTask truncateToAsync(long offset, @Nullable PreparedTruncation prepared)
       throws IOException {
-    shorten(() -> truncation().truncateTo(offset, prepared));
+    runTruncation(() -> truncation().truncateTo(offset, prepared));
     return flush();
   }
 
-  /** Like {@link #truncateFullyAndStartAt}, but asynchronous as {@link #beginTruncateTo} is. */
-  public FlushTask beginTruncateFullyAndStartAt(long offset) throws IOException {
-    shorten(() -> truncation().truncateFullyAndStartAt(offset));
+  /** Like {@link #truncateFullyAndStartAt}, but asynchronous as {@link #truncateToAsync} is. */
+  public FlushTask truncateFullyAndStartAtAsync(long offset) throws IOException {
+    runTruncation(() -> truncation().truncateFullyAndStartAt(offset));
     return flush();
   }
 
-  private void shorten(LogFlush.Cut cut) throws IOException {
-    use.touch();
+  private void runTruncation(LogFlush.TruncationStep step) throws IOException {
+    activity.touch();
     try {
-      cut.run();
+      step.run();
     } catch (IOException e) {
       scrubbing().condemnIfDamaged(e);
       throw status.failedHalfway("truncation", e);
@@ -504,7 +548,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Rolls a new segment, unless the active one is empty. */
   public void roll() throws IOException {
-    use.touch();
+    activity.touch();
     if (state.segments.active().size() > 0) {
       try {
         state.roll(state.logEndOffset);
@@ -525,7 +569,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Removes idle producers (producer.id.expiration.ms), and returns their number. */
   public int expireProducers() {
     int expired =
-        state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
+        state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
     state.changed |= expired > 0;
     return expired;
   }
@@ -534,7 +578,7 @@ public final class PartitionLog implements AutoCloseable {
   void evictProducers(int keep, long idleSinceMs) throws IOException {
     long offset = state.producers.evictOldest(keep, idleSinceMs);
     if (offset >= 0 && !status.isClosedOrFailed()) {
-      use.touch();
+      activity.touch();
       state.changed = true;
       EvictedProducers.write(state, offset);
     }
@@ -542,20 +586,20 @@ public final class PartitionLog implements AutoCloseable {
 
   // --- idling and closing ---
 
-  LogUse use() {
-    return use;
+  LogActivity activity() {
+    return activity;
   }
 
   /** Closes the files that were not used since the previous call. They are reopened on demand. */
   public void releaseIdleFiles() throws IOException {
     try {
-      use.releaseIdleFiles();
+      activity.releaseIdleFiles();
     } catch (IOException e) {
       throw status.failed("closing idle files", e);
     }
   }
 
-  void forgetAppender() {
+  void releaseAppender() {
     appender = null;
   }
 
@@ -567,19 +611,22 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
- * Closes the log. Idempotent.
- *
- * @param clean true to sync everything, including any pending {@link FlushTask}, so that the log can be opened without recovery. This throws for a failed log, and the broker must then not write a clean shutdown marker
- */
+   * Closes the log. Idempotent.
+   *
+   * @param clean true to sync everything, including any pending {@link FlushTask}, so that the log
+   *     can be opened without recovery. This throws for a failed log, and the broker must then not
+   *     write a clean shutdown marker
+   */
   public void close(boolean clean) throws IOException {
     new LogClosing(state, status).close(clean);
   }
 
   /**
- * The first half of a clean close: writes in-memory state to files. Returns false if nothing needs a sync. Blocks while a flush runs on another thread.
- *
- * @throws IOException also if the log has failed
- */
+   * The first half of a clean close: writes in-memory state to files. Returns false if nothing
+   * needs a sync. Blocks while a flush runs on another thread.
+   *
+   * @throws IOException also if the log has failed
+   */
   public boolean writeOut() throws IOException {
     return new LogClosing(state, status).writeOut();
   }

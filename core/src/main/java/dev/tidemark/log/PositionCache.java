@@ -2,7 +2,11 @@ package dev.tidemark.log;
 
 import java.util.Arrays;
 
-/** Caches the file positions of the newest batches and of those at which a read stopped, so that tailing and sequential readers need no index lookup. It takes about a kilobyte, which is freed when the log is idle. */
+/**
+ * Caches the file positions of the newest batches and of those at which a read stopped, so that
+ * tailing and sequential readers need no index lookup. It takes about a kilobyte, which is freed
+ * when the log is idle.
+ */
 final class PositionCache {
   private static final int SLOTS_LOG2 = 6;
   private static final long EMPTY = -1;

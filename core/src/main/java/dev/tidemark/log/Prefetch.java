@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the data for upcoming reads into the page cache on background threads, so that the reads do not block their shard on the disk. It has no other effect: each read still checks leadership and offsets, and reports the failures that are only logged here.
+ * Loads the data for upcoming reads into the page cache on background threads, so that the reads do
+ * not block their shard on the disk. It has no other effect: each read still checks leadership and
+ * offsets, and reports the failures that are only logged here.
  *
  * <p>Used once, on the logs' shard. If it {@linkplain #isEmpty is not empty}, it must be started.
  */
@@ -42,7 +44,9 @@ public final class Prefetch {
     this.bytesLeft = Math.max(1, maxBytes);
   }
 
-  /** Runs {@code action} once a read of {@code log} would not wait for the disk, often immediately. */
+  /**
+   * Runs {@code action} once a read of {@code log} would not wait for the disk, often immediately.
+   */
   public static void before(
       PartitionLog log, long startOffset, int maxBytes, Background background, Runnable action) {
     before(log, startOffset, maxBytes, background, action, MAX_ROUNDS);
@@ -118,7 +122,7 @@ public final class Prefetch {
   /** Whether compaction may have removed the rest of a segment, so that the read skips it. */
   private static boolean mayEndBelow(LogState state, int index, long offset) throws IOException {
     Segment segment = state.segments.get(index);
-    if (!state.settings.compact()
+    if (!state.config.compact()
         || index == state.segments.count() - 1
         || state.positions().get(offset, segment.baseOffset()) >= 0) {
       return false;
@@ -136,7 +140,7 @@ public final class Prefetch {
       throws IOException {
     LogFile file = segment.file();
     int size = segment.size();
-    long indexedOffset = OffsetSearch.checkedFrom(startOffset);
+    long indexedOffset = OffsetSearch.checkedLookupOffset(startOffset);
     int exact = state.positions().get(startOffset, segment.baseOffset());
     int start = exact >= 0 ? exact : segment.offsetIndex().positionInMemoryBefore(indexedOffset);
     if (file.isResident(start, size - start)) {
@@ -150,7 +154,7 @@ public final class Prefetch {
     OffsetIndex index = segment.offsetIndex();
     FileSlice entries = index.entries.sliceUnlessResident();
     if (entries != null) {
-      keep(state, entries);
+      addSlice(state, entries);
       bytesLeft -= Math.min(maxBytes, size - start);
       return Ready.WHEN_LOADED;
     }
@@ -159,26 +163,27 @@ public final class Prefetch {
         exact >= 0
             ? exact
             : index.boundaryAfter(Math.max(start, index.positionBefore(startOffset)), size);
-    long end = index.boundaryAfter(latestStart + maxBytes, size) + (long) BatchScanner.NEAR_BYTES;
+    long end =
+        index.boundaryAfter(latestStart + maxBytes, size) + (long) BatchScanner.SHORT_SCAN_BYTES;
     int length = (int) Math.max(0, Math.min(end, size) - start);
     bytesLeft -= Math.min(maxBytes, length);
     if (file.isResident(start, length)) {
       return Ready.NOW;
     }
     long ahead = Math.min((long) READS_AHEAD * length, MAX_AHEAD_BYTES);
-    keep(state, file.slice(start, (int) Math.min(length + ahead, size - start)));
+    addSlice(state, file.slice(start, (int) Math.min(length + ahead, size - start)));
     FileSlice aborted = segment.txnIndex().sliceUnlessResident(MAX_AHEAD_BYTES);
     if (aborted != null) {
-      keep(state, aborted);
+      addSlice(state, aborted);
     }
     return Ready.WHEN_LOADED;
   }
 
-  private void keep(LogState state, FileSlice slice) {
+  private void addSlice(LogState state, FileSlice slice) {
     if (isEmpty()) {
-      queue = Math.floorMod(state.id.folderName().hashCode(), QUEUES);
+      queue = Math.floorMod(state.id.dirName().hashCode(), QUEUES);
     }
-    byLogDir.computeIfAbsent(logDirOf(state.folder), unused -> new ArrayList<>()).add(slice);
+    byLogDir.computeIfAbsent(logDirOf(state.dir), unused -> new ArrayList<>()).add(slice);
   }
 
   static String logDirOf(Directory partitionDirectory) {
@@ -191,7 +196,10 @@ public final class Prefetch {
     return byLogDir.isEmpty();
   }
 
-  /** Loads the added slices, of which there must be at least one. {@code done} runs in a later event of the shard. */
+  /**
+   * Loads the added slices, of which there must be at least one. {@code done} runs in a later event
+   * of the shard.
+   */
   public void start(Background background, Runnable done) {
     Probe.COLD_READ.reached();
     running = byLogDir.size();

@@ -4,7 +4,10 @@ import dev.tidemark.env.Probe;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Does the reads of a truncation in advance, on a background thread. Rebuilding the producer state can scan a whole segment, and finding the position loads its pages into the page cache. */
+/**
+ * Does the reads of a truncation in advance, on a background thread. Rebuilding the producer state
+ * can scan a whole segment, and finding the position loads its pages into the page cache.
+ */
 public final class PreparedTruncation {
   private final LogView view;
   private final long offset;

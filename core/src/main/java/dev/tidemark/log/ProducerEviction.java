@@ -12,7 +12,10 @@ final class ProducerEviction {
 
   private ProducerEviction() {}
 
-  /** Evicts down to three quarters of {@code maxProducers}, so that the next eviction is not due immediately. Spares producers that wrote after {@code idleSinceMs}. Returns the number evicted. */
+  /**
+   * Evicts down to three quarters of {@code maxProducers}, so that the next eviction is not due
+   * immediately. Spares producers that wrote after {@code idleSinceMs}. Returns the number evicted.
+   */
   static long run(List<PartitionLog> logs, long maxProducers, long idleSinceMs) {
     int keep = largestShare(logs, maxProducers - maxProducers / 4);
     long evicted = 0;
@@ -23,7 +26,7 @@ final class ProducerEviction {
           log.evictProducers(keep, idleSinceMs);
         }
       } catch (IOException e) {
-        log.faults().tell("Recording the evicted producers", e);
+        log.failureLog().warn("Recording the evicted producers", e);
       }
       evicted += before - log.producers().count();
     }
@@ -33,13 +36,13 @@ final class ProducerEviction {
   /** The largest limit per log under which all logs together have at most {@code total}. */
   private static int largestShare(List<PartitionLog> logs, long total) {
     int[] counts = logs.stream().mapToInt(log -> log.producers().count()).sorted().toArray();
-    long left = total;
+    long remaining = total;
     for (int i = 0; i < counts.length; i++) {
-      long share = left / (counts.length - i);
+      long share = remaining / (counts.length - i);
       if (counts[i] > share) {
         return (int) Math.max(MIN_PRODUCERS_PER_LOG, share);
       }
-      left -= counts[i];
+      remaining -= counts[i];
     }
     return Integer.MAX_VALUE;
   }

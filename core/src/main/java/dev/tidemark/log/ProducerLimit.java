@@ -15,14 +15,16 @@ import org.slf4j.LoggerFactory;
 public final class ProducerLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
 
-  /** Clients stop retrying within this time: librdkafka after 5 minutes, the Java client after 2. */
+  /**
+   * Clients stop retrying within this time: librdkafka after 5 minutes, the Java client after 2.
+   */
   static final long IDLE_MS = 300_000;
 
   /** An eviction visits every producer, so one that found too few is not repeated immediately. */
   private static final long EVICTION_BACKOFF_MS = 10_000;
 
   private long maxProducers = Long.MAX_VALUE;
-  private long room = Long.MAX_VALUE;
+  private long freeEntries = Long.MAX_VALUE;
   private long reservedPerLog;
   private long nextEvictionMs = Long.MIN_VALUE;
   private boolean isRejecting;
@@ -32,10 +34,10 @@ public final class ProducerLimit {
     maxProducers = max;
     reservedPerLog =
         Math.max(ProducerEviction.MIN_PRODUCERS_PER_LOG, max / 8 / Math.max(1, logs.size()));
-    room = max - count(logs);
-    if (-room > max / 4) {
+    freeEntries = max - count(logs);
+    if (-freeEntries > max / 4) {
       long evicted = ProducerEviction.run(logs, max, Long.MAX_VALUE);
-      room += evicted;
+      freeEntries += evicted;
       if (evicted > 0) {
         LOG.warn(
             "Producer state exceeds its share of the heap, {} entries. Evicted the {} oldest; a retry by one of them may be written twice."
@@ -45,7 +47,7 @@ public final class ProducerLimit {
       }
     } else if (isNearlyFull() && clock.monotonicMs() >= nextEvictionMs) {
       nextEvictionMs = clock.monotonicMs() + EVICTION_BACKOFF_MS;
-      room += ProducerEviction.run(logs, max, clock.wallMs() - IDLE_MS);
+      freeEntries += ProducerEviction.run(logs, max, clock.wallMs() - IDLE_MS);
     }
     isRejecting &= isNearlyFull();
   }
@@ -56,20 +58,21 @@ public final class ProducerLimit {
 
   /** Whether {@link #update} may have work to do even if nothing was appended. */
   public boolean isNearlyFull() {
-    return room < maxProducers / 8;
+    return freeEntries < maxProducers / 8;
   }
 
   /**
- * Called before a client's batch is appended. A log with few producers always accepts more, so that short-lived producers of one topic do not lock out those of another.
- *
- * @throws RefusedAppend if the producer is new to the log and the limit is reached
- */
-  public void admit(PartitionLog log, long producerId) throws RefusedAppend {
+   * Called before a client's batch is appended. A log with few producers always accepts more, so
+   * that short-lived producers of one topic do not lock out those of another.
+   *
+   * @throws AppendRejectedException if the producer is new to the log and the limit is reached
+   */
+  public void admit(PartitionLog log, long producerId) throws AppendRejectedException {
     if (log.producers().contains(producerId)) {
       return;
     }
-    if (room > 0 || log.producers().count() < reservedPerLog) {
-      room--;
+    if (freeEntries > 0 || log.producers().count() < reservedPerLog) {
+      freeEntries--;
       return;
     }
     String reason =
@@ -79,7 +82,7 @@ public final class ProducerLimit {
       isRejecting = true;
       LOG.warn("New producers are rejected on partitions such as {}: {}", log.id(), reason);
     }
-    throw new RefusedAppend(
+    throw new AppendRejectedException(
         Errors.THROTTLING_QUOTA_EXCEEDED,
         "%s rejects new producers: %s".formatted(log.id(), reason));
   }

@@ -17,10 +17,11 @@ final class ProducerReplay {
   private long nextOffset;
 
   /**
- * Prepares a replay.
- *
- * @param fillsTxnIndexes true during recovery, which has emptied the transaction indexes of rebuilt segments
- */
+   * Prepares a replay.
+   *
+   * @param fillsTxnIndexes true during recovery, which has emptied the transaction indexes of
+   *     rebuilt segments
+   */
   ProducerReplay(LogState state, boolean fillsTxnIndexes) {
     this.state = state;
     this.fillsTxnIndexes = fillsTxnIndexes;
@@ -28,15 +29,15 @@ final class ProducerReplay {
 
   /**
    * A replay that goes by a damaged header can miss an open transaction, so it throws {@link
-   * CorruptLog}. A log without another replica opens anyway, as nothing could replace it.
+   * CorruptLogException}. A log without another replica opens anyway, as nothing could replace it.
    */
-  ProducerReplay at(LogOpening opening) {
+  ProducerReplay at(LogOpenOptions opening) {
     checksOrder = opening.isReplicated();
     return this;
   }
 
   /** The base offset of the first segment whose transaction index must be refilled. */
-  private long firstNeeded() {
+  private long firstRebuiltOffset() {
     for (int i = 0; fillsTxnIndexes && i < state.segments.count(); i++) {
       if (state.segments.get(i).isRebuilt()) {
         return state.segments.get(i).baseOffset();
@@ -47,7 +48,7 @@ final class ProducerReplay {
 
   void run(long endOffset) throws IOException {
     state.producers.clear();
-    long from = loadSnapshot(Math.min(endOffset, firstNeeded()));
+    long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset()));
     long evictedOffset = EvictedProducers.read(state, endOffset);
     if (evictedOffset >= 0) {
       state.producers.evictThrough(evictedOffset);
@@ -58,7 +59,7 @@ final class ProducerReplay {
         replay(segment, from, endOffset, evictedOffset);
       }
     }
-    state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
+    state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
   }
 
   /** Returns the offset from which batches must be replayed. */
@@ -74,7 +75,7 @@ final class ProducerReplay {
       }
       LOG.warn(
           "Deleting the damaged snapshot {}/{}; producer state is rebuilt from the log",
-          state.folder.path(),
+          state.dir.path(),
           ProducerSnapshots.name(offset));
       state.snapshots.delete(offset);
       offset = state.snapshots.newestAtOrBelow(atMost);
@@ -88,7 +89,7 @@ final class ProducerReplay {
     if (from > segment.baseOffset()) {
       start = checksOrder ? segment.checkedPositionOf(from) : segment.positionOf(from);
     }
-    BatchScanner scanner = segment.far(start);
+    BatchScanner scanner = segment.longScan(start);
     while (scanner.next() && scanner.header().baseOffset() < endOffset) {
       BatchHeader batch = scanner.header();
       if (checksOrder) {
@@ -99,9 +100,9 @@ final class ProducerReplay {
         continue;
       }
       if (batch.isControl()) {
-        scanner.loadWhole();
+        scanner.loadBatch();
       }
-      @Nullable AbortedTxn aborted = state.noteProducer(batch, scanner.buffer());
+      @Nullable AbortedTxn aborted = state.updateProducer(batch, scanner.buffer());
       if (aborted != null && segment.isRebuilt() && fillsTxnIndexes) {
         segment.txnIndex().append(aborted);
       }
@@ -125,7 +126,7 @@ final class ProducerReplay {
   private void checkEarlyEnd(Segment segment, BatchScanner scanner, long endOffset)
       throws IOException {
     if (scanner.fault() != null) {
-      segment.requireWhole(scanner);
+      segment.requireScannedToEnd(scanner);
     }
     if (state.segments.get(state.segments.floor(endOffset)).baseOffset() != segment.baseOffset()
         || segment.checkedPositionOf(endOffset) != scanner.position()) {

@@ -7,9 +7,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The producer snapshot file, in Kafka's format 1: the version, the CRC-32C of the rest, the number of entries, and 46 bytes per entry.
+ * The producer snapshot file, in Kafka's format 1: the version, the CRC-32C of the rest, the number
+ * of entries, and 46 bytes per entry.
  *
- * <p>Kafka writes one entry per producer, and keeps the last if it reads several. Tidemark writes one per cached batch, oldest first, so that a producer can retry all its in-flight batches after a restart. A full window is preceded by one entry for all older records, so that their retries are still recognized as duplicates.
+ * <p>Kafka writes one entry per producer, and keeps the last if it reads several. Tidemark writes
+ * one per cached batch, oldest first, so that a producer can retry all its in-flight batches after
+ * a restart. A full window is preceded by one entry for all older records, so that their retries
+ * are still recognized as duplicates.
  */
 final class ProducerSnapshot {
   private static final short VERSION = 1;

@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
 final class ProducerSnapshots {
   private static final long[] NONE = {};
 
-  private final Directory folder;
+  private final Directory dir;
   private final UnsyncedFiles unsynced;
 
   /** Ascending. */
   private long[] offsets = NONE;
 
-  ProducerSnapshots(Directory folder, UnsyncedFiles unsynced) {
-    this.folder = folder;
+  ProducerSnapshots(Directory dir, UnsyncedFiles unsynced) {
+    this.dir = dir;
     this.unsynced = unsynced;
   }
 
   /** Registers a snapshot file that exists in the directory. */
-  void found(long offset) {
+  void register(long offset) {
     int at = Arrays.binarySearch(offsets, offset);
     if (at < 0) {
       int to = -at - 1;
@@ -33,7 +33,7 @@ final class ProducerSnapshots {
     }
   }
 
-  private void forget(long offset) {
+  private void unregister(long offset) {
     int at = Arrays.binarySearch(offsets, offset);
     if (at >= 0) {
       long[] fewer = offsets.length == 1 ? NONE : Arrays.copyOf(offsets, offsets.length - 1);
@@ -54,7 +54,7 @@ final class ProducerSnapshots {
   /** Writes a snapshot at {@code offset}, which is durable after the next flush. */
   void take(long offset, ProducerState state) throws IOException {
     unsynced.replace(name(offset), ProducerSnapshot.toFile(state));
-    found(offset);
+    register(offset);
   }
 
   /** The offset of the newest snapshot at or below {@code offset}, or -1. */
@@ -66,13 +66,13 @@ final class ProducerSnapshots {
 
   /** Reads a snapshot. Returns null if it is damaged. */
   @Nullable List<ProducerWindow> load(long offset) throws IOException {
-    return ProducerSnapshot.parse(folder.readAll(name(offset)));
+    return ProducerSnapshot.parse(dir.readAll(name(offset)));
   }
 
   void delete(long offset) throws IOException {
-    folder.delete(name(offset));
-    forget(offset);
-    unsynced.noteNamesChanged();
+    dir.delete(name(offset));
+    unregister(offset);
+    unsynced.markNamesChanged();
   }
 
   void deleteAbove(long offset) throws IOException {
@@ -92,8 +92,8 @@ final class ProducerSnapshots {
     long[] all = offsets;
     for (long offset : all) {
       int floor = segments.floor(offset);
-      boolean atBound = floor >= 0 && segments.get(floor).baseOffset() == offset;
-      if (!atBound && offset != all[all.length - 1]) {
+      boolean isAtBaseOffset = floor >= 0 && segments.get(floor).baseOffset() == offset;
+      if (!isAtBaseOffset && offset != all[all.length - 1]) {
         delete(offset);
       }
     }

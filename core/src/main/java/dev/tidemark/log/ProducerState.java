@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The idempotent and transactional producers of a log (KIP-98): their epochs, sequences and open transactions. The state is derived from the batches alone, so it can be rebuilt. */
+/**
+ * The idempotent and transactional producers of a log (KIP-98): their epochs, sequences and open
+ * transactions. The state is derived from the batches alone, so it can be rebuilt.
+ */
 public final class ProducerState {
   private static final Comparator<ProducerWindow> BY_ID =
       Comparator.comparingLong(ProducerWindow::producerId);
@@ -22,7 +25,11 @@ public final class ProducerState {
 
   private static final NavigableMap<Long, Long> NO_TRANSACTIONS = new TreeMap<>();
 
-  /** Beyond this number, the oldest completed transactions count as stable early. That is safe, because the coordinator has committed their outcome, and it bounds the memory for replaying a large segment. */
+  /**
+   * Beyond this number, the oldest completed transactions count as stable early. That is safe,
+   * because the coordinator has committed their outcome, and it bounds the memory for replaying a
+   * large segment.
+   */
   private static final int MAX_ENDED = 10_000;
 
   private final LogId log;
@@ -32,7 +39,9 @@ public final class ProducerState {
   /** Open transactions: first offset to producer id. */
   private NavigableMap<Long, Long> open = NO_TRANSACTIONS;
 
-  /** Completed transactions whose marker may not be replicated yet: first offset to marker offset. */
+  /**
+   * Completed transactions whose marker may not be replicated yet: first offset to marker offset.
+   */
   private NavigableMap<Long, Long> ended = NO_TRANSACTIONS;
 
   ProducerState(LogId log) {
@@ -82,8 +91,11 @@ public final class ProducerState {
     return window == null ? null : window.duplicateOf(batch);
   }
 
-  /** Rejects a client's batch with a stale epoch, an unexpected sequence or the wrong transaction state. */
-  void checkClientBatch(BatchHeader batch) throws RefusedAppend {
+  /**
+   * Rejects a client's batch with a stale epoch, an unexpected sequence or the wrong transaction
+   * state.
+   */
+  void checkClientBatch(BatchHeader batch) throws AppendRejectedException {
     ProducerWindow window = producers.get(batch.producerId());
     if (window == null) {
       return;
@@ -96,33 +108,33 @@ public final class ProducerState {
     } else if (window.lastSequence() != ProducerWindow.NO_SEQUENCE
         ? !window.follows(batch.baseSequence())
         : batch.baseSequence() != 0) {
-      if (window.isOlderThanKept(batch)) {
-        throw new RefusedAppend(
+      if (window.isOlderThanCached(batch)) {
+        throw new AppendRejectedException(
             Errors.DUPLICATE_SEQUENCE_NUMBER,
-            text(batch) + " was already appended, and is older than the cached batches.");
+            describe(batch) + " was already appended, and is older than the cached batches.");
       }
       throw outOfOrder(window, batch);
     }
     if (!batch.isTransactional() && window.txnFirstOffset() >= 0) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.INVALID_TXN_STATE,
-          text(batch) + " is not transactional, but its producer has an open transaction.");
+          describe(batch) + " is not transactional, but its producer has an open transaction.");
     }
   }
 
   /** Rejects a batch with a stale producer epoch. */
-  void checkEpoch(BatchHeader batch) throws RefusedAppend {
+  void checkEpoch(BatchHeader batch) throws AppendRejectedException {
     ProducerWindow window = producers.get(batch.producerId());
     if (window != null) {
       checkEpoch(window, batch);
     }
   }
 
-  private void checkEpoch(ProducerWindow window, BatchHeader batch) throws RefusedAppend {
+  private void checkEpoch(ProducerWindow window, BatchHeader batch) throws AppendRejectedException {
     if (batch.producerEpoch() < window.epoch()) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.INVALID_PRODUCER_EPOCH,
-          text(batch)
+          describe(batch)
               + " has the producer epoch "
               + batch.producerEpoch()
               + ", but the current epoch is "
@@ -132,12 +144,12 @@ public final class ProducerState {
   }
 
   /** Rejects a transaction marker with a stale coordinator epoch. */
-  void checkMarker(BatchHeader batch, EndMarker marker) throws RefusedAppend {
+  void checkMarker(BatchHeader batch, EndMarker marker) throws AppendRejectedException {
     ProducerWindow window = producers.get(batch.producerId());
     if (window != null && marker.coordinatorEpoch() < window.coordinatorEpoch()) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.TRANSACTION_COORDINATOR_FENCED,
-          text(batch)
+          describe(batch)
               + " is a marker of coordinator epoch "
               + marker.coordinatorEpoch()
               + ", but the current coordinator epoch is "
@@ -146,10 +158,10 @@ public final class ProducerState {
     }
   }
 
-  private RefusedAppend outOfOrder(ProducerWindow window, BatchHeader batch) {
-    return new RefusedAppend(
+  private AppendRejectedException outOfOrder(ProducerWindow window, BatchHeader batch) {
+    return new AppendRejectedException(
         Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        text(batch)
+        describe(batch)
             + " starts with sequence "
             + batch.baseSequence()
             + " of epoch "
@@ -161,7 +173,7 @@ public final class ProducerState {
             + ".");
   }
 
-  private String text(BatchHeader batch) {
+  private String describe(BatchHeader batch) {
     return "The batch of producer " + batch.producerId() + " for " + log;
   }
 
@@ -172,7 +184,7 @@ public final class ProducerState {
     return producers.computeIfAbsent(producerId, ProducerWindow::new);
   }
 
-  private void noteOpen(ProducerWindow window) {
+  private void addOpenTransaction(ProducerWindow window) {
     if (open == NO_TRANSACTIONS) {
       open = new TreeMap<>();
     }
@@ -180,17 +192,17 @@ public final class ProducerState {
   }
 
   /** Applies a data batch that is already in the log, without validation (KAFKA-6003). */
-  void added(BatchHeader batch) {
+  void applyBatch(BatchHeader batch) {
     ProducerWindow window = window(batch.producerId());
     long openBefore = window.txnFirstOffset();
     window.add(batch, batch.lastOffset());
     if (window.txnFirstOffset() != openBefore) {
-      noteOpen(window);
+      addOpenTransaction(window);
     }
   }
 
   /** Applies a marker. Returns the transaction if the marker aborts one. */
-  @Nullable AbortedTxn ended(BatchHeader batch, EndMarker marker) {
+  @Nullable AbortedTxn applyMarker(BatchHeader batch, EndMarker marker) {
     ProducerWindow window = window(batch.producerId());
     long firstOffset = window.txnFirstOffset();
     long markerOffset = batch.lastOffset();
@@ -218,9 +230,12 @@ public final class ProducerState {
     ended.put(txn.firstOffset(), Long.MAX_VALUE);
   }
 
-  /** The first offset of the oldest transaction that is open or whose marker is not below the high watermark; at most the high watermark. */
+  /**
+   * The first offset of the oldest transaction that is open or whose marker is not below the high
+   * watermark; at most the high watermark.
+   */
   long lastStableOffset(long highWatermark) {
-    forgetEndedBelow(highWatermark);
+    removeEndedBelow(highWatermark);
     return Math.min(highWatermark, Math.min(firstKey(open), firstKey(ended)));
   }
 
@@ -234,7 +249,10 @@ public final class ProducerState {
     return transactions.isEmpty() ? Long.MAX_VALUE : transactions.firstKey();
   }
 
-  /** Removes the producers that have been idle for {@code expirationMs} and have no open transaction. */
+  /**
+   * Removes the producers that have been idle for {@code expirationMs} and have no open
+   * transaction.
+   */
   int expire(long nowMs, long expirationMs) {
     int before = producers.size();
     if (before == 0) {
@@ -255,7 +273,11 @@ public final class ProducerState {
     return expired;
   }
 
-  /** Removes producers in the order of their last offsets, until {@code keep} remain or the next has a timestamp after {@code idleSinceMs}. Producers with an open transaction stay. Returns the last offset that a removed producer wrote, or -1. */
+  /**
+   * Removes producers in the order of their last offsets, until {@code keep} remain or the next has
+   * a timestamp after {@code idleSinceMs}. Producers with an open transaction stay. Returns the
+   * last offset that a removed producer wrote, or -1.
+   */
   long evictOldest(int keep, long idleSinceMs) {
     long firstActive =
         producers.values().stream()
@@ -292,11 +314,11 @@ public final class ProducerState {
   }
 
   void logStartMovedTo(long logStartOffset) {
-    forgetEndedBelow(logStartOffset);
+    removeEndedBelow(logStartOffset);
   }
 
   /** Drops the transactions whose markers are below {@code offset}, the high watermark. */
-  public void forgetEndedBelow(long offset) {
+  public void removeEndedBelow(long offset) {
     if (!ended.isEmpty() && ended.values().removeIf(markerOffset -> markerOffset < offset)) {
       ended = ended.isEmpty() ? NO_TRANSACTIONS : ended;
     }
@@ -324,11 +346,14 @@ public final class ProducerState {
     }
     producers.put(window.producerId(), window);
     if (window.txnFirstOffset() >= 0) {
-      noteOpen(window);
+      addOpenTransaction(window);
     }
   }
 
-  /** The wall-clock time at which the first producer without an open transaction expires, or {@code MAX_VALUE}. */
+  /**
+   * The wall-clock time at which the first producer without an open transaction expires, or {@code
+   * MAX_VALUE}.
+   */
   long firstExpiryMs(long expirationMs) {
     long oldestMs = Long.MAX_VALUE;
     for (ProducerWindow window : producers.values()) {

@@ -3,9 +3,12 @@ package dev.tidemark.log;
 import dev.tidemark.protocol.BatchHeader;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one producer: its epoch, its last five batches, and its open transaction (KIP-98). Sequences wrap at 2^31. */
+/**
+ * The state of one producer: its epoch, its last five batches, and its open transaction (KIP-98).
+ * Sequences wrap at 2^31.
+ */
 final class ProducerWindow {
-  static final int KEPT_BATCHES = 5;
+  static final int CACHED_BATCHES = 5;
   static final int NO_SEQUENCE = -1;
   static final short NO_EPOCH = -1;
 
@@ -16,11 +19,11 @@ final class ProducerWindow {
   private long txnFirstOffset = -1;
   private long lastMarkerOffset = -1;
 
-  private final Batch[] batches = new Batch[KEPT_BATCHES];
+  private final Batch[] batches = new Batch[CACHED_BATCHES];
   private int batchCount;
 
   /** The number of records seen with consecutive sequences, for recognizing old duplicates. */
-  private long unbrokenRecords;
+  private long consecutiveRecords;
 
   ProducerWindow(long producerId) {
     this.producerId = producerId;
@@ -62,7 +65,9 @@ final class ProducerWindow {
     return txnFirstOffset >= 0 && epoch == producerEpoch;
   }
 
-  /** The offset of the last marker that may have ended a transaction of the current epoch, or -1. */
+  /**
+   * The offset of the last marker that may have ended a transaction of the current epoch, or -1.
+   */
   long lastMarkerOffset() {
     return lastMarkerOffset;
   }
@@ -91,26 +96,29 @@ final class ProducerWindow {
   }
 
   /** Whether the batch was certainly appended, but is older than the cached batches. */
-  boolean isOlderThanKept(BatchHeader batch) {
+  boolean isOlderThanCached(BatchHeader batch) {
     if (batch.producerEpoch() != epoch || batchCount == 0) {
       return false;
     }
     int behindLast = (lastSequence() - batch.lastSequence()) & Integer.MAX_VALUE;
-    return behindLast >= keptRecords()
-        && (long) behindLast + batch.recordCount() <= unbrokenRecords;
+    return behindLast >= cachedRecords()
+        && (long) behindLast + batch.recordCount() <= consecutiveRecords;
   }
 
-  private int keptRecords() {
+  private int cachedRecords() {
     return ((lastSequence() - batches[0].firstSequence()) & Integer.MAX_VALUE) + 1;
   }
 
-  /** A synthetic batch for the consecutive records before the cached batches, or null. Restoring the cached batches after it pushes it out of the window, and leaves only its record count. */
+  /**
+   * A synthetic batch for the consecutive records before the cached batches, or null. Restoring the
+   * cached batches after it pushes it out of the window, and leaves only its record count.
+   */
   @Nullable Batch olderRecords() {
-    if (batchCount < KEPT_BATCHES || unbrokenRecords <= keptRecords()) {
+    if (batchCount < CACHED_BATCHES || consecutiveRecords <= cachedRecords()) {
       return null;
     }
     Batch oldest = batches[0];
-    int count = (int) Math.min(unbrokenRecords - keptRecords(), Integer.MAX_VALUE);
+    int count = (int) Math.min(consecutiveRecords - cachedRecords(), Integer.MAX_VALUE);
     return new Batch(
         (oldest.firstSequence() - 1) & Integer.MAX_VALUE,
         oldest.firstOffset() - 1,
@@ -129,9 +137,9 @@ final class ProducerWindow {
     if (batch.producerEpoch() != epoch) {
       moveToEpoch(batch.producerEpoch());
     } else if (batchCount > 0 && !follows(batch.baseSequence())) {
-      unbrokenRecords = 0;
+      consecutiveRecords = 0;
     }
-    unbrokenRecords += delta + 1L;
+    consecutiveRecords += delta + 1L;
     push(new Batch(batch.lastSequence(), lastOffset, delta, batch.maxTimestampMs()));
     lastTimestampMs = batch.maxTimestampMs();
     if (batch.isTransactional() && txnFirstOffset < 0) {
@@ -140,8 +148,8 @@ final class ProducerWindow {
   }
 
   private void push(Batch batch) {
-    if (batchCount == KEPT_BATCHES) {
-      System.arraycopy(batches, 1, batches, 0, KEPT_BATCHES - 1);
+    if (batchCount == CACHED_BATCHES) {
+      System.arraycopy(batches, 1, batches, 0, CACHED_BATCHES - 1);
       batchCount--;
     }
     batches[batchCount++] = batch;
@@ -150,7 +158,7 @@ final class ProducerWindow {
   private void moveToEpoch(short newEpoch) {
     epoch = newEpoch;
     batchCount = 0;
-    unbrokenRecords = 0;
+    consecutiveRecords = 0;
   }
 
   void endTransaction(
@@ -168,7 +176,7 @@ final class ProducerWindow {
     txnFirstOffset = -1;
   }
 
-  /** The number of cached batches, 0 to {@link #KEPT_BATCHES}. */
+  /** The number of cached batches, 0 to {@link #CACHED_BATCHES}. */
   int batchCount() {
     return batchCount;
   }
@@ -186,9 +194,9 @@ final class ProducerWindow {
     }
     if (next != null) {
       if (batchCount > 0 && !follows(next.firstSequence())) {
-        unbrokenRecords = 0;
+        consecutiveRecords = 0;
       }
-      unbrokenRecords += next.offsetDelta() + 1L;
+      consecutiveRecords += next.offsetDelta() + 1L;
       push(next);
     }
     lastTimestampMs = timestampMs;

@@ -3,7 +3,10 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 
-/** Tracks the removal of tombstones and transaction markers in one cleaner pass. Used by one step at a time. */
+/**
+ * Tracks the removal of tombstones and transaction markers in one cleaner pass. Used by one step at
+ * a time.
+ */
 public final class Purge {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -12,11 +15,11 @@ public final class Purge {
   private long removedEndOffset;
 
   /**
- * Starts tracking.
- *
- * @param mark the log's purge mark before this pass
- * @param limit tombstones and markers at or above this offset are kept
- */
+   * Starts tracking.
+   *
+   * @param mark the log's purge mark before this pass
+   * @param limit tombstones and markers at or above this offset are kept
+   */
   public Purge(PurgeMark mark, long limit) {
     this.mark = mark;
     this.limit = limit;

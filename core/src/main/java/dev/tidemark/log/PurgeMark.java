@@ -6,7 +6,10 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 
 /**
- * How far compaction has removed tombstones and transaction markers from a log, or from the log that it was copied from. A replica that ends below {@code endOffset} may still have records that those deleted or aborted, unless it has the same mark. See docs/decisions/0039-missed-tombstones.md.
+ * How far compaction has removed tombstones and transaction markers from a log, or from the log
+ * that it was copied from. A replica that ends below {@code endOffset} may still have records that
+ * those deleted or aborted, unless it has the same mark. See
+ * docs/decisions/0039-missed-tombstones.md.
  *
  * @param endOffset the offset after the highest one that was removed
  * @param stamp changes with every removal, since markers are not removed in offset order
@@ -15,16 +18,19 @@ public record PurgeMark(long endOffset, long stamp) {
   public static final PurgeMark NONE = new PurgeMark(0, 0);
 
   /** A file in the partition directory, with both numbers on one line. */
-  public static final String FILE = FileNames.TIDEMARKS + "purged";
+  public static final String FILE = FileNames.TIDEMARK_PREFIX + "purged";
 
-  /** Blocks. If the file is damaged, assumes that anything below {@code logEndOffset} may have been removed. */
+  /**
+   * Blocks. If the file is damaged, assumes that anything below {@code logEndOffset} may have been
+   * removed.
+   */
   public static PurgeMark read(Directory partition, long logEndOffset) throws IOException {
     if (!partition.exists(FILE)) {
       return NONE;
     }
-    String[] words = new String(partition.readAll(FILE), UTF_8).strip().split(" ", -1);
+    String[] fields = new String(partition.readAll(FILE), UTF_8).strip().split(" ", -1);
     try {
-      return new PurgeMark(Long.parseLong(words[0]), Long.parseLong(words[1]));
+      return new PurgeMark(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
       return new PurgeMark(logEndOffset, 0);
     }

@@ -3,10 +3,12 @@ package dev.tidemark.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one {@link RangeScan}. A batch belongs to the range that contains its last offset. Component names are part of the wire format.
+ * The result of one {@link RangeScan}. A batch belongs to the range that contains its last offset.
+ * Component names are part of the wire format.
  *
  * @param nextOffset where the next scan continues; after the damage, if there is any
- * @param checksum the sum of a hash of each batch's offset, leader epoch and CRC, so that adjacent ranges add up
+ * @param checksum the sum of a hash of each batch's offset, leader epoch and CRC, so that adjacent
+ *     ranges add up
  * @param compactedEndOffset the offset after the last missing or rewritten record, or -1
  * @param batches the valid batches, if they were requested
  */

@@ -6,10 +6,13 @@ import java.util.List;
  * The result of a {@link DigestQuery}.
  *
  * @param sums one for each part of the range; empty unless the status is {@code OK}
- * @param firstOffset the base offset of the first batch that overlaps the range, or the range's end; with {@code DAMAGED}, where the scan failed
+ * @param firstOffset the base offset of the first batch that overlaps the range, or the range's
+ *     end; with {@code DAMAGED}, where the scan failed
  * @param isCompacted whether compaction may have removed records from the range
  * @param isRewritten whether a batch proves that a cleaner has run, which a gap alone does not
- * @param isInconsistent whether the log contradicts itself: a segment ends before the next starts, or the transaction index disagrees with a marker. The latter is checked only for a range of one offset
+ * @param isInconsistent whether the log contradicts itself: a segment ends before the next starts,
+ *     or the transaction index disagrees with a marker. The latter is checked only for a range of
+ *     one offset
  */
 public record RangeDigest(
     Status status,

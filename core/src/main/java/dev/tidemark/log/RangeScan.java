@@ -9,7 +9,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the committed batches of one segment, up to {@link #STEP_BYTES} or the first damage. It runs once, in the background, while the log keeps changing. The result is valid only if {@link Scrubbing#isCurrent} is true afterwards. */
+/**
+ * Validates the committed batches of one segment, up to {@link #STEP_BYTES} or the first damage. It
+ * runs once, in the background, while the log keeps changing. The result is valid only if {@link
+ * Scrubbing#isCurrent} is true afterwards.
+ */
 public final class RangeScan {
   /** The maximum size of a scan, and therefore of a patch. */
   public static final int STEP_BYTES = 4 << 20;
@@ -19,11 +23,14 @@ public final class RangeScan {
 
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-  /** The log's state when the scan was planned. The segment is only compared by identity, on the shard. */
+  /**
+   * The log's state when the scan was planned. The segment is only compared by identity, on the
+   * shard.
+   */
   record Origin(LogId id, Segment segment, int truncations, long highWatermark) {}
 
   final Origin origin;
-  final BatchRules rules;
+  final StoredBatchRules rules;
   final SegmentView segment;
   private final long from;
   private final long to;
@@ -35,7 +42,7 @@ public final class RangeScan {
   private long checksum;
   private long compactedEndOffset = -1;
 
-  RangeScan(Origin origin, BatchRules rules, SegmentView segment, long from, long to) {
+  RangeScan(Origin origin, StoredBatchRules rules, SegmentView segment, long from, long to) {
     this.origin = origin;
     this.rules = rules;
     this.segment = segment;
@@ -49,7 +56,7 @@ public final class RangeScan {
     if (from >= to || segment.size() == 0) {
       return endOfSegment();
     }
-    try (LogFile file = segment.folder().open(segment.name(), OpenMode.READ)) {
+    try (LogFile file = segment.dir().open(segment.name(), OpenMode.READ)) {
       int end = (int) Math.min(segment.size(), file.size());
       seek(file, end);
       RangeCheck found = scan(file, end, withBatches);
@@ -58,7 +65,7 @@ public final class RangeScan {
       }
       return found;
     } catch (IOException e) {
-      if (Shortage.FILE_DESCRIPTORS.explains(e.getMessage())) {
+      if (Shortage.FILE_DESCRIPTORS.matches(e.getMessage())) {
         throw e;
       }
       return damaged(segment.size(), segment.endOffset(), "read failed: " + e.getMessage());
@@ -81,7 +88,7 @@ public final class RangeScan {
 
   /** Returns null after skipping damage below the range. */
   private @Nullable RangeCheck scan(LogFile file, int end, boolean withBatches) throws IOException {
-    BatchScanner scanner = new BatchScanner(file, position, end, BatchScanner.FAR_BYTES);
+    BatchScanner scanner = new BatchScanner(file, position, end, BatchScanner.LONG_SCAN_BYTES);
     while (expectedOffset < to && bytesInRange < STEP_BYTES) {
       if (position == segment.size()) {
         return endOfSegment();
@@ -99,12 +106,12 @@ public final class RangeScan {
         if (overlapsNext(file, scanner, end)) {
           return onDamage(file, end, (int) scanner.nextPosition(), "offsets out of order");
         }
-        noteCompacted(batch.baseOffset());
+        markCompacted(batch.baseOffset());
       }
       if (batch.lastOffset() >= to) {
         return result(to, null);
       }
-      take(scanner, withBatches);
+      addBatch(scanner, withBatches);
     }
     return result(expectedOffset, null);
   }
@@ -126,17 +133,17 @@ public final class RangeScan {
         && bytes.getLong((int) at) <= scanner.header().lastOffset();
   }
 
-  private void take(BatchScanner scanner, boolean withBatches) throws IOException {
+  private void addBatch(BatchScanner scanner, boolean withBatches) throws IOException {
     BatchHeader batch = scanner.header();
     int size = (int) batch.sizeInBytes();
     if (batch.lastOffset() >= from) {
       bytesInRange += size;
       checksum += mix(mix(mix(batch.baseOffset()) + batch.leaderEpoch()) + batch.crc());
       if (batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon()) {
-        noteCompacted(batch.lastOffset() + 1);
+        markCompacted(batch.lastOffset() + 1);
       }
       if (withBatches && bytesInRange <= STEP_BYTES) {
-        scanner.loadWhole();
+        scanner.loadBatch();
         batches.write(scanner.buffer().array(), batch.position(), size);
       }
     }
@@ -150,7 +157,7 @@ public final class RangeScan {
     return product ^ (product >>> 29);
   }
 
-  private void noteCompacted(long endOffset) {
+  private void markCompacted(long endOffset) {
     if (endOffset > from) {
       compactedEndOffset = Math.min(endOffset, to);
     }
@@ -158,12 +165,15 @@ public final class RangeScan {
 
   private RangeCheck endOfSegment() {
     if (expectedOffset < segment.endOffset()) {
-      noteCompacted(segment.endOffset());
+      markCompacted(segment.endOffset());
     }
     return result(Math.max(from, Math.min(to, segment.endOffset())), null);
   }
 
-  /** Finds the end of the damage: the first valid batch that starts after the position {@code after}. */
+  /**
+   * Finds the end of the damage: the first valid batch that starts after the position {@code
+   * after}.
+   */
   private @Nullable RangeCheck onDamage(LogFile file, int end, int after, String cause)
       throws IOException {
     ByteBuffer window =
@@ -190,7 +200,7 @@ public final class RangeScan {
   }
 
   private @Nullable BatchHeader validAt(LogFile file, int at, int end) throws IOException {
-    BatchScanner scanner = new BatchScanner(file, at, end, BatchScanner.NEAR_BYTES);
+    BatchScanner scanner = new BatchScanner(file, at, end, BatchScanner.SHORT_SCAN_BYTES);
     return scanner.next()
             && rules.violation(scanner.header(), expectedOffset, segment.endOffset()) == null
             && scanner.crcMatches()
@@ -199,7 +209,7 @@ public final class RangeScan {
   }
 
   private RangeCheck damaged(int endPosition, long endOffset, String cause) {
-    String file = segment.folder().path() + "/" + segment.name();
+    String file = segment.dir().path() + "/" + segment.name();
     return result(
         endOffset,
         new Damage(file, position, endPosition - position, expectedOffset, endOffset, cause));

@@ -22,14 +22,14 @@ record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
    *
    * @param startOffset the requested offset, which the caller has found at {@code from}
    * @param atLeastOneBatch whether to include a first batch that does not fit
-   * @throws CorruptLog if the base offsets on both sides of the end contradict each other
+   * @throws CorruptLogException if the base offsets on both sides of the end contradict each other
    */
   static ReadEnd find(
       Segment segment, int from, long startOffset, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
     int limit = from + Math.max(maxBytes, 0);
     OffsetIndex index = segment.offsetIndex();
-    BatchScanner scanner = segment.near(Math.max(from, index.boundaryBefore(limit)));
+    BatchScanner scanner = segment.shortScan(Math.max(from, index.boundaryBefore(limit)));
     long previousEnd = scanTo(scanner, limit);
     if (previousEnd == NO_PREVIOUS
         && index.contains(scanner.header().lastOffset(), (int) scanner.position())
@@ -38,12 +38,12 @@ record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
     }
     if (previousEnd < 0 && scanner.position() != from) {
       // The index or a header is wrong. The batches decide.
-      scanner = segment.near(from);
+      scanner = segment.shortScan(from);
       previousEnd = scanTo(scanner, limit);
     }
     int position = (int) scanner.position();
     if (previousEnd == NO_BATCH) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s at position %d%s. Run 'tidemark verify' to repair it"
               .formatted(segment.path(), position, Segment.faultOf(scanner)));
     }

@@ -2,7 +2,10 @@ package dev.tidemark.log;
 
 import java.io.IOException;
 
-/** Deletes the oldest segments by age, by size, or because they are below the log start offset. Only segments entirely below the high watermark are deleted (KAFKA-5634). */
+/**
+ * Deletes the oldest segments by age, by size, or because they are below the log start offset. Only
+ * segments entirely below the high watermark are deleted (KAFKA-5634).
+ */
 final class Retention {
   private final LogState state;
   private boolean interrupted;
@@ -35,7 +38,7 @@ final class Retention {
       if (state.snapshots.has(oldest.baseOffset())) {
         state.snapshots.delete(oldest.baseOffset());
       }
-      startAtLeastAt(state.segments.first().baseOffset());
+      maybeIncrementLogStartOffset(state.segments.first().baseOffset());
       interrupted = false;
       deleted++;
     }
@@ -48,21 +51,20 @@ final class Retention {
   private boolean isDeletable(long bytes, long highWatermark) throws IOException {
     Segment oldest = state.segments.first();
     long endOffset = state.segments.endOffset(0, state.logEndOffset);
-    if (endOffset > highWatermark || isAllThereIs(oldest)) {
+    if (endOffset > highWatermark || isLogEmpty(oldest)) {
       return false;
     }
     if (isBelowLogStart()) {
       return true;
     }
-    LogSettings settings = state.settings;
-    return settings.delete()
-        && (isTooOld(oldest, settings.retentionMs())
-            || (settings.retentionBytes() >= 0
-                && bytes - oldest.size() >= settings.retentionBytes()));
+    LogConfig config = state.config;
+    return config.delete()
+        && (isTooOld(oldest, config.retentionMs())
+            || (config.retentionBytes() >= 0 && bytes - oldest.size() >= config.retentionBytes()));
   }
 
   /** An empty log keeps its one empty segment. */
-  private boolean isAllThereIs(Segment oldest) {
+  private boolean isLogEmpty(Segment oldest) {
     return state.segments.count() == 1 && oldest.size() == 0;
   }
 
@@ -71,47 +73,52 @@ final class Retention {
     return state.segments.endOffset(0, state.logEndOffset) <= state.logStartOffset;
   }
 
-  /** The wall-clock time at which the oldest segment expires: {@code MIN_VALUE} for now or unknown, {@code MAX_VALUE} for never. */
-  long dueMs(boolean maySeek) throws IOException {
-    LogSettings settings = state.settings;
+  /**
+   * The wall-clock time at which the oldest segment expires: {@code MIN_VALUE} for now or unknown,
+   * {@code MAX_VALUE} for never.
+   */
+  long dueMs(boolean mayReadFiles) throws IOException {
+    LogConfig config = state.config;
     Segment oldest = state.segments.first();
-    if (isAllThereIs(oldest)) {
+    if (isLogEmpty(oldest)) {
       return Long.MAX_VALUE;
     }
     if (isBelowLogStart()) {
       return Long.MIN_VALUE;
     }
     long rest = state.segments.sizeInBytes() - oldest.size();
-    if (settings.delete() && settings.retentionBytes() >= 0 && rest >= settings.retentionBytes()) {
+    if (config.delete() && config.retentionBytes() >= 0 && rest >= config.retentionBytes()) {
       return Long.MIN_VALUE;
     }
-    if (!settings.delete() || settings.retentionMs() < 0) {
+    if (!config.delete() || config.retentionMs() < 0) {
       return Long.MAX_VALUE;
     }
-    if (!maySeek && !oldest.knowsNewest()) {
+    if (!mayReadFiles && !oldest.isLargestTimestampCached()) {
       return Long.MIN_VALUE;
     }
-    long newestMs = oldest.newestMs();
-    return newestMs > Long.MAX_VALUE - settings.retentionMs()
+    long newestMs = oldest.largestTimestampMs();
+    return newestMs > Long.MAX_VALUE - config.retentionMs()
         ? Long.MAX_VALUE
-        : newestMs + settings.retentionMs();
+        : newestMs + config.retentionMs();
   }
 
   private boolean isTooOld(Segment segment, long retentionMs) throws IOException {
-    return retentionMs >= 0 && state.clock.wallMs() - segment.newestMs() > retentionMs;
+    return retentionMs >= 0 && state.clock.wallMs() - segment.largestTimestampMs() > retentionMs;
   }
 
-  void advanceStart(long newStart, long highWatermark) throws OffsetOutOfRange, IOException {
+  void advanceStart(long newStart, long highWatermark)
+      throws LogOffsetOutOfRangeException, IOException {
     if (newStart > highWatermark || newStart < 0) {
-      throw new OffsetOutOfRange(state.id, newStart, state.logStartOffset, highWatermark);
+      throw new LogOffsetOutOfRangeException(
+          state.id, newStart, state.logStartOffset, highWatermark);
     }
     if (newStart > state.logStartOffset) {
-      startAtLeastAt(newStart);
+      maybeIncrementLogStartOffset(newStart);
       state.writeEpochs();
     }
   }
 
-  private void startAtLeastAt(long offset) {
+  private void maybeIncrementLogStartOffset(long offset) {
     if (offset > state.logStartOffset) {
       state.logStartOffset = offset;
       state.changed = true;

@@ -6,7 +6,10 @@ import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The part of scrubbing that runs on the log's shard. It reads no file and does not activate an idle log. See docs/decisions/0036-the-scrubber-patches-in-place.md. */
+/**
+ * The part of scrubbing that runs on the log's shard. It reads no file and does not activate an
+ * idle log. See docs/decisions/0036-the-scrubber-patches-in-place.md.
+ */
 public final class Scrubbing {
   private final LogState state;
   private final LogStatus status;
@@ -24,9 +27,9 @@ public final class Scrubbing {
     Segment segment = state.segments.get(index);
     return new RangeScan(
         new RangeScan.Origin(state.id, segment, state.truncations, committed),
-        new BatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset),
+        new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset),
         new SegmentView(
-            state.folder,
+            state.dir,
             segment.baseOffset(),
             state.segments.endOffset(index, state.logEndOffset),
             segment.size(),
@@ -61,10 +64,10 @@ public final class Scrubbing {
     try {
       // Opening a missing file would create a new one, while the open segment still appends to the
       // old.
-      if (!state.folder.exists(name)) {
+      if (!state.dir.exists(name)) {
         return false;
       }
-      try (LogFile file = state.folder.open(name, OpenMode.READ_WRITE)) {
+      try (LogFile file = state.dir.open(name, OpenMode.READ_WRITE)) {
         file.write(ByteBuffer.wrap(batches), damage.position());
       }
     } catch (IOException e) {
@@ -74,7 +77,7 @@ public final class Scrubbing {
     background.run(
         "scrub",
         () -> {
-          state.folder.syncFile(name);
+          state.dir.syncFile(name);
           return name;
         },
         (synced, failure) -> {
@@ -87,10 +90,10 @@ public final class Scrubbing {
   }
 
   /** Batches with the same offset and leader epoch are the same on all replicas (KIP-101). */
-  private static boolean fits(BatchRules rules, Damage damage, ByteBuffer batches) {
+  private static boolean fits(StoredBatchRules rules, Damage damage, ByteBuffer batches) {
     return batches.limit() > 0
         && batches.limit() == damage.bytes()
-        && rules.faultIn(batches, damage.startOffset(), damage.endOffset()) == null;
+        && rules.violationIn(batches, damage.startOffset(), damage.endOffset()) == null;
   }
 
   /** Fails the log so that it is not reopened, but copied again from its leader. */
@@ -103,15 +106,15 @@ public final class Scrubbing {
    * replicas may not have those batches.
    */
   public void condemnIfDamaged(Throwable failure) {
-    if (failure instanceof CorruptLog damage && !CorruptLog.isLoss(damage)) {
+    if (failure instanceof CorruptLogException damage && !CorruptLogException.isLoss(damage)) {
       status.condemn("truncation failed, " + damage.getMessage());
     }
   }
 
   /** Throws if the log was condemned. May run on the thread that closes the log. */
-  public void requireNotCondemned() throws CorruptLog {
+  public void requireNotCondemned() throws CorruptLogException {
     if (status.isCondemned()) {
-      throw new CorruptLog(String.valueOf(status.failure()));
+      throw new CorruptLogException(String.valueOf(status.failure()));
     }
   }
 }

@@ -11,12 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A log segment: a file of batches with its offset, time and transaction indexes. Files are opened on demand and closed when idle. */
+/**
+ * A log segment: a file of batches with its offset, time and transaction indexes. Files are opened
+ * on demand and closed when idle.
+ */
 final class Segment {
   static final long UNKNOWN = Long.MIN_VALUE;
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-  private final Directory folder;
+  private final Directory dir;
   private final long baseOffset;
   private final long createdMs;
   private @Nullable OffsetIndex offsetIndex;
@@ -35,30 +38,30 @@ final class Segment {
   private boolean rebuilt;
   private int pins;
   private boolean closeWhenUnpinned;
-  private boolean unseen;
+  private boolean isUnchecked;
   private boolean exists;
 
-  Segment(Directory folder, long baseOffset, int size, long createdMs) {
-    this.folder = folder;
+  Segment(Directory dir, long baseOffset, int size, long createdMs) {
+    this.dir = dir;
     this.baseOffset = baseOffset;
     this.size = size;
     this.createdMs = createdMs;
   }
 
   /** Restores a segment from its summary. The file is checked on first use. */
-  static Segment resumed(Directory folder, SegmentSummary left, long createdMs) {
-    Segment segment = new Segment(folder, left.baseOffset(), left.size(), createdMs);
-    segment.maxTimestampMs = left.maxTimestampMs();
-    segment.offsetOfMaxTimestamp = left.offsetOfMaxTimestamp();
-    segment.bytesSinceIndexEntry = left.size();
-    segment.unseen = true;
+  static Segment resumed(Directory dir, SegmentSummary summary, long createdMs) {
+    Segment segment = new Segment(dir, summary.baseOffset(), summary.size(), createdMs);
+    segment.maxTimestampMs = summary.maxTimestampMs();
+    segment.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp();
+    segment.bytesSinceIndexEntry = summary.size();
+    segment.isUnchecked = true;
     return segment;
   }
 
   /** A snapshot of the segment with its own file handles and indexes, for a {@link LogView}. */
   Segment copyIn(Directory readOnly) {
     Segment copy = resumed(readOnly, summary(), createdMs);
-    copy.unseen = unseen;
+    copy.isUnchecked = isUnchecked;
     return copy;
   }
 
@@ -76,7 +79,7 @@ final class Segment {
   }
 
   String path() {
-    return folder.path() + "/" + name();
+    return dir.path() + "/" + name();
   }
 
   /** The size of the complete batches, in bytes. */
@@ -86,7 +89,7 @@ final class Segment {
 
   OffsetIndex offsetIndex() {
     if (offsetIndex == null) {
-      offsetIndex = new OffsetIndex(folder, baseOffset);
+      offsetIndex = new OffsetIndex(dir, baseOffset);
     }
     return offsetIndex;
   }
@@ -97,14 +100,14 @@ final class Segment {
 
   private TimeIndex timeIndex() {
     if (timeIndex == null) {
-      timeIndex = new TimeIndex(folder, baseOffset);
+      timeIndex = new TimeIndex(dir, baseOffset);
     }
     return timeIndex;
   }
 
   TxnIndex txnIndex() {
     if (txnIndex == null) {
-      txnIndex = new TxnIndex(folder, baseOffset);
+      txnIndex = new TxnIndex(dir, baseOffset);
     }
     return txnIndex;
   }
@@ -114,10 +117,10 @@ final class Segment {
     closeWhenUnpinned = false;
     LogFile opened = file;
     if (opened == null) {
-      if (unseen || size > 0) {
+      if (isUnchecked || size > 0) {
         checkUnchanged();
       }
-      opened = folder.open(name(), OpenMode.READ_WRITE);
+      opened = dir.open(name(), OpenMode.READ_WRITE);
       file = opened;
       exists = true;
     }
@@ -126,20 +129,20 @@ final class Segment {
 
   /** Opening a missing file would create an empty one in its place. */
   private void checkUnchanged() throws IOException {
-    long bytes = folder.exists(name()) ? folder.size(name()) : 0;
-    if (unseen && bytes != size) {
+    long bytes = dir.exists(name()) ? dir.size(name()) : 0;
+    if (isUnchecked && bytes != size) {
       String message =
           "%s has %d bytes, but had %d when the broker last ran: it was changed or lost meanwhile; if no other replica has the records, restore it from a backup"
               .formatted(path(), bytes, size);
-      throw bytes < size ? CorruptLog.ofLoss(message) : new CorruptLog(message);
+      throw bytes < size ? CorruptLogException.ofLoss(message) : new CorruptLogException(message);
     }
-    requireAllOf(bytes);
-    unseen = false;
+    requireFileSize(bytes);
+    isUnchecked = false;
   }
 
-  void requireAllOf(long fileBytes) throws CorruptLog {
+  void requireFileSize(long fileBytes) throws CorruptLogException {
     if (fileBytes < size) {
-      throw CorruptLog.ofLoss(
+      throw CorruptLogException.ofLoss(
           "%s has %d of its %d bytes: it was deleted or shortened"
               .formatted(path(), fileBytes, size));
     }
@@ -160,16 +163,19 @@ final class Segment {
 
   // --- appending ---
 
-  /** Writes batches at the end. Each becomes part of the segment only with a call to {@link #added}. */
+  /**
+   * Writes batches at the end. Each becomes part of the segment only with a call to {@link
+   * #onAppended}.
+   */
   void write(ByteBuffer batches) throws IOException {
     dirty = true;
     file().write(batches, size);
   }
 
   /** Extends the segment over the next batch in its file, and updates the indexes. */
-  void added(BatchHeader batch, int indexIntervalBytes) throws IOException {
+  void onAppended(BatchHeader batch, int indexIntervalBytes) throws IOException {
     long lastOffset = batch.lastOffset();
-    noteTimestamp(batch);
+    updateMaxTimestamp(batch);
     if (bytesSinceIndexEntry > indexIntervalBytes) {
       offsetIndex().append(lastOffset, size);
       timeIndex().append(maxTimestampMs, offsetOfMaxTimestamp);
@@ -184,7 +190,7 @@ final class Segment {
     size += bytes;
   }
 
-  private void noteTimestamp(BatchHeader batch) throws IOException {
+  private void updateMaxTimestamp(BatchHeader batch) throws IOException {
     if (batch.maxTimestampMs() > maxTimestampMs()) {
       maxTimestampMs = batch.maxTimestampMs();
       offsetOfMaxTimestamp = batch.lastOffset();
@@ -192,22 +198,21 @@ final class Segment {
   }
 
   /** Whether the next batches need a new segment. Relative offsets must fit an int (KAFKA-6264). */
-  boolean mustRoll(
-      int bytes, long lastOffset, long newestTimestampMs, LogSettings settings, long nowMs)
+  boolean mustRoll(int bytes, long lastOffset, long newestTimestampMs, LogConfig config, long nowMs)
       throws IOException {
     if (size == 0) {
       return lastOffset - baseOffset > Integer.MAX_VALUE;
     }
-    return size > settings.segmentBytes() - bytes
+    return size > config.segmentBytes() - bytes
         || lastOffset - baseOffset > Integer.MAX_VALUE
-        || isFull(offsetIndex().entries, OffsetIndex.ENTRY_BYTES, settings.indexBytes())
-        || isFull(timeIndex().entries, TimeIndex.ENTRY_BYTES, settings.indexBytes())
-        || age(newestTimestampMs, nowMs) > settings.rollMs() - jitterMs(settings);
+        || isFull(offsetIndex().entries, OffsetIndex.ENTRY_BYTES, config.indexBytes())
+        || isFull(timeIndex().entries, TimeIndex.ENTRY_BYTES, config.indexBytes())
+        || age(newestTimestampMs, nowMs) > config.rollMs() - jitterMs(config);
   }
 
   /** Spreads the rolls of logs that were created together. Constant for a given segment. */
-  private long jitterMs(LogSettings settings) {
-    long bound = Math.min(settings.segmentJitterMs(), settings.rollMs());
+  private long jitterMs(LogConfig config) {
+    long bound = Math.min(config.segmentJitterMs(), config.rollMs());
     return bound <= 0 ? 0 : Math.floorMod(path().hashCode() * GOLDEN, bound);
   }
 
@@ -260,28 +265,32 @@ final class Segment {
 
   // --- searching ---
 
-  /** The position of the first batch that ends at or after {@code offset}, or the segment's size. */
+  /**
+   * The position of the first batch that ends at or after {@code offset}, or the segment's size.
+   */
   int positionOf(long offset) throws IOException {
     return new OffsetSearch(this, offset, false).run(offsetIndex());
   }
 
-  /** Like {@link #positionOf}, but throws at a damaged base offset, which would mislead a reader. */
+  /**
+   * Like {@link #positionOf}, but throws at a damaged base offset, which would mislead a reader.
+   */
   int checkedPositionOf(long offset) throws IOException {
     return new OffsetSearch(this, offset, true).run(offsetIndex());
   }
 
-  BatchScanner near(int position) throws IOException {
-    return new BatchScanner(file(), position, size, BatchScanner.NEAR_BYTES);
+  BatchScanner shortScan(int position) throws IOException {
+    return new BatchScanner(file(), position, size, BatchScanner.SHORT_SCAN_BYTES);
   }
 
-  BatchScanner far(int position) throws IOException {
-    return new BatchScanner(file(), position, size, BatchScanner.FAR_BYTES);
+  BatchScanner longScan(int position) throws IOException {
+    return new BatchScanner(file(), position, size, BatchScanner.LONG_SCAN_BYTES);
   }
 
   /** Throws unless the scan reached the end of the segment. Returns the segment's size. */
-  int requireWhole(BatchScanner scanner) throws IOException {
+  int requireScannedToEnd(BatchScanner scanner) throws IOException {
     if (scanner.position() != size) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           path()
               + " at position "
               + scanner.position()
@@ -317,26 +326,32 @@ final class Segment {
     return offsetOfMaxTimestamp;
   }
 
-  /** Whether {@link #newestMs} needs no I/O. */
-  boolean knowsNewest() {
+  /** Whether {@link #largestTimestampMs} needs no I/O. */
+  boolean isLargestTimestampCached() {
     return maxTimestampMs >= 0;
   }
 
-  /** The time that retention.ms applies to: the largest timestamp, or else the file's modification time. */
-  long newestMs() throws IOException {
-    return maxTimestampMs() >= 0 ? maxTimestampMs() : folder.lastModifiedMs(name());
+  /**
+   * The time that retention.ms applies to: the largest timestamp, or else the file's modification
+   * time.
+   */
+  long largestTimestampMs() throws IOException {
+    return maxTimestampMs() >= 0 ? maxTimestampMs() : dir.lastModifiedMs(name());
   }
 
   // --- opening ---
 
   /** Whether the indexes exist and pass a sanity check. */
-  boolean indexesLookWhole() throws IOException {
-    return offsetIndex().entries.looksWhole()
-        && timeIndex().entries.looksWhole()
-        && !TxnIndexChecksum.contradicts(folder, baseOffset);
+  boolean indexesLookValid() throws IOException {
+    return offsetIndex().entries.looksValid()
+        && timeIndex().entries.looksValid()
+        && !TxnIndexChecksum.mismatches(dir, baseOffset);
   }
 
-  /** Scans from the last index entry to the end. Returns the offset after the last batch, or -1 if the file ends with a partial batch or the index is wrong. */
+  /**
+   * Scans from the last index entry to the end. Returns the offset after the last batch, or -1 if
+   * the file ends with a partial batch or the index is wrong.
+   */
   long findEnd(int indexIntervalBytes) throws IOException {
     int start = offsetIndex().lastPosition();
     if (start < 0 || start > size) {
@@ -344,14 +359,14 @@ final class Segment {
     }
     maxTimestampMs();
     long end = baseOffset;
-    BatchScanner scanner = near(start);
+    BatchScanner scanner = shortScan(start);
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
       if (batch.baseOffset() < end) {
         return -1;
       }
       end = batch.lastOffset() + 1;
-      noteTimestamp(batch);
+      updateMaxTimestamp(batch);
     }
     bytesSinceIndexEntry = Math.min(size - start, indexIntervalBytes + 1);
     return scanner.fault() == null ? end : -1;
@@ -360,7 +375,7 @@ final class Segment {
   /** Whether the last batch ends before {@code offset}, which indicates a gap in the offsets. */
   boolean endsBelow(long offset) throws IOException {
     long end = baseOffset;
-    BatchScanner scanner = near(Math.max(0, offsetIndex().lastPosition()));
+    BatchScanner scanner = shortScan(Math.max(0, offsetIndex().lastPosition()));
     while (scanner.next()) {
       end = scanner.header().lastOffset() + 1;
     }
@@ -393,7 +408,10 @@ final class Segment {
 
   // --- truncating ---
 
-  /** Removes the batch at {@code position}, whose base offset is {@code offset}, and all later ones. The caller truncates the file and the transaction index. */
+  /**
+   * Removes the batch at {@code position}, whose base offset is {@code offset}, and all later ones.
+   * The caller truncates the file and the transaction index.
+   */
   void truncate(int position, long offset) throws IOException {
     indexesDirty = true;
     offsetIndex().truncate(offset);
@@ -407,9 +425,9 @@ final class Segment {
       maxTimestampMs = UNKNOWN;
       maxTimestampMs();
       int start = offsetIndex().lastPosition();
-      BatchScanner scanner = near(start);
+      BatchScanner scanner = shortScan(start);
       while (scanner.next()) {
-        noteTimestamp(scanner.header());
+        updateMaxTimestamp(scanner.header());
       }
       bytesSinceIndexEntry = size - start;
     }
@@ -419,16 +437,16 @@ final class Segment {
   /** Renames the files to {@code .deleted}, and returns the new names. */
   List<String> markDeleted() throws IOException {
     close();
-    if (!folder.exists(name() + FileNames.SWAP)) { // otherwise a cleaned segment inherits the marker
-      SegmentMarkers.delete(folder, baseOffset);
+    if (!dir.exists(name() + FileNames.SWAP)) { // otherwise a cleaned segment inherits the marker
+      SegmentMarkers.delete(dir, baseOffset);
     }
-    TxnIndexChecksum.delete(folder, baseOffset);
+    TxnIndexChecksum.delete(dir, baseOffset);
     List<String> deleted = new ArrayList<>();
     for (String suffix :
         List.of(FileNames.LOG, FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX)) {
       String old = FileNames.of(baseOffset, suffix);
-      if (folder.exists(old)) {
-        folder.rename(old, old + FileNames.DELETED);
+      if (dir.exists(old)) {
+        dir.rename(old, old + FileNames.DELETED);
         deleted.add(old + FileNames.DELETED);
       }
     }
@@ -456,7 +474,10 @@ final class Segment {
     indexesDirty = false;
   }
 
-  /** Returns the files to sync, and keeps them open until {@link #unpin}. Omits the active segment's offset and time indexes, which can be rebuilt. */
+  /**
+   * Returns the files to sync, and keeps them open until {@link #unpin}. Omits the active segment's
+   * offset and time indexes, which can be rebuilt.
+   */
   List<LogFile> takeUnsynced() throws IOException {
     List<LogFile> files = new ArrayList<>(4);
     files.add(file());

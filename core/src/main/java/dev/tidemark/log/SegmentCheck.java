@@ -6,30 +6,34 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Detects missing and shortened segments before recovery changes anything. Each segment that has a {@linkplain SegmentMarkers marker} must exist, and each must end where the next starts. That holds after compaction too, which keeps the header of a segment's last batch. */
+/**
+ * Detects missing and shortened segments before recovery changes anything. Each segment that has a
+ * {@linkplain SegmentMarkers marker} must exist, and each must end where the next starts. That
+ * holds after compaction too, which keeps the header of a segment's last batch.
+ */
 final class SegmentCheck {
-  private final Directory folder;
-  private final LogOpening opening;
+  private final Directory dir;
+  private final LogOpenOptions options;
   private final boolean isCompacted;
   private final NavigableSet<Long> segments = new TreeSet<>();
   private final NavigableSet<Long> marked;
   private final NavigableSet<Long> gaps;
   private final NavigableSet<Long> foundShort;
 
-  SegmentCheck(Directory folder, List<String> names, LogOpening opening, LogSettings settings) {
-    this.folder = folder;
-    this.opening = opening;
-    this.isCompacted = settings.compact();
-    this.marked = SegmentMarkers.among(names, SegmentMarkers.SEGMENT);
-    this.gaps = SegmentMarkers.among(names, SegmentMarkers.GAP);
-    this.foundShort = SegmentMarkers.among(names, SegmentMarkers.SHORT);
+  SegmentCheck(Directory dir, List<String> names, LogOpenOptions options, LogConfig config) {
+    this.dir = dir;
+    this.options = options;
+    this.isCompacted = config.compact();
+    this.marked = SegmentMarkers.offsetsIn(names, SegmentMarkers.SEGMENT);
+    this.gaps = SegmentMarkers.offsetsIn(names, SegmentMarkers.GAP);
+    this.foundShort = SegmentMarkers.offsetsIn(names, SegmentMarkers.SHORT);
     names.stream()
         .map(name -> FileNames.offsetIn(name, FileNames.LOG))
         .filter(baseOffset -> baseOffset >= 0)
         .forEach(segments::add);
   }
 
-  /** Throws {@link CorruptLog} if records are lost; otherwise deletes obsolete markers. */
+  /** Throws {@link CorruptLogException} if records are lost; otherwise deletes obsolete markers. */
   void run() throws IOException {
     List<Long> absent = marked.stream().filter(offset -> !segments.contains(offset)).toList();
     for (long baseOffset : absent) {
@@ -37,48 +41,51 @@ final class SegmentCheck {
     }
     for (long baseOffset : segments) {
       Long next = segments.higher(baseOffset);
-      if (next != null && next > opening.logStartOffset()) {
+      if (next != null && next > options.logStartOffset()) {
         requireReaches(baseOffset, next);
       }
     }
     for (long baseOffset : absent) {
-      SegmentMarkers.delete(folder, baseOffset);
+      SegmentMarkers.delete(dir, baseOffset);
     }
     for (long baseOffset : foundShort) {
-      folder.delete(SegmentMarkers.name(SegmentMarkers.SHORT, baseOffset));
+      dir.delete(SegmentMarkers.name(SegmentMarkers.SHORT, baseOffset));
     }
   }
 
-  /** A segment may be missing if it was below the log start offset, or was merged into its predecessor. */
+  /**
+   * A segment may be missing if it was below the log start offset, or was merged into its
+   * predecessor.
+   */
   private void requireObsolete(long baseOffset) throws IOException {
     Long previous = segments.lower(baseOffset);
     Long next = segments.higher(baseOffset);
-    if (next != null && next <= opening.logStartOffset()) {
+    if (next != null && next <= options.logStartOffset()) {
       return;
     }
     if (previous != null
-        && SegmentEnd.of(folder, previous, next == null ? -1 : next).offset() > baseOffset) {
+        && SegmentEnd.of(dir, previous, next == null ? -1 : next).offset() > baseOffset) {
       return;
     }
     throw next == null
-        ? new CorruptLog(
+        ? new CorruptLogException(
             "%s is missing, and with it the records from offset %d on. %s"
                 .formatted(path(baseOffset), baseOffset, remedy("delete the topic")))
         : lost(path(baseOffset) + " is missing", baseOffset, next);
   }
 
   private void requireReaches(long baseOffset, long next) throws IOException {
-    SegmentEnd end = SegmentEnd.of(folder, baseOffset, next);
+    SegmentEnd end = SegmentEnd.of(dir, baseOffset, next);
     boolean mayHaveGap = gaps.contains(next) || (isCompacted && !marked.contains(next));
     if (!end.isBelow(next) || (mayHaveGap && !end.isTorn())) {
       return;
     }
-    boolean isKnown = end.offset() < opening.recoveryPoint() || foundShort.contains(baseOffset);
-    if (!isKnown && opening.writesSurvived()) {
-      SegmentMarkers.create(folder, SegmentMarkers.SHORT, baseOffset);
-      folder.sync();
+    boolean isKnown = end.offset() < options.recoveryPoint() || foundShort.contains(baseOffset);
+    if (!isKnown && options.writesSurvived()) {
+      SegmentMarkers.create(dir, SegmentMarkers.SHORT, baseOffset);
+      dir.sync();
     }
-    if (isKnown || opening.writesSurvived()) {
+    if (isKnown || options.writesSurvived()) {
       throw lost(
           path(baseOffset) + " is too short, or the segment after it is missing",
           end.offset(),
@@ -86,13 +93,13 @@ final class SegmentCheck {
     }
   }
 
-  private static CorruptLog lost(String what, long startOffset, long endOffset) {
+  private static CorruptLogException lost(String cause, long startOffset, long endOffset) {
     String giveUp =
         "give up all records below offset %d: stop the broker, and move away the files in that directory that have a lower offset in their names"
             .formatted(endOffset);
-    return new CorruptLog(
+    return new CorruptLogException(
         "%s: offsets %d to %d are lost. %s"
-            .formatted(what, startOffset, endOffset - 1, remedy(giveUp)));
+            .formatted(cause, startOffset, endOffset - 1, remedy(giveUp)));
   }
 
   private static String remedy(String lastResort) {
@@ -102,6 +109,6 @@ final class SegmentCheck {
   }
 
   private String path(long baseOffset) {
-    return folder.path() + "/" + FileNames.of(baseOffset, FileNames.LOG);
+    return dir.path() + "/" + FileNames.of(baseOffset, FileNames.LOG);
   }
 }

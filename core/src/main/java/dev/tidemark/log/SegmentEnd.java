@@ -9,16 +9,17 @@ import java.nio.ByteBuffer;
 /**
  * The end of the batches in a segment file.
  *
- * @param offset exclusive; {@link Long#MAX_VALUE} if damage makes it unknown, which is left to recovery or the scrubber
+ * @param offset exclusive; {@link Long#MAX_VALUE} if damage makes it unknown, which is left to
+ *     recovery or the scrubber
  * @param isTorn whether the file ends inside a batch
  */
 record SegmentEnd(long offset, boolean isTorn) {
   private static final SegmentEnd UNKNOWN = new SegmentEnd(Long.MAX_VALUE, false);
 
   /** Reads only the file's last pages if it reaches {@code expectedOffset}. Changes nothing. */
-  static SegmentEnd of(Directory folder, long baseOffset, long expectedOffset) throws IOException {
-    try (LogFile file = folder.open(FileNames.of(baseOffset, FileNames.LOG), OpenMode.READ)) {
-      int indexed = lastIndexedPosition(folder, baseOffset);
+  static SegmentEnd of(Directory dir, long baseOffset, long expectedOffset) throws IOException {
+    try (LogFile file = dir.open(FileNames.of(baseOffset, FileNames.LOG), OpenMode.READ)) {
+      int indexed = lastIndexedPosition(dir, baseOffset);
       if (indexed > 0 && scan(file, baseOffset, indexed).offset == expectedOffset) {
         return new SegmentEnd(expectedOffset, false);
       }
@@ -26,12 +27,12 @@ record SegmentEnd(long offset, boolean isTorn) {
     }
   }
 
-  private static int lastIndexedPosition(Directory folder, long baseOffset) throws IOException {
+  private static int lastIndexedPosition(Directory dir, long baseOffset) throws IOException {
     String name = FileNames.of(baseOffset, FileNames.OFFSET_INDEX);
-    if (!folder.exists(name)) {
+    if (!dir.exists(name)) {
       return 0;
     }
-    try (LogFile index = folder.open(name, OpenMode.READ)) {
+    try (LogFile index = dir.open(name, OpenMode.READ)) {
       ByteBuffer entry = ByteBuffer.allocate(OffsetIndex.ENTRY_BYTES);
       long position = (index.size() / entry.capacity() - 1) * entry.capacity();
       return position >= 0 && index.read(entry, position) == entry.capacity()
@@ -41,7 +42,8 @@ record SegmentEnd(long offset, boolean isTorn) {
   }
 
   private static SegmentEnd scan(LogFile file, long baseOffset, int position) throws IOException {
-    BatchScanner scanner = new BatchScanner(file, position, file.size(), BatchScanner.NEAR_BYTES);
+    BatchScanner scanner =
+        new BatchScanner(file, position, file.size(), BatchScanner.SHORT_SCAN_BYTES);
     long offset = baseOffset;
     while (scanner.next()) {
       // No CRC covers a base offset, and a power loss can zero that field alone.

@@ -8,24 +8,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empty marker files that list the segments a log must have, so that a lost segment is not mistaken for retention or compaction. A marker's name is a prefix and a base offset.
+ * Empty marker files that list the segments a log must have, so that a lost segment is not mistaken
+ * for retention or compaction. A marker's name is a prefix and a base offset.
  *
- * <p>A marker is created after its segment and deleted before it. Directory entries become durable in order, so a crash never leaves a marker without its segment, and markers need no sync. A log that has never rolled has none. See docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
+ * <p>A marker is created after its segment and deleted before it. Directory entries become durable
+ * in order, so a crash never leaves a marker without its segment, and markers need no sync. A log
+ * that has never rolled has none. See docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
  */
 final class SegmentMarkers {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentMarkers.class);
 
   /** The segment exists, and its predecessor ends at its base offset. */
-  static final String SEGMENT = FileNames.TIDEMARKS + "segment-";
+  static final String SEGMENT = FileNames.TIDEMARK_PREFIX + "segment-";
 
   /** The predecessor ends before this segment starts, as after a truncation into a gap. */
-  static final String GAP = FileNames.TIDEMARKS + "gap-";
+  static final String GAP = FileNames.TIDEMARK_PREFIX + "gap-";
 
-  /** The segment was found too short after a kill. A later startup might otherwise blame a power loss. */
-  static final String SHORT = FileNames.TIDEMARKS + "short-";
+  /**
+   * The segment was found too short after a kill. A later startup might otherwise blame a power
+   * loss.
+   */
+  static final String SHORT = FileNames.TIDEMARK_PREFIX + "short-";
 
   /** The segment may have offset gaps, even before its last batch. */
-  private static final String SPARSE = FileNames.TIDEMARKS + "sparse-";
+  private static final String SPARSE = FileNames.TIDEMARK_PREFIX + "sparse-";
 
   private SegmentMarkers() {}
 
@@ -33,30 +39,30 @@ final class SegmentMarkers {
     return kind + FileNames.of(baseOffset, "");
   }
 
-  static void create(Directory folder, String kind, long baseOffset) throws IOException {
-    folder.open(name(kind, baseOffset), Directory.OpenMode.READ_WRITE).close();
+  static void create(Directory dir, String kind, long baseOffset) throws IOException {
+    dir.open(name(kind, baseOffset), Directory.OpenMode.READ_WRITE).close();
   }
 
-  static void delete(Directory folder, long baseOffset) throws IOException {
-    folder.delete(name(SEGMENT, baseOffset));
-    folder.delete(name(GAP, baseOffset));
-    folder.delete(name(SPARSE, baseOffset));
+  static void delete(Directory dir, long baseOffset) throws IOException {
+    dir.delete(name(SEGMENT, baseOffset));
+    dir.delete(name(GAP, baseOffset));
+    dir.delete(name(SPARSE, baseOffset));
   }
 
   /** Call before the active segment gets a gap, which recovery would otherwise treat as damage. */
   static void markSparse(LogState state, long baseOffset) throws IOException {
-    if (!isSparse(state.folder, baseOffset)) {
-      create(state.folder, SPARSE, baseOffset);
-      state.unsynced.noteNamesChanged();
+    if (!isSparse(state.dir, baseOffset)) {
+      create(state.dir, SPARSE, baseOffset);
+      state.unsynced.markNamesChanged();
     }
   }
 
-  static boolean isSparse(Directory folder, long baseOffset) throws IOException {
-    return folder.exists(name(SPARSE, baseOffset));
+  static boolean isSparse(Directory dir, long baseOffset) throws IOException {
+    return dir.exists(name(SPARSE, baseOffset));
   }
 
   /** The base offsets of the markers of one kind. */
-  static NavigableSet<Long> among(Iterable<String> names, String kind) {
+  static NavigableSet<Long> offsetsIn(Iterable<String> names, String kind) {
     NavigableSet<Long> offsets = new TreeSet<>();
     for (String name : names) {
       long offset =
@@ -72,12 +78,12 @@ final class SegmentMarkers {
   static void onRolled(LogState state, boolean followsGap) throws IOException {
     long baseOffset = state.segments.active().baseOffset();
     if (state.segments.count() == 2) {
-      create(state.folder, SEGMENT, state.segments.first().baseOffset());
+      create(state.dir, SEGMENT, state.segments.first().baseOffset());
     }
     if (followsGap) {
-      create(state.folder, GAP, baseOffset);
+      create(state.dir, GAP, baseOffset);
     }
-    create(state.folder, SEGMENT, baseOffset);
+    create(state.dir, SEGMENT, baseOffset);
   }
 
   /** Writes the missing markers of an intact log, which an earlier release may have written. */
@@ -86,18 +92,18 @@ final class SegmentMarkers {
       return;
     }
     try {
-      NavigableSet<Long> marked = among(state.folder.list(), SEGMENT);
+      NavigableSet<Long> marked = offsetsIn(state.dir.list(), SEGMENT);
       for (int i = 0; i < state.segments.count(); i++) {
         long baseOffset = state.segments.get(i).baseOffset();
         if (marked.contains(baseOffset)) {
           continue;
         }
         if (i > 0
-            && SegmentEnd.of(state.folder, state.segments.get(i - 1).baseOffset(), baseOffset)
+            && SegmentEnd.of(state.dir, state.segments.get(i - 1).baseOffset(), baseOffset)
                 .isBelow(baseOffset)) {
-          create(state.folder, GAP, baseOffset);
+          create(state.dir, GAP, baseOffset);
         }
-        create(state.folder, SEGMENT, baseOffset);
+        create(state.dir, SEGMENT, baseOffset);
       }
     } catch (IOException e) {
       warn(state, e);
@@ -109,7 +115,7 @@ final class SegmentMarkers {
     try {
       for (int i = 0; i < state.segments.count(); i++) {
         if (state.segments.get(i).size() > 0) {
-          create(state.folder, SEGMENT, state.segments.get(i).baseOffset());
+          create(state.dir, SEGMENT, state.segments.get(i).baseOffset());
         }
       }
     } catch (IOException e) {

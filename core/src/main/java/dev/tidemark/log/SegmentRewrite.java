@@ -5,7 +5,7 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CleaningPlan.LastBatch;
 import dev.tidemark.protocol.BatchFilter;
 import dev.tidemark.protocol.BatchFilter.Batch;
-import dev.tidemark.protocol.BatchFilter.Fate;
+import dev.tidemark.protocol.BatchFilter.Disposition;
 import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,15 +14,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the retained records of a group of segments into one {@code .cleaned} segment. The header of the last batch is always kept, so that the new segment ends where the old ones did. So is the header of each producer's last batch, for its sequence.
+ * Writes the retained records of a group of segments into one {@code .cleaned} segment. The header
+ * of the last batch is always kept, so that the new segment ends where the old ones did. So is the
+ * header of each producer's last batch, for its sequence.
  *
- * <p>Batches that the offset map does not cover are copied unchanged, because the records that their tombstones delete may still exist. Setting a delete horizon on them would let a later pass, whose map may again stop short, remove the tombstones and keep the values.
+ * <p>Batches that the offset map does not cover are copied unchanged, because the records that
+ * their tombstones delete may still exist. Setting a delete horizon on them would let a later pass,
+ * whose map may again stop short, remove the tombstones and keep the values.
  */
 final class SegmentRewrite implements BatchFilter.Rules {
   private final CleaningPlan plan;
   private final List<CleaningPlan.Source> sources;
   private final OffsetMap map;
-  private final long keysReadTo;
+  private final long mapEndOffset;
   private final BatchReader reader;
   private final CleanedTransactions transactions;
   private final Purge purge;
@@ -32,7 +36,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
   private int source;
   private int position;
   private long lastBatchOffset = -1;
-  private boolean recordsGo;
+  private boolean discardsRecords;
   private boolean horizonPassed;
 
   /** {@code map} covers all batches below {@code mapEndOffset}. */
@@ -40,7 +44,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
       CleaningPlan plan,
       List<CleaningPlan.Source> sources,
       OffsetMap map,
-      long keysReadTo,
+      long mapEndOffset,
       BatchReader reader,
       CleanedTransactions transactions,
       Purge purge,
@@ -49,12 +53,12 @@ final class SegmentRewrite implements BatchFilter.Rules {
     this.plan = plan;
     this.sources = sources;
     this.map = map;
-    this.keysReadTo = keysReadTo;
+    this.mapEndOffset = mapEndOffset;
     this.reader = reader;
     this.transactions = transactions;
     this.filter = new BatchFilter(this, bufferBytes);
     this.target =
-        new Segment(new CleanedNames(plan.folder()), sources.get(0).baseOffset(), 0, plan.nowMs());
+        new Segment(new CleanedDirectory(plan.dir()), sources.get(0).baseOffset(), 0, plan.nowMs());
   }
 
   List<CleaningPlan.Source> sources() {
@@ -69,28 +73,28 @@ final class SegmentRewrite implements BatchFilter.Rules {
 
   /** Copies about {@code maxBytes}. Returns false when everything is copied. */
   boolean step(int maxBytes) throws IOException {
-    int left = maxBytes;
-    while (left > 0 && source < sources.size()) {
+    int remaining = maxBytes;
+    while (remaining > 0 && source < sources.size()) {
       CleaningPlan.Source from = sources.get(source);
       if (position >= from.size()) {
         source++;
         position = 0;
         continue;
       }
-      try (LogFile file = plan.folder().open(from.name(), OpenMode.READ)) {
+      try (LogFile file = plan.dir().open(from.name(), OpenMode.READ)) {
         ByteBuffer batches = reader.read(file, position, from);
         int bytes = batches.limit();
         if (source == sources.size() - 1 && position + bytes == from.size()) {
           lastBatchOffset = lastOffsetIn(batches);
         }
-        int known = endOfKnown(batches);
-        if (known > 0) {
-          ByteBuffer read = batches.duplicate().limit(known);
-          append(filter.filter(read, plan.nowMs(), plan.settings().deleteRetentionMs()));
+        int mappedBytes = endOfMapped(batches);
+        if (mappedBytes > 0) {
+          ByteBuffer read = batches.duplicate().limit(mappedBytes);
+          append(filter.filter(read, plan.nowMs(), plan.config().deleteRetentionMs()));
         }
-        copy(batches.position(known));
+        copy(batches.position(mappedBytes));
         position += bytes;
-        left -= bytes;
+        remaining -= bytes;
       }
     }
     return source < sources.size();
@@ -104,11 +108,11 @@ final class SegmentRewrite implements BatchFilter.Rules {
   }
 
   /** The position after the batches that the offset map covers. */
-  private int endOfKnown(ByteBuffer batches) {
+  private int endOfMapped(ByteBuffer batches) {
     int at = 0;
     while (at < batches.limit()) {
       header.wrap(batches, at);
-      if (header.lastOffset() >= keysReadTo) {
+      if (header.lastOffset() >= mapEndOffset) {
         return at;
       }
       at += (int) header.sizeInBytes();
@@ -136,7 +140,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     target.write(batches.duplicate());
     for (int at = batches.position(); at < batches.limit(); at += (int) header.sizeInBytes()) {
       header.wrap(batches, at);
-      target.added(header, plan.settings().indexIntervalBytes());
+      target.onAppended(header, plan.config().indexIntervalBytes());
     }
   }
 
@@ -150,43 +154,44 @@ final class SegmentRewrite implements BatchFilter.Rules {
     target.unpin();
     SegmentSummary summary = target.summary();
     target.closeNow();
-    purge.persist(plan.folder(), plan.nowMs());
-    plan.folder().sync();
+    purge.persist(plan.dir(), plan.nowMs());
+    plan.dir().sync();
     var txnIndexSum =
-        TxnIndexChecksum.compute(new CleanedNames(plan.folder()), summary.baseOffset());
+        TxnIndexChecksum.compute(new CleanedDirectory(plan.dir()), summary.baseOffset());
     return new CleanedSegment(sources, summary, plan.truncations(), txnIndexSum);
   }
 
   /** Deletes the new segment's files. */
   void abandon() throws IOException {
     target.closeNow();
-    for (String suffix : FileNames.OF_SEGMENT) {
-      plan.folder().delete(FileNames.of(sources.get(0).baseOffset(), suffix) + FileNames.CLEANED);
+    for (String suffix : FileNames.SEGMENT_SUFFIXES) {
+      plan.dir().delete(FileNames.of(sources.get(0).baseOffset(), suffix) + FileNames.CLEANED);
     }
   }
 
   // --- filter rules ---
 
   @Override
-  public Fate fateOf(Batch batch) {
+  public Disposition dispositionOf(Batch batch) {
     horizonPassed =
         batch.deleteHorizonMs().isPresent()
             && batch.deleteHorizonMs().getAsLong() <= plan.nowMs()
             && purge.allows(batch.lastOffset());
-    boolean emptyMarker = batch.isControl() && transactions.endsEmpty(batch);
-    recordsGo = batch.isControl() ? emptyMarker && horizonPassed : transactions.isAborted(batch);
-    if (batch.isControl() && recordsGo) {
+    boolean emptyMarker = batch.isControl() && transactions.endsEmptyTransaction(batch);
+    discardsRecords =
+        batch.isControl() ? emptyMarker && horizonPassed : transactions.isAborted(batch);
+    if (batch.isControl() && discardsRecords) {
       purge.onRemoved(batch.lastOffset());
     } else if (batch.isControl()) {
       keepAborted(batch);
     }
     if (isLastOfProducer(batch) || batch.lastOffset() == lastBatchOffset) {
-      return emptyMarker ? Fate.STAYS_IF_EMPTY_AS_EMPTY_MARKER : Fate.STAYS_IF_EMPTY;
+      return emptyMarker ? Disposition.RETAIN_MARKER_AND_HEADER : Disposition.RETAIN_HEADER;
     }
-    if (recordsGo) {
-      return Fate.GOES;
+    if (discardsRecords) {
+      return Disposition.DELETE;
     }
-    return emptyMarker ? Fate.STAYS_AS_EMPTY_MARKER : Fate.GOES_IF_EMPTY;
+    return emptyMarker ? Disposition.RETAIN_MARKER : Disposition.DELETE_IF_EMPTY;
   }
 
   /** An aborted transaction stays in the index as long as its marker stays in the log. */
@@ -213,8 +218,9 @@ final class SegmentRewrite implements BatchFilter.Rules {
   }
 
   @Override
-  public boolean keeps(Batch batch, long offset, @Nullable ByteBuffer key, boolean isTombstone) {
-    if (recordsGo || key == null) {
+  public boolean shouldRetain(
+      Batch batch, long offset, @Nullable ByteBuffer key, boolean isTombstone) {
+    if (discardsRecords || key == null) {
       return false;
     }
     if (batch.isControl()) {

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param indexTail the offset index entries that were only in memory
  */
-record SegmentView(
-    Directory folder, long baseOffset, long endOffset, int size, ByteBuffer indexTail) {
+record SegmentView(Directory dir, long baseOffset, long endOffset, int size, ByteBuffer indexTail) {
   /** A batch according to the offset index, which may be damaged too. */
   record Indexed(long lastOffset, int position) {}
 
@@ -31,10 +30,10 @@ record SegmentView(
       }
     }
     String index = FileNames.of(baseOffset, FileNames.OFFSET_INDEX);
-    if (offset <= baseOffset || !folder.exists(index)) {
+    if (offset <= baseOffset || !dir.exists(index)) {
       return null;
     }
-    try (LogFile file = folder.open(index, OpenMode.READ)) {
+    try (LogFile file = dir.open(index, OpenMode.READ)) {
       ByteBuffer bytes = ByteBuffer.allocate(OffsetIndex.ENTRY_BYTES);
       Indexed found = null;
       long low = 0;

@@ -3,7 +3,10 @@ package dev.tidemark.log;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The segments of a log, sorted by base offset. The last is the active segment. Never empty in an open log. */
+/**
+ * The segments of a log, sorted by base offset. The last is the active segment. Never empty in an
+ * open log.
+ */
 final class Segments {
   private final List<Segment> list = new ArrayList<>(1);
   private int removals;

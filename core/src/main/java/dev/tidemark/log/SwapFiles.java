@@ -8,15 +8,18 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Completes a segment replacement that a crash interrupted. A {@code .swap} segment is complete, so the segments in its offset range are deleted and it is renamed. */
+/**
+ * Completes a segment replacement that a crash interrupted. A {@code .swap} segment is complete, so
+ * the segments in its offset range are deleted and it is renamed.
+ */
 final class SwapFiles {
   private static final Logger LOG = LoggerFactory.getLogger(SwapFiles.class);
 
   private SwapFiles() {}
 
   /** Returns the directory's file names afterwards. */
-  static List<String> complete(Directory folder) throws IOException {
-    List<String> names = folder.list();
+  static List<String> complete(Directory dir) throws IOException {
+    List<String> names = dir.list();
     if (names.stream().noneMatch(name -> name.endsWith(FileNames.SWAP))) {
       return names;
     }
@@ -27,38 +30,44 @@ final class SwapFiles {
       String target = name.substring(0, name.length() - FileNames.SWAP.length());
       long base = FileNames.offsetIn(target, FileNames.LOG);
       if (base >= 0) {
-        LOG.warn("Completing an interrupted compaction: {}/{} replaces its source segments", folder.path(), name);
-        removeRange(folder, base, lastOffset(folder, name, base));
-        takeTransactionIndex(folder, base);
-        folder.rename(name, target);
-        folder.sync();
+        LOG.warn(
+            "Completing an interrupted compaction: {}/{} replaces its source segments",
+            dir.path(),
+            name);
+        removeRange(dir, base, lastOffset(dir, name, base));
+        renameTransactionIndex(dir, base);
+        dir.rename(name, target);
+        dir.sync();
       }
     }
-    return withoutOtherIndexes(folder);
+    return deleteOtherIndexes(dir);
   }
 
-  /** The transaction index is kept, because recovery does not rescan synced segments. It is renamed before the log file, so if it has no .swap file, it has its final name or does not exist. */
-  private static void takeTransactionIndex(Directory folder, long base) throws IOException {
+  /**
+   * The transaction index is kept, because recovery does not rescan synced segments. It is renamed
+   * before the log file, so if it has no .swap file, it has its final name or does not exist.
+   */
+  private static void renameTransactionIndex(Directory dir, long base) throws IOException {
     String index = FileNames.of(base, FileNames.TXN_INDEX);
-    if (folder.exists(index + FileNames.SWAP)) {
-      folder.rename(index + FileNames.SWAP, index);
+    if (dir.exists(index + FileNames.SWAP)) {
+      dir.rename(index + FileNames.SWAP, index);
     }
   }
 
   /** Deletes the remaining .swap indexes, which recovery rebuilds. */
-  private static List<String> withoutOtherIndexes(Directory folder) throws IOException {
-    for (String name : folder.list()) {
+  private static List<String> deleteOtherIndexes(Directory dir) throws IOException {
+    for (String name : dir.list()) {
       if (name.endsWith(FileNames.SWAP)) {
-        folder.delete(name);
+        dir.delete(name);
       }
     }
-    return folder.list();
+    return dir.list();
   }
 
-  private static long lastOffset(Directory folder, String name, long base) throws IOException {
+  private static long lastOffset(Directory dir, String name, long base) throws IOException {
     long last = base;
-    try (LogFile file = folder.open(name, OpenMode.READ)) {
-      BatchScanner scanner = new BatchScanner(file, 0, file.size(), BatchScanner.FAR_BYTES);
+    try (LogFile file = dir.open(name, OpenMode.READ)) {
+      BatchScanner scanner = new BatchScanner(file, 0, file.size(), BatchScanner.LONG_SCAN_BYTES);
       while (scanner.next()) {
         last = scanner.header().lastOffset();
       }
@@ -66,15 +75,15 @@ final class SwapFiles {
     return last;
   }
 
-  private static void removeRange(Directory folder, long first, long last) throws IOException {
-    for (String name : folder.list()) {
+  private static void removeRange(Directory dir, long first, long last) throws IOException {
+    for (String name : dir.list()) {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= first && base <= last) {
-        for (String suffix : FileNames.OF_SEGMENT) {
+        for (String suffix : FileNames.SEGMENT_SUFFIXES) {
           // The transaction index with the first base offset may already be the new one. If it is
           // the old one, its extra entries name transactions without records, which is harmless.
           if (base > first || !suffix.equals(FileNames.TXN_INDEX)) {
-            folder.delete(FileNames.of(base, suffix));
+            dir.delete(FileNames.of(base, suffix));
           }
         }
       }

@@ -10,9 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only check for damage in a log that syncs each append before the next. In such a log, an interrupted write can tear only the last batch. Damage that is followed by a valid batch or another segment is in committed data, and truncating there would lose everything after it. */
+/**
+ * A read-only check for damage in a log that syncs each append before the next. In such a log, an
+ * interrupted write can tear only the last batch. Damage that is followed by a valid batch or
+ * another segment is in committed data, and truncating there would lose everything after it.
+ */
 final class SyncedLogCheck {
-  private final Directory folder;
+  private final Directory dir;
   private final String path;
   private final LogFile file;
   private final long size;
@@ -22,9 +26,9 @@ final class SyncedLogCheck {
   /** The last valid batch: its base offset, its position in its segment, and its end offset. */
   record LastBatch(long baseOffset, long position, long endOffset) {}
 
-  private SyncedLogCheck(Directory folder, LogFile file, long nextOffset, LastBatch last)
+  private SyncedLogCheck(Directory dir, LogFile file, long nextOffset, LastBatch last)
       throws IOException {
-    this.folder = folder;
+    this.dir = dir;
     this.path = file.path();
     this.file = file;
     this.size = file.size();
@@ -33,13 +37,14 @@ final class SyncedLogCheck {
   }
 
   /**
- * Returns the last valid batch, before which everything is durable. Recovery may truncate after it.
- *
- * @throws CorruptLog if recovery would truncate more than a torn last batch
- */
-  static LastBatch run(Directory folder) throws IOException {
+   * Returns the last valid batch, before which everything is durable. Recovery may truncate after
+   * it.
+   *
+   * @throws CorruptLogException if recovery would truncate more than a torn last batch
+   */
+  static LastBatch run(Directory dir) throws IOException {
     List<Long> bases = new ArrayList<>();
-    for (String name : folder.list()) {
+    for (String name : dir.list()) {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= 0) {
         bases.add(base);
@@ -49,11 +54,12 @@ final class SyncedLogCheck {
     LastBatch last = new LastBatch(next, 0, next);
     for (int i = 0; i < bases.size(); i++) {
       String name = FileNames.of(bases.get(i), FileNames.LOG);
-      String follower = i + 1 < bases.size() ? FileNames.of(bases.get(i + 1), FileNames.LOG) : null;
-      try (LogFile file = folder.open(name, OpenMode.READ)) {
-        SyncedLogCheck check = new SyncedLogCheck(folder, file, next, last);
-        check.checkBegin(bases.get(i));
-        check.checkBatches(follower);
+      String nextSegment =
+          i + 1 < bases.size() ? FileNames.of(bases.get(i + 1), FileNames.LOG) : null;
+      try (LogFile file = dir.open(name, OpenMode.READ)) {
+        SyncedLogCheck check = new SyncedLogCheck(dir, file, next, last);
+        check.checkBaseOffset(bases.get(i));
+        check.checkBatches(nextSegment);
         next = check.nextOffset;
         last = check.last;
       }
@@ -61,19 +67,21 @@ final class SyncedLogCheck {
     return last;
   }
 
-  private void checkBegin(long baseOffset) throws CorruptLog {
+  private void checkBaseOffset(long baseOffset) throws CorruptLogException {
     if (baseOffset != nextOffset) {
       throw damaged(
-          0, "starts at offset " + baseOffset + " where " + nextOffset + " is expected", "a crash cannot change its file name");
+          0,
+          "starts at offset " + baseOffset + " where " + nextOffset + " is expected",
+          "a crash cannot change its file name");
     }
   }
 
-  private void checkBatches(@Nullable String follower) throws IOException {
-    BatchScanner scanner = new BatchScanner(file, 0, size, BatchScanner.FAR_BYTES);
+  private void checkBatches(@Nullable String nextSegment) throws IOException {
+    BatchScanner scanner = new BatchScanner(file, 0, size, BatchScanner.LONG_SCAN_BYTES);
     while (scanner.next()) {
       String fault = faultOf(scanner);
       if (fault != null) {
-        requireTorn(scanner.position(), fault, follower);
+        requireTorn(scanner.position(), fault, nextSegment);
         return;
       }
       nextOffset = scanner.header().lastOffset() + 1;
@@ -81,7 +89,7 @@ final class SyncedLogCheck {
     }
     String fault = scanner.fault();
     if (fault != null) {
-      requireTorn(scanner.position(), fault, follower);
+      requireTorn(scanner.position(), fault, nextSegment);
     }
   }
 
@@ -99,21 +107,21 @@ final class SyncedLogCheck {
     return scanner.crcMatches() ? null : "has a batch whose CRC does not match";
   }
 
-  private void requireTorn(long position, String fault, @Nullable String follower)
+  private void requireTorn(long position, String fault, @Nullable String nextSegment)
       throws IOException {
-    if (follower != null) {
-      throw damaged(position, fault, "the segment " + follower + " follows");
+    if (nextSegment != null) {
+      throw damaged(position, fault, "the segment " + nextSegment + " follows");
     }
-    long whole = wholeBatchFrom(position);
-    if (whole >= 0) {
-      throw damaged(position, fault, "a valid batch follows at position " + whole);
+    long validPosition = findValidBatch(position);
+    if (validPosition >= 0) {
+      throw damaged(position, fault, "a valid batch follows at position " + validPosition);
     }
   }
 
   /** The position of the first valid batch at or after {@code from}, or -1. */
-  private long wholeBatchFrom(long from) throws IOException {
+  private long findValidBatch(long from) throws IOException {
     ByteBuffer window =
-        ByteBuffer.allocate((int) Math.min(BatchScanner.FAR_BYTES, Math.max(size - from, 0)));
+        ByteBuffer.allocate((int) Math.min(BatchScanner.LONG_SCAN_BYTES, Math.max(size - from, 0)));
     BatchHeader header = new BatchHeader();
     long start = from;
     while (size - start >= BatchHeader.SIZE) {
@@ -125,7 +133,7 @@ final class SyncedLogCheck {
       for (int at = 0; at < candidates; at++) {
         if (window.get(at + BatchHeader.MAGIC_AT) == BatchHeader.MAGIC_V2
             && couldFollow(header.wrap(window, at), start + at)
-            && isWhole(start + at)) {
+            && isValidBatch(start + at)) {
           return start + at;
         }
       }
@@ -134,7 +142,10 @@ final class SyncedLogCheck {
     return -1;
   }
 
-  /** A cheap filter before the CRC check. A record takes more than a byte, so the file size bounds the offsets. */
+  /**
+   * A cheap filter before the CRC check. A record takes more than a byte, so the file size bounds
+   * the offsets.
+   */
   private boolean couldFollow(BatchHeader header, long position) {
     long ahead = header.baseOffset() - nextOffset;
     return ahead >= 0
@@ -144,13 +155,13 @@ final class SyncedLogCheck {
         && header.sizeInBytes() <= size - position;
   }
 
-  private boolean isWhole(long position) throws IOException {
-    BatchScanner scanner = new BatchScanner(file, position, size, BatchScanner.NEAR_BYTES);
+  private boolean isValidBatch(long position) throws IOException {
+    BatchScanner scanner = new BatchScanner(file, position, size, BatchScanner.SHORT_SCAN_BYTES);
     return scanner.next() && scanner.crcMatches();
   }
 
-  private CorruptLog damaged(long position, String fault, String proof) {
-    return new CorruptLog(
+  private CorruptLogException damaged(long position, String fault, String proof) {
+    return new CorruptLogException(
         path
             + " is damaged at position "
             + position
@@ -159,7 +170,7 @@ final class SyncedLogCheck {
             + ", but "
             + proof
             + ". Each append to this log was synced before the next one, so this is not an interrupted write. Nothing was changed. Restore "
-            + folder.path()
+            + dir.path()
             + " from a backup. Or, to give up everything from offset "
             + nextOffset
             + " on, truncate the file to "

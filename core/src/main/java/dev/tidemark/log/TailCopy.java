@@ -11,7 +11,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Scans the batches that a truncation is about to remove, and saves the first of them as a lost tail: a file of raw batches in the partition directory. It works in parts, so that it blocks no thread for long: the log's shard finds each part, and a background thread copies it. */
+/**
+ * Scans the batches that a truncation is about to remove, and saves the first of them as a lost
+ * tail: a file of raw batches in the partition directory. It works in parts, so that it blocks no
+ * thread for long: the log's shard finds each part, and a background thread copies it.
+ */
 public final class TailCopy {
   /** The name of the file that lists the lost tails. */
   public static final String LIST = FileNames.LOST_TAILS;
@@ -19,7 +23,7 @@ public final class TailCopy {
   private static final int PART_BYTES = 1 << 20;
 
   private final PartitionLog log;
-  private final Directory folder;
+  private final Directory dir;
   private final String name;
   private final long highWatermark;
   private final long maxBytes;
@@ -37,17 +41,17 @@ public final class TailCopy {
   private boolean hasData;
 
   /**
- * Prepares a copy of the batches that {@link PartitionLog#truncateTo} would remove.
- *
- * @param offset the truncation offset
- * @param leaderEpoch the epoch of the leader that causes the truncation
- * @param highWatermark records below it are counted separately
- * @param maxBytes the limit for the saved batches
- */
+   * Prepares a copy of the batches that {@link PartitionLog#truncateTo} would remove.
+   *
+   * @param offset the truncation offset
+   * @param leaderEpoch the epoch of the leader that causes the truncation
+   * @param highWatermark records below it are counted separately
+   * @param maxBytes the limit for the saved batches
+   */
   public TailCopy(
       PartitionLog log, long offset, int leaderEpoch, long highWatermark, long maxBytes) {
     this.log = log;
-    this.folder = log.folder();
+    this.dir = log.dir();
     this.nextOffset = Math.max(offset, log.logStartOffset());
     this.name = FileNames.of(nextOffset, "-" + leaderEpoch + FileNames.LOST_TAIL);
     this.highWatermark = highWatermark;
@@ -55,7 +59,7 @@ public final class TailCopy {
   }
 
   /** Whether the file is a lost tail or the list of them. */
-  public static boolean isKept(String fileName) {
+  public static boolean isLostTailFile(String fileName) {
     return fileName.equals(LIST) || fileName.endsWith(FileNames.LOST_TAIL);
   }
 
@@ -64,7 +68,7 @@ public final class TailCopy {
     return name;
   }
 
-  private String unfinishedName() {
+  private String temporaryName() {
     return name + FileNames.TEMPORARY;
   }
 
@@ -73,7 +77,7 @@ public final class TailCopy {
     Prefetch.before(log, nextOffset, PART_BYTES, background, action);
   }
 
-  /** The next part for {@link #take}, or null at the end. Call on the log's shard. */
+  /** The next part for {@link #copyPart}, or null at the end. Call on the log's shard. */
   public @Nullable FileSlice nextPart() throws IOException {
     if (nextOffset >= log.logEndOffset()) {
       return null;
@@ -82,22 +86,22 @@ public final class TailCopy {
       LogRead read = log.read(nextOffset, PART_BYTES, true, log.logEndOffset());
       nextOffset = read.nextOffset();
       return read.slice(); // null: a gap up to the end
-    } catch (OffsetOutOfRange e) {
+    } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
   /** Copies a part and releases it. Blocks. */
-  public void take(FileSlice part) throws IOException {
+  public void copyPart(FileSlice part) throws IOException {
     ByteBuffer batches = ByteBuffer.allocate(part.length());
     try {
       part.read(batches, 0);
     } finally {
       part.release();
     }
-    int keep = note(batches.flip());
+    int keep = count(batches.flip());
     if (keep > 0) {
-      try (LogFile file = folder.open(unfinishedName(), OpenMode.READ_WRITE)) {
+      try (LogFile file = dir.open(temporaryName(), OpenMode.READ_WRITE)) {
         file.truncate(keptBytes);
         file.write(batches.limit(keep).position(0), keptBytes);
       }
@@ -106,7 +110,7 @@ public final class TailCopy {
   }
 
   /** Counts the batches, and returns how many of their bytes to save. */
-  private int note(ByteBuffer batches) throws CorruptLog {
+  private int count(ByteBuffer batches) throws CorruptLogException {
     int keep = 0;
     int at = 0;
     while (at < batches.limit()) {
@@ -114,10 +118,11 @@ public final class TailCopy {
       if (left < BatchHeader.SIZE
           || header.wrap(batches, at).sizeInBytes() < BatchHeader.SIZE
           || header.sizeInBytes() > left) {
-        throw new CorruptLog("the tail of " + log.id() + " has a batch with an invalid length");
+        throw new CorruptLogException(
+            "the tail of " + log.id() + " has a batch with an invalid length");
       }
       int size = (int) header.sizeInBytes();
-      note(size);
+      count(size);
       at += size;
       full |= keptBytes + at > maxBytes;
       keep = full ? keep : at;
@@ -125,7 +130,7 @@ public final class TailCopy {
     return keep;
   }
 
-  private void note(int size) {
+  private void count(int size) {
     if (firstOffset < 0) {
       firstOffset = header.baseOffset();
       firstEpoch = header.leaderEpoch();
@@ -142,19 +147,19 @@ public final class TailCopy {
   }
 
   /**
- * Makes the copy durable. Blocks.
- *
- * @return null if the tail has only epoch markers, in which case no file is created
- */
+   * Makes the copy durable. Blocks.
+   *
+   * @return null if the tail has only epoch markers, in which case no file is created
+   */
   public @Nullable RemovedTail finish() throws IOException {
     if (!hasData) {
       abandon();
       return null;
     }
     if (keptBytes > 0) {
-      folder.syncFile(unfinishedName());
-      folder.rename(unfinishedName(), name);
-      folder.sync();
+      dir.syncFile(temporaryName());
+      dir.rename(temporaryName(), name);
+      dir.sync();
     }
     return new RemovedTail(
         firstOffset, lastOffset, firstEpoch, lastEpoch, records, recordsBelow, bytes, keptBytes);
@@ -171,6 +176,6 @@ public final class TailCopy {
 
   /** Deletes the partial copy. Blocks. */
   public void abandon() throws IOException {
-    folder.delete(unfinishedName());
+    dir.delete(temporaryName());
   }
 }

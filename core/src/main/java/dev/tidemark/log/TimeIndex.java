@@ -3,7 +3,10 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 
-/** The sparse index from timestamp to offset. An entry has the largest timestamp so far and the last offset of its batch, relative to the segment's base offset. Both increase from entry to entry. */
+/**
+ * The sparse index from timestamp to offset. An entry has the largest timestamp so far and the last
+ * offset of its batch, relative to the segment's base offset. Both increase from entry to entry.
+ */
 final class TimeIndex {
   static final int ENTRY_BYTES = 12;
   static final long NO_TIMESTAMP = -1;
@@ -13,10 +16,9 @@ final class TimeIndex {
   private final long baseOffset;
   final IndexFile entries;
 
-  TimeIndex(Directory folder, long baseOffset) {
+  TimeIndex(Directory dir, long baseOffset) {
     this.baseOffset = baseOffset;
-    this.entries =
-        new IndexFile(folder, FileNames.of(baseOffset, FileNames.TIME_INDEX), ENTRY_BYTES);
+    this.entries = new IndexFile(dir, FileNames.of(baseOffset, FileNames.TIME_INDEX), ENTRY_BYTES);
   }
 
   /** Adds an entry if its timestamp is larger than the last entry's. */
@@ -37,7 +39,10 @@ final class TimeIndex {
     return count == 0 ? baseOffset : offsetAt(count - 1);
   }
 
-  /** The offset of the last entry whose timestamp is below {@code timestampMs}, or the base offset if there is none. */
+  /**
+   * The offset of the last entry whose timestamp is below {@code timestampMs}, or the base offset
+   * if there is none.
+   */
   long offsetBefore(long timestampMs) throws IOException {
     int entry = entries.floor(TIME, timestampMs - 1);
     return entry < 0 ? baseOffset : offsetAt(entry);

@@ -15,11 +15,12 @@ public final class TimestampSearch {
   private TimestampSearch() {}
 
   /**
- * Searches as {@link PartitionLog#offsetForTimestamp} does, or for {@code MAX_TIMESTAMP} as {@link PartitionLog#maxTimestamp}. One callback runs, in a later event of the log's shard.
- *
- * @param onOutdated runs if the read failed or records were removed meanwhile
- * @param onFailure receives any exception from the other two callbacks
- */
+   * Searches as {@link PartitionLog#offsetForTimestamp} does, or for {@code MAX_TIMESTAMP} as
+   * {@link PartitionLog#maxTimestamp}. One callback runs, in a later event of the log's shard.
+   *
+   * @param onOutdated runs if the read failed or records were removed meanwhile
+   * @param onFailure receives any exception from the other two callbacks
+   */
   public static void start(
       PartitionLog log,
       long timestampMs,
@@ -33,7 +34,7 @@ public final class TimestampSearch {
         state -> search(new LogReader(state), timestampMs, endOffsetExclusive);
     // One search at a time per log directory bounds the memory for decompression.
     background.run(
-        "search in " + Prefetch.logDirOf(log.folder()),
+        "search in " + Prefetch.logDirOf(log.dir()),
         () -> Optional.ofNullable(view.read(search)),
         (result, failure) -> {
           try {

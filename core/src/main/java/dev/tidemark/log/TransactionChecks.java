@@ -5,11 +5,17 @@ import dev.tidemark.protocol.BatchHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Prevents a leader from appending transactional records that no marker would end, or a late marker. */
+/**
+ * Prevents a leader from appending transactional records that no marker would end, or a late
+ * marker.
+ */
 public final class TransactionChecks {
   private TransactionChecks() {}
 
-  /** Starts a verification. Returns null if none is needed, because the producer's transaction is already open in this log or its epoch is stale. */
+  /**
+   * Starts a verification. Returns null if none is needed, because the producer's transaction is
+   * already open in this log or its epoch is stale.
+   */
   public static @Nullable TransactionGuard guard(PartitionLog log, long producerId, short epoch) {
     ProducerWindow window = log.producers().find(producerId);
     return window != null && (epoch < window.epoch() || window.isOpenIn(epoch))
@@ -18,14 +24,15 @@ public final class TransactionChecks {
   }
 
   /**
- * Checks a transactional batch, right before its append.
- *
- * @param guard from the successful verification, if there was one
- * @param startsAtZero whether sequences restart with each transaction, as in transaction version 2
- */
+   * Checks a transactional batch, right before its append.
+   *
+   * @param guard from the successful verification, if there was one
+   * @param startsAtZero whether sequences restart with each transaction, as in transaction version
+   *     2
+   */
   public static void checkBatch(
       PartitionLog log, BatchHeader batch, @Nullable TransactionGuard guard, boolean startsAtZero)
-      throws RefusedAppend {
+      throws AppendRejectedException {
     ProducerState producers = log.producers();
     producers.checkEpoch(batch);
     ProducerWindow window = producers.find(batch.producerId());
@@ -36,26 +43,30 @@ public final class TransactionChecks {
         || !guard.generation().equals(producers.generation())
         || (window != null && window.lastMarkerOffset() >= guard.logEndOffset())) {
       Probe.TXN_VERIFICATION_OUTDATED.reached();
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.NOT_ENOUGH_REPLICAS,
           "The transaction of producer %d may have ended in %s while it was verified. Retry."
               .formatted(batch.producerId(), log.id()));
     }
     if (startsAtZero && window == null && batch.baseSequence() != 0) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "The first batch of producer %d for %s has the sequence %d instead of 0."
               .formatted(batch.producerId(), log.id(), batch.baseSequence()));
     }
   }
 
-  /** With transaction version 2, a marker has a higher epoch than its records. A marker in the epoch of an open transaction is therefore a late copy of the previous transaction's marker (KIP-1228). */
+  /**
+   * With transaction version 2, a marker has a higher epoch than its records. A marker in the epoch
+   * of an open transaction is therefore a late copy of the previous transaction's marker
+   * (KIP-1228).
+   */
   public static void checkVersion2Marker(PartitionLog log, long producerId, short epoch)
-      throws RefusedAppend {
+      throws AppendRejectedException {
     ProducerWindow window = log.producers().find(producerId);
     if (window != null && window.isOpenIn(epoch) && epoch != Short.MAX_VALUE) {
       Probe.TXN_MARKER_TOO_LATE.reached();
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.INVALID_PRODUCER_EPOCH,
           "The marker of producer %d for %s belongs to an earlier transaction."
               .formatted(producerId, log.id()));

@@ -9,9 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Truncates a log without waiting for the disk. The log is shorter immediately, but the truncation is durable only after the next flush, and nothing may be appended before that.
+ * Truncates a log without waiting for the disk. The log is shorter immediately, but the truncation
+ * is durable only after the next flush, and nothing may be appended before that.
  *
- * <p>A crash at any point leaves a prefix of the old log: segments are renamed from last to first, and the flush truncates the remaining file only after it has synced those renames. The indexes and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on.
+ * <p>A crash at any point leaves a prefix of the old log: segments are renamed from last to first,
+ * and the flush truncates the remaining file only after it has synced those renames. The indexes
+ * and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on.
  */
 final class Truncation {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
@@ -39,13 +42,10 @@ final class Truncation {
       return;
     }
     LOG.info(
-        "[Log partition={}, dir={}] Truncating to offset {}",
-        state.id,
-        state.folder.path(),
-        offset);
+        "[Log partition={}, dir={}] Truncating to offset {}", state.id, state.dir.path(), offset);
     Boundary boundary = boundary(state.segments.get(state.segments.floor(offset)), offset);
     state.snapshots.deleteAbove(offset);
-    if (state.settings.compact() && state.segments.active().baseOffset() > offset) {
+    if (state.config.compact() && state.segments.active().baseOffset() > offset) {
       // A segment that may be compacted becomes the active one.
       SegmentMarkers.markSparse(
           state, state.segments.get(state.segments.floor(offset)).baseOffset());
@@ -58,13 +58,15 @@ final class Truncation {
     if (dropped) {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
     }
-    cut(state.segments.active(), boundary.position(), boundary.offset(), dropped);
+    truncateSegment(state.segments.active(), boundary.position(), boundary.offset(), dropped);
     long end = Math.min(boundary.offset(), offset); // the log ends with a whole batch
-    endAt(end);
+    setLogEndOffset(end);
     restoreProducers(end, current);
   }
 
-  /** Replays even if the log has no producers: removing its marker brings an expired producer back. */
+  /**
+   * Replays even if the log has no producers: removing its marker brings an expired producer back.
+   */
   private void restoreProducers(long endOffset, @Nullable PreparedTruncation prepared)
       throws IOException {
     ProducerState replayed = prepared == null ? null : prepared.producersAt(endOffset);
@@ -79,35 +81,35 @@ final class Truncation {
   record Boundary(int position, long offset) {}
 
   /**
-   * Throws {@link CorruptLog} at a damaged base offset. Truncating at a raised one would remove
-   * records below {@code offset} along with the damage, and leave what looks like a gap.
+   * Throws {@link CorruptLogException} at a damaged base offset. Truncating at a raised one would
+   * remove records below {@code offset} along with the damage, and leave what looks like a gap.
    */
   static Boundary boundary(Segment segment, long offset) throws IOException {
     int position = segment.checkedPositionOf(offset);
     if (position == segment.size()) {
       return new Boundary(position, offset);
     }
-    BatchScanner scanner = segment.near(position);
+    BatchScanner scanner = segment.shortScan(position);
     if (!scanner.next()) {
-      throw new CorruptLog(segment.path() + " has no batch at position " + position);
+      throw new CorruptLogException(segment.path() + " has no batch at position " + position);
     }
     return new Boundary(position, scanner.header().baseOffset());
   }
 
-  private void cut(Segment active, int position, long offset, boolean afterNames)
+  private void truncateSegment(Segment active, int position, long offset, boolean syncDirFirst)
       throws IOException {
     if (active.txnIndex().truncate(offset)) {
-      state.unsynced.noteWritten(active.txnIndex().name());
-      TxnIndexChecksum.onTruncated(state.folder, active.baseOffset());
+      state.unsynced.markWritten(active.txnIndex().name());
+      TxnIndexChecksum.onTruncated(state.dir, active.baseOffset());
     }
     LogFile file =
         active.file(); // first, because opening checks the file against the segment's size
     active.truncate(position, offset);
-    Directory folder = state.folder;
-    state.flushes.beginNextWith(
+    Directory dir = state.dir;
+    state.flushes.truncateInNextFlush(
         () -> {
-          if (afterNames) {
-            folder.sync();
+          if (syncDirFirst) {
+            dir.sync();
           }
           file.truncate(position);
         });
@@ -124,7 +126,7 @@ final class Truncation {
     LOG.info(
         "[Log partition={}, dir={}] Truncate and start at offset {}",
         state.id,
-        state.folder.path(),
+        state.dir.path(),
         offset);
     Probe.LOG_BEGINS_ANEW.reached();
     state.snapshots.deleteAll();
@@ -137,24 +139,24 @@ final class Truncation {
       dropLast();
       state.startSegment(offset);
     } else if (last.size() > 0) {
-      cut(last, 0, offset, dropped);
+      truncateSegment(last, 0, offset, dropped);
     }
     state.producers.clear();
     state.epochs.clear();
     state.logStartOffset = offset;
-    endAt(offset);
+    setLogEndOffset(offset);
   }
 
-  private void endAt(long offset) throws IOException {
+  private void setLogEndOffset(long offset) throws IOException {
     state.logEndOffset = offset;
     state.truncations++;
-    state.cleanEnd.cutTo(offset);
+    state.compactionProgress.onTruncated(offset);
     state.changed = true;
     state.logStartOffset = Math.min(state.logStartOffset, offset);
     state.epochs.truncateFromEnd(offset);
-    state.forgetPositions();
-    state.flushes.truncated(offset);
+    state.clearPositionCache();
+    state.flushes.onTruncated(offset);
     state.writeEpochs();
-    state.unsynced.noteNamesChanged();
+    state.unsynced.markNamesChanged();
   }
 }

@@ -9,20 +9,24 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The index of the aborted transactions whose markers are in one segment, in marker order. The file is created with the first entry. Entries are not kept on the heap, since a segment can have millions. */
+/**
+ * The index of the aborted transactions whose markers are in one segment, in marker order. The file
+ * is created with the first entry. Entries are not kept on the heap, since a segment can have
+ * millions.
+ */
 final class TxnIndex {
   private static final int ENTRY_BYTES = 34;
   private static final int READ_ENTRIES = 120;
   private static final short VERSION = 0;
 
-  private final Directory folder;
+  private final Directory dir;
   private final String name;
   private long count = -1; // until the file size is read
   private @Nullable LogFile file;
   private boolean growing;
 
-  TxnIndex(Directory folder, long baseOffset) {
-    this.folder = folder;
+  TxnIndex(Directory dir, long baseOffset) {
+    this.dir = dir;
     this.name = FileNames.of(baseOffset, FileNames.TXN_INDEX);
   }
 
@@ -43,16 +47,16 @@ final class TxnIndex {
 
   long count() throws IOException {
     if (count < 0) {
-      count = folder.exists(name) ? folder.size(name) / ENTRY_BYTES : 0;
+      count = dir.exists(name) ? dir.size(name) / ENTRY_BYTES : 0;
     }
     return count;
   }
 
   /**
- * Adds the transactions that overlap the range to {@code found}.
- *
- * @return true if no later segment can have any
- */
+   * Adds the transactions that overlap the range to {@code found}.
+   *
+   * @return true if no later segment can have any
+   */
   boolean collect(long startOffset, long endOffsetExclusive, List<AbortedTxn> found)
       throws IOException {
     for (long next = firstEndingAtOrAfter(startOffset); next < count(); next += READ_ENTRIES) {
@@ -96,7 +100,7 @@ final class TxnIndex {
   private ByteBuffer read(long first, int entries) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
     if (open().read(bytes, first * ENTRY_BYTES) < bytes.capacity()) {
-      throw new IOException("The transaction index " + folder.path() + "/" + name + " has shrunk");
+      throw new IOException("The transaction index " + dir.path() + "/" + name + " has shrunk");
     }
     return bytes.flip();
   }
@@ -105,7 +109,7 @@ final class TxnIndex {
     short version = bytes.getShort();
     if (version != VERSION) {
       throw new IOException(
-          "The transaction index " + folder.path() + "/" + name + " has version " + version);
+          "The transaction index " + dir.path() + "/" + name + " has version " + version);
     }
     return new AbortedTxn(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
   }
@@ -119,7 +123,11 @@ final class TxnIndex {
     count++;
   }
 
-  /** Removes the transactions whose marker is at or above {@code offset}. Returns true if there were any. The file must then be synced before the next append, since an entry that reappeared would make consumers drop valid records. */
+  /**
+   * Removes the transactions whose marker is at or above {@code offset}. Returns true if there were
+   * any. The file must then be synced before the next append, since an entry that reappeared would
+   * make consumers drop valid records.
+   */
   boolean truncate(long offset) throws IOException {
     long kept = firstEndingAtOrAfter(offset);
     if (kept == count()) {
@@ -132,7 +140,7 @@ final class TxnIndex {
 
   /** Empties the index before it is rebuilt from the log. */
   void reset() throws IOException {
-    if (folder.exists(name) && folder.size(name) > 0) {
+    if (dir.exists(name) && dir.size(name) > 0) {
       open().truncate(0);
       open().sync();
     }
@@ -141,7 +149,7 @@ final class TxnIndex {
 
   private LogFile open() throws IOException {
     if (file == null) {
-      file = folder.open(name, OpenMode.READ_WRITE);
+      file = dir.open(name, OpenMode.READ_WRITE);
     }
     return file;
   }

@@ -8,39 +8,47 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Replaces small files without waiting for the disk: writes a temporary file, renames it, and syncs it with the next flush. A power loss may leave the old file, the new one or a torn one, which recovery can detect and do without. Files are tracked by name, so that a log holds none open while it waits for its flush. */
+/**
+ * Replaces small files without waiting for the disk: writes a temporary file, renames it, and syncs
+ * it with the next flush. A power loss may leave the old file, the new one or a torn one, which
+ * recovery can detect and do without. Files are tracked by name, so that a log holds none open
+ * while it waits for its flush.
+ */
 final class UnsyncedFiles {
-  private final Directory folder;
+  private final Directory dir;
   private List<String> written = List.of();
   private boolean namesChanged;
 
-  UnsyncedFiles(Directory folder) {
-    this.folder = folder;
+  UnsyncedFiles(Directory dir) {
+    this.dir = dir;
   }
 
   void replace(String name, byte[] content) throws IOException {
     String temporary = name + FileNames.TEMPORARY;
     write(temporary, content);
-    folder.rename(temporary, name);
-    noteWritten(name);
+    dir.rename(temporary, name);
+    markWritten(name);
     namesChanged = true;
   }
 
-  /** Writes a file of a new, empty log. It becomes durable with the first record. If all files of a new log are lost, the log is created again. */
+  /**
+   * Writes a file of a new, empty log. It becomes durable with the first record. If all files of a
+   * new log are lost, the log is created again.
+   */
   void create(String name, byte[] content) throws IOException {
     write(name, content);
-    noteWritten(name);
+    markWritten(name);
   }
 
   private void write(String name, byte[] content) throws IOException {
-    try (LogFile file = folder.open(name, OpenMode.READ_WRITE)) {
+    try (LogFile file = dir.open(name, OpenMode.READ_WRITE)) {
       file.truncate(0);
       file.write(ByteBuffer.wrap(content), 0);
     }
   }
 
   /** Schedules an existing file for the next flush. */
-  void noteWritten(String name) {
+  void markWritten(String name) {
     if (!written.contains(name)) {
       if (written.isEmpty()) {
         written = new ArrayList<>(1);
@@ -49,7 +57,7 @@ final class UnsyncedFiles {
     }
   }
 
-  void noteNamesChanged() {
+  void markNamesChanged() {
     namesChanged = true;
   }
 

@@ -8,20 +8,25 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rewrites the unsynced end of a log in place after a failed sync. The kernel reports a failed page write once and then marks the page clean ("fsyncgate", 2018). Later syncs succeed without writing the page, even in the next process, which can still read it. Only a new write makes the page dirty again. Indexes need no rewrite, because recovery rebuilds them. */
+/**
+ * Rewrites the unsynced end of a log in place after a failed sync. The kernel reports a failed page
+ * write once and then marks the page clean ("fsyncgate", 2018). Later syncs succeed without writing
+ * the page, even in the next process, which can still read it. Only a new write makes the page
+ * dirty again. Indexes need no rewrite, because recovery rebuilds them.
+ */
 final class UnsyncedRewrite {
   private static final int CHUNK_BYTES = 1 << 20;
 
   private UnsyncedRewrite() {}
 
   /**
- * Rewrites and syncs every segment with data at or above the recovery point.
- *
- * @param from the position in the first such segment below which everything is synced
- */
-  static void run(Directory folder, long recoveryPoint, long from) throws IOException {
+   * Rewrites and syncs every segment with data at or above the recovery point.
+   *
+   * @param from the position in the first such segment below which everything is synced
+   */
+  static void run(Directory dir, long recoveryPoint, long from) throws IOException {
     List<String> unsynced = new ArrayList<>();
-    for (String name : folder.list()) {
+    for (String name : dir.list()) {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= 0 && base <= recoveryPoint) {
         unsynced.clear();
@@ -33,7 +38,7 @@ final class UnsyncedRewrite {
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     long position = from;
     for (String name : unsynced) {
-      try (LogFile file = folder.open(name, OpenMode.READ_WRITE)) {
+      try (LogFile file = dir.open(name, OpenMode.READ_WRITE)) {
         rewrite(file, position, chunk);
         file.sync();
       }

@@ -6,18 +6,27 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Copies and validates the result of a read, for cases in which the broker uses or decodes the records itself, so that no Kafka consumer checks their CRC. */
+/**
+ * Copies and validates the result of a read, for cases in which the broker uses or decodes the
+ * records itself, so that no Kafka consumer checks their CRC.
+ */
 public final class VerifiedReads {
   private VerifiedReads() {}
 
-  /** Returns all batches of {@code read} and releases it. Throws {@link CorruptLog} if one is damaged. */
+  /**
+   * Returns all batches of {@code read} and releases it. Throws {@link CorruptLogException} if one
+   * is damaged.
+   */
   public static ByteBuffer batches(PartitionLog log, LogRead read) throws IOException {
     ByteBuffer batches = read.copyAndRelease(Integer.MAX_VALUE);
-    require(log, read, rulesOf(log).faultIn(batches, 0, endOffset(read)));
+    require(log, read, rulesOf(log).violationIn(batches, 0, endOffset(read)));
     return batches;
   }
 
-  /** Returns the first header of a non-empty read and releases it. Validates the header, but not the CRC. */
+  /**
+   * Returns the first header of a non-empty read and releases it. Validates the header, but not the
+   * CRC.
+   */
   public static BatchHeader firstHeader(PartitionLog log, LogRead read) throws IOException {
     BatchHeader header = new BatchHeader().wrap(read.copyAndRelease(BatchHeader.SIZE), 0);
     require(log, read, rulesOf(log).violation(header, 0, endOffset(read)));
@@ -28,14 +37,14 @@ public final class VerifiedReads {
     return Math.min(read.nextOffset(), read.logEndOffset());
   }
 
-  private static BatchRules rulesOf(PartitionLog log) {
-    return new BatchRules(log.state().epochs, log.logStartOffset());
+  private static StoredBatchRules rulesOf(PartitionLog log) {
+    return new StoredBatchRules(log.state().epochs, log.logStartOffset());
   }
 
   private static void require(PartitionLog log, LogRead read, @Nullable String fault)
-      throws CorruptLog {
+      throws CorruptLogException {
     if (fault != null) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s is damaged at or after offset %d (%s). Run '%s' to repair it"
               .formatted(
                   log.id(),

@@ -1,4 +1,7 @@
-/** The log of one partition: segments, indexes, leader epochs, producer state, recovery, retention and compaction. */
+/**
+ * The log of one partition: segments, indexes, leader epochs, producer state, recovery, retention
+ * and compaction.
+ */
 @NullMarked
 package dev.tidemark.log;
 

@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,19 +17,22 @@ import org.apache.kafka.metadata.Replicas;
  *
  * @param directoryId the log directory that it is assigned to (KIP-858)
  */
-public record AssignedLog(LogId id, Uuid directoryId, LogSettings settings) {
-  /** The replicas in {@code share} that {@code image} assigns to a broker, sorted by topic and partition. */
+public record AssignedLog(LogId id, Uuid directoryId, LogConfig config) {
+  /**
+   * The replicas in {@code share} that {@code image} assigns to a broker, sorted by topic and
+   * partition.
+   */
   public static List<AssignedLog> allOf(
-      MetadataImage image, int nodeId, Share share, Function<String, LogSettings> settings) {
+      MetadataImage image, int nodeId, Share share, Function<String, LogConfig> config) {
     List<AssignedLog> assigned = new ArrayList<>();
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
-      LogSettings ofTopic = settings.apply(topic.name());
+      LogConfig topicConfig = config.apply(topic.name());
       new TreeMap<>(topic.partitions())
           .forEach(
               (index, state) -> {
                 if (share.owns(topic.name(), index) && Replicas.contains(state.replicas, nodeId)) {
                   LogId id = new LogId(topic.name(), index, topic.id());
-                  assigned.add(new AssignedLog(id, state.directory(nodeId), ofTopic));
+                  assigned.add(new AssignedLog(id, state.directory(nodeId), topicConfig));
                 }
               });
     }

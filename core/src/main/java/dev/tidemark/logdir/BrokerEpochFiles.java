@@ -11,9 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two files that record which incarnation of the broker last used a log directory: Kafka's clean shutdown marker, and {@code tidemark-broker-epoch} for an unclean shutdown. A restored backup has an old epoch, or is recognized as a copy. All methods block.
+ * The two files that record which incarnation of the broker last used a log directory: Kafka's
+ * clean shutdown marker, and {@code tidemark-broker-epoch} for an unclean shutdown. A restored
+ * backup has an old epoch, or is recognized as a copy. All methods block.
  *
- * <p>The lines of the second file are the broker epoch, the file identity of {@code meta.properties}, and the id of each topic that is synced before it is acknowledged. A clean shutdown renames that file, so that a hot backup copied over the directory contradicts the marker.
+ * <p>The lines of the second file are the broker epoch, the file identity of {@code
+ * meta.properties}, and the id of each topic that is synced before it is acknowledged. A clean
+ * shutdown renames that file, so that a hot backup copied over the directory contradicts the
+ * marker.
  */
 public final class BrokerEpochFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochFiles.class);

@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
@@ -15,9 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoint files of one log directory, into which each data shard writes its share. All methods except {@link #hasAllOf} block, and run in the directory's {@linkplain LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
+ * The checkpoint files of one log directory, into which each data shard writes its share. All
+ * methods except {@link #isComplete} block, and run in the directory's {@linkplain
+ * LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
  *
- * <p>The boot id applies to every entry. The file therefore keeps the previous boot id until all shards have replaced their entries, and until then a kill is treated as a power loss.
+ * <p>The boot id applies to every entry. The file therefore keeps the previous boot id until all
+ * shards have replaced their entries, and until then a kill is treated as a power loss.
  */
 final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
@@ -40,7 +43,7 @@ final class CheckpointFiles {
   }
 
   /** Whether this process has written all entries of the share. Callable from any thread. */
-  boolean hasAllOf(Share share) {
+  boolean isComplete(Share share) {
     return completeShares.contains(share);
   }
 
@@ -55,11 +58,11 @@ final class CheckpointFiles {
       completeShares.clear();
     }
     before.keepOnly(id -> !share.owns(id.topic(), id.partition()));
-    LogDirCheckpoint now =
+    LogDirCheckpoint updated =
         before.withBootId(completeShares.size() + 1 == shares ? bootId : before.bootId());
-    entries.forEach(entry -> put(now, entry, limits));
-    LogDirectory.writeDown(directory, now);
-    writtenBootId = now.bootId();
+    entries.forEach(entry -> put(updated, entry, limits));
+    LogDirectory.writeCheckpoint(directory, updated);
+    writtenBootId = updated.bootId();
     completeShares.add(share);
   }
 
@@ -67,70 +70,70 @@ final class CheckpointFiles {
   void writeChanges(List<LogId> gone, List<LogDirCheckpoint.Entry> entries, Map<LogId, Long> limits)
       throws IOException {
     lastRead = null;
-    LogDirCheckpoint known = LogDirCheckpoint.read(directory);
-    if (!known.bootId().equals(writtenBootId)) {
+    LogDirCheckpoint checkpoint = LogDirCheckpoint.read(directory);
+    if (!checkpoint.bootId().equals(writtenBootId)) {
       throw new IOException(
           "%s/%s was not written by this broker"
               .formatted(directory.path(), LogDirCheckpoint.FILE));
     }
     boolean changes = !entries.isEmpty();
     for (LogId id : gone) {
-      changes |= known.of(id) != null;
-      known.remove(id);
+      changes |= checkpoint.of(id) != null;
+      checkpoint.remove(id);
     }
-    entries.forEach(entry -> put(known, entry, limits));
+    entries.forEach(entry -> put(checkpoint, entry, limits));
     if (changes) {
-      LogDirectory.writeDown(directory, known);
+      LogDirectory.writeCheckpoint(directory, checkpoint);
     }
   }
 
   /** Adds one entry, even if no share has been written in full. */
   void add(LogDirCheckpoint.Entry entry) throws IOException {
     lastRead = null;
-    LogDirCheckpoint known = readOrEmpty();
-    known.put(entry);
-    known.write(directory);
+    LogDirCheckpoint checkpoint = readOrEmpty();
+    checkpoint.put(entry);
+    checkpoint.write(directory);
   }
 
   /** Replaces the cleaner offsets of a share. */
   void writeCleaned(Share share, Map<LogId, Long> offsets, Map<LogId, Long> limits)
       throws IOException {
-    Map<LogId, Long> now = readCleaned();
+    Map<LogId, Long> updated = readCleaned();
     lastReadCleaned = null;
-    now.keySet().removeIf(id -> share.owns(id.topic(), id.partition()));
-    now.putAll(offsets);
-    boolean unused = lowerCleaned(now, limits);
-    CleanerCheckpoint.write(directory, now);
+    updated.keySet().removeIf(id -> share.owns(id.topic(), id.partition()));
+    updated.putAll(offsets);
+    boolean unused = lowerCleaned(updated, limits);
+    CleanerCheckpoint.write(directory, updated);
   }
 
   private static void put(
-      LogDirCheckpoint known, LogDirCheckpoint.Entry entry, Map<LogId, Long> limits) {
+      LogDirCheckpoint checkpoint, LogDirCheckpoint.Entry entry, Map<LogId, Long> limits) {
     Long end = limits.get(entry.id());
     if (end == null) {
-      known.put(entry);
+      checkpoint.put(entry);
     } else if (end == GONE) {
-      known.remove(entry.id());
+      checkpoint.remove(entry.id());
     } else {
-      known.put(entry.limitedTo(end));
+      checkpoint.put(entry.limitedTo(end));
     }
   }
 
   /** Durably lowers the checkpointed offsets of these logs to their new end offsets. */
   void lower(Map<LogId, Long> endOffsets) throws IOException {
-    LogDirCheckpoint known = lastRead == null ? readOrEmpty() : lastRead;
+    LogDirCheckpoint checkpoint = lastRead == null ? readOrEmpty() : lastRead;
     lastRead = null; // the cache is invalid until the write succeeds
     boolean changes = false;
-    for (Map.Entry<LogId, Long> one : endOffsets.entrySet()) {
-      LogDirCheckpoint.Entry entry = known.of(one.getKey());
-      if (entry != null && claimsMore(entry, one.getValue())) {
-        put(known, entry, endOffsets);
+    for (Map.Entry<LogId, Long> limit : endOffsets.entrySet()) {
+      LogDirCheckpoint.Entry entry = checkpoint.of(limit.getKey());
+      if (entry != null && needsLowering(entry, limit.getValue())) {
+        put(checkpoint, entry, endOffsets);
         changes = true;
       }
     }
     if (changes) {
-      known.write(directory);
+      checkpoint.write(directory);
     }
-    lastRead = known;
+    lastRead = checkpoint;
 
     Map<LogId, Long> cleaned = readCleaned();
     lastReadCleaned = null;
@@ -141,7 +144,7 @@ final class CheckpointFiles {
   }
 
   /** An entry with a summary always needs an update, since the files are about to change. */
-  private static boolean claimsMore(LogDirCheckpoint.Entry entry, long endOffset) {
+  private static boolean needsLowering(LogDirCheckpoint.Entry entry, long endOffset) {
     return entry.summary() != null
         || entry.recoveryPoint() > endOffset
         || entry.highWatermark() > endOffset
@@ -150,10 +153,10 @@ final class CheckpointFiles {
 
   private static boolean lowerCleaned(Map<LogId, Long> cleaned, Map<LogId, Long> endOffsets) {
     boolean changes = false;
-    for (Map.Entry<LogId, Long> one : endOffsets.entrySet()) {
-      long end = one.getValue();
-      if (cleaned.getOrDefault(one.getKey(), GONE) > end) {
-        cleaned.compute(one.getKey(), (id, before) -> end == GONE ? null : end);
+    for (Map.Entry<LogId, Long> limit : endOffsets.entrySet()) {
+      long end = limit.getValue();
+      if (cleaned.getOrDefault(limit.getKey(), GONE) > end) {
+        cleaned.compute(limit.getKey(), (id, before) -> end == GONE ? null : end);
         changes = true;
       }
     }
@@ -163,7 +166,7 @@ final class CheckpointFiles {
   private Map<LogId, Long> readCleaned() throws IOException {
     try {
       return lastReadCleaned == null ? CleanerCheckpoint.read(directory) : lastReadCleaned;
-    } catch (CorruptLog e) {
+    } catch (CorruptLogException e) {
       return new LinkedHashMap<>(); // a damaged file has no offsets to lower
     }
   }
@@ -171,7 +174,7 @@ final class CheckpointFiles {
   private LogDirCheckpoint readOrEmpty() throws IOException {
     try {
       return LogDirCheckpoint.read(directory);
-    } catch (CorruptLog e) {
+    } catch (CorruptLogException e) {
       LOG.warn("{}; the next checkpoint rewrites it", e.getMessage());
       completeShares.clear();
       return new LogDirCheckpoint("");

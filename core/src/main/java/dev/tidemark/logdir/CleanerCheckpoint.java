@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.OffsetCheckpoint;
 import java.io.IOException;
@@ -14,9 +14,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The cleaner offsets of a log directory, keyed by topic id. Kafka's cleaner-offset-checkpoint has only topic names, so it would mark the first records of a recreated topic as clean; their tombstones would then be removed and the deleted values kept. That file is written only for Kafka's tools.
+ * The cleaner offsets of a log directory, keyed by topic id. Kafka's cleaner-offset-checkpoint has
+ * only topic names, so it would mark the first records of a recreated topic as clean; their
+ * tombstones would then be removed and the deleted values kept. That file is written only for
+ * Kafka's tools.
  *
- * <p>The format is text, like Kafka's: a version (0), the number of entries, one line per partition with topic id, topic, partition and offset, and the CRC-32C of all that. All methods block.
+ * <p>The format is text, like Kafka's: a version (0), the number of entries, one line per partition
+ * with topic id, topic, partition and offset, and the CRC-32C of all that. All methods block.
  */
 public final class CleanerCheckpoint {
   public static final String FILE = "tidemark-cleaner-checkpoint";
@@ -25,13 +29,15 @@ public final class CleanerCheckpoint {
 
   private CleanerCheckpoint() {}
 
-  /** Returns an empty map if there is no file. Throws {@link CorruptLog} if it is damaged. */
-  public static Map<LogId, Long> read(Directory folder) throws IOException {
+  /**
+   * Returns an empty map if there is no file. Throws {@link CorruptLogException} if it is damaged.
+   */
+  public static Map<LogId, Long> read(Directory dir) throws IOException {
     Map<LogId, Long> offsets = new LinkedHashMap<>();
-    if (!folder.exists(FILE)) {
+    if (!dir.exists(FILE)) {
       return offsets;
     }
-    String text = new String(folder.readAll(FILE), StandardCharsets.UTF_8);
+    String text = new String(dir.readAll(FILE), StandardCharsets.UTF_8);
     try {
       int end = text.lastIndexOf('\n', text.length() - 2) + 1;
       if (!text.substring(end).equals(crc(text.substring(0, end)))) {
@@ -43,13 +49,14 @@ public final class CleanerCheckpoint {
       }
       int count = Integer.parseInt(lines.get(1));
       for (String line : lines.subList(2, 2 + count)) {
-        String[] words = line.split(" ", -1);
-        LogId id = new LogId(words[1], Integer.parseInt(words[2]), Uuid.fromString(words[0]));
-        offsets.put(id, Long.parseLong(words[3]));
+        String[] fields = line.split(" ", -1);
+        LogId id = new LogId(fields[1], Integer.parseInt(fields[2]), Uuid.fromString(fields[0]));
+        offsets.put(id, Long.parseLong(fields[3]));
       }
       return offsets;
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-      throw new CorruptLog("%s/%s is damaged: %s".formatted(folder.path(), FILE, e.getMessage()));
+      throw new CorruptLogException(
+          "%s/%s is damaged: %s".formatted(dir.path(), FILE, e.getMessage()));
     }
   }
 
@@ -60,7 +67,7 @@ public final class CleanerCheckpoint {
   }
 
   /** Replaces this file and then Kafka's, each atomically and durably. */
-  public static void write(Directory folder, Map<LogId, Long> offsets) throws IOException {
+  public static void write(Directory dir, Map<LogId, Long> offsets) throws IOException {
     StringBuilder text = new StringBuilder(16 + 64 * offsets.size());
     text.append(VERSION).append('\n').append(offsets.size()).append('\n');
     Map<TopicPartition, Long> byName = new LinkedHashMap<>();
@@ -71,7 +78,7 @@ public final class CleanerCheckpoint {
           byName.put(new TopicPartition(id.topic(), id.partition()), offset);
         });
     text.append(crc(text.toString()));
-    folder.writeAtomically(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
-    OffsetCheckpoint.write(folder, OffsetCheckpoint.CLEANER_OFFSETS, byName);
+    dir.writeAtomically(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
+    OffsetCheckpoint.write(dir, OffsetCheckpoint.CLEANER_OFFSETS, byName);
   }
 }

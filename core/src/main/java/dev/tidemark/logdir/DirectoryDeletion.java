@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the directories of one shard's partitions in one log directory, in the background. Each is first renamed, which frees its name, and is removed after a delay. Owned by the data shard. */
+/**
+ * Deletes the directories of one shard's partitions in one log directory, in the background. Each
+ * is first renamed, which frees its name, and is removed after a delay. Owned by the data shard.
+ */
 public final class DirectoryDeletion {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryDeletion.class);
 
@@ -27,7 +30,7 @@ public final class DirectoryDeletion {
   private static final int MAX_BATCH = 128;
 
   private final Timers timers;
-  private final LogDirectory folder;
+  private final LogDirectory logDir;
   private final LogDirWork work;
   private final ShardCheckpoint checkpoint;
   private final Runnable onNamesFreed;
@@ -38,22 +41,23 @@ public final class DirectoryDeletion {
   private @Nullable Runnable whenIdle;
 
   /**
- * A partition to delete.
- *
- * @param isLeft whether it was reassigned to other brokers, in which case its lost tails are kept
- * @param isSyncing whether a sync or truncation may still use the directory's name
- * @param delayMs the time from the rename until the files are removed
- */
-  public record Deletion(LogId id, boolean isLeft, boolean isSyncing, long delayMs) {}
+   * A partition to delete.
+   *
+   * @param isReassigned whether it was reassigned to other brokers, in which case its lost tails
+   *     are kept
+   * @param isSyncing whether a sync or truncation may still use the directory's name
+   * @param delayMs the time from the rename until the files are removed
+   */
+  public record Deletion(LogId id, boolean isReassigned, boolean isSyncing, long delayMs) {}
 
   public DirectoryDeletion(
       Timers timers,
-      LogDirectory folder,
+      LogDirectory logDir,
       LogDirWork work,
       ShardCheckpoint checkpoint,
       Runnable onNamesFreed) {
     this.timers = timers;
-    this.folder = folder;
+    this.logDir = logDir;
     this.work = work;
     this.checkpoint = checkpoint;
     this.onNamesFreed = onNamesFreed;
@@ -61,7 +65,7 @@ public final class DirectoryDeletion {
 
   /** Whether a deleted partition's directory still has the name that {@code id} needs. */
   public boolean occupies(LogId id) {
-    return !occupied.isEmpty() && occupied.contains(id.folderName());
+    return !occupied.isEmpty() && occupied.contains(id.dirName());
   }
 
   /** Reassigned partitions whose directories, with their lost tails, have yet to be renamed. */
@@ -79,37 +83,37 @@ public final class DirectoryDeletion {
   }
 
   /** Deletes the directory of a closed log. */
-  public void delete(Deletion one) {
-    if (!occupied.add(one.id().folderName())) {
+  public void delete(Deletion deletion) {
+    if (!occupied.add(deletion.id().dirName())) {
       return;
     }
-    if (!one.isLeft()) {
-      renameAfterSyncs(one);
+    if (!deletion.isReassigned()) {
+      renameAfterSyncs(deletion);
       return;
     }
-    leaving.add(one.id());
+    leaving.add(deletion.id());
     // The partition may be assigned here again, and must not count as missing then.
-    folder.forget(one.id());
+    logDir.forget(deletion.id());
     checkpoint.forget(
-        one.id(),
+        deletion.id(),
         failure -> {
           if (failure != null) {
-            folder.warnNotForgotten(one.id(), failure);
+            logDir.warnNotForgotten(deletion.id(), failure);
           }
-          renameAfterSyncs(one);
+          renameAfterSyncs(deletion);
         });
   }
 
-  private void renameAfterSyncs(Deletion one) {
-    if (one.isSyncing()) {
-      work.afterQueued(PartitionReplica.SYNCS, () -> enqueue(one));
+  private void renameAfterSyncs(Deletion deletion) {
+    if (deletion.isSyncing()) {
+      work.afterQueued(PartitionReplica.SYNCS, () -> enqueue(deletion));
     } else {
-      enqueue(one);
+      enqueue(deletion);
     }
   }
 
-  private void enqueue(Deletion one) {
-    ready.add(one);
+  private void enqueue(Deletion deletion) {
+    ready.add(deletion);
     renameNext();
   }
 
@@ -127,7 +131,10 @@ public final class DirectoryDeletion {
         () -> rename(batch),
         (namesByDelay, failure) -> {
           if (namesByDelay == null) {
-            LOG.error("Cannot rename the directories of deleted partitions in {}", folder.directory().path(), failure);
+            LOG.error(
+                "Cannot rename the directories of deleted partitions in {}",
+                logDir.directory().path(),
+                failure);
           } else {
             namesByDelay.forEach((ms, names) -> timers.schedule(ms, () -> remove(names)));
           }
@@ -138,12 +145,15 @@ public final class DirectoryDeletion {
   /** Runs in the background. */
   private Map<Long, List<String>> rename(List<Deletion> batch) {
     Map<Long, List<String>> namesByDelay = new TreeMap<>();
-    for (Deletion one : batch) {
-      LogId id = one.id();
+    for (Deletion deletion : batch) {
+      LogId id = deletion.id();
       try {
-        if (folder.holds(id) && folder.confirmOwner(id)) {
-          String name = one.isLeft() ? folder.renameForLeaving(id) : folder.renameForDeletion(id);
-          namesByDelay.computeIfAbsent(one.delayMs(), ms -> new ArrayList<>()).add(name);
+        if (logDir.holds(id) && logDir.confirmOwner(id)) {
+          String name =
+              deletion.isReassigned()
+                  ? logDir.renameAfterReassignment(id)
+                  : logDir.renameForDeletion(id);
+          namesByDelay.computeIfAbsent(deletion.delayMs(), ms -> new ArrayList<>()).add(name);
           LOG.info("Deleted the log of {}; its files are scheduled for removal", id);
         }
       } catch (IOException e) {
@@ -155,8 +165,8 @@ public final class DirectoryDeletion {
 
   private void onRenamed(List<Deletion> batch) {
     isRenaming = false;
-    batch.forEach(one -> occupied.remove(one.id().folderName()));
-    batch.forEach(one -> leaving.remove(one.id()));
+    batch.forEach(deletion -> occupied.remove(deletion.id().dirName()));
+    batch.forEach(deletion -> leaving.remove(deletion.id()));
     renameNext();
     onNamesFreed.run();
     Runnable action = whenIdle;
@@ -175,12 +185,15 @@ public final class DirectoryDeletion {
     work.run(
         "delete",
         () -> {
-          names.forEach(name -> remove(folder.directory(), name));
+          names.forEach(name -> remove(logDir.directory(), name));
           return names;
         },
         (done, failure) -> {
           if (failure != null) {
-            LOG.error("Cannot remove the directories of deleted partitions in {}", folder.directory().path(), failure);
+            LOG.error(
+                "Cannot remove the directories of deleted partitions in {}",
+                logDir.directory().path(),
+                failure);
           }
         });
   }
@@ -195,7 +208,7 @@ public final class DirectoryDeletion {
 
   /** Deletes the lost tails that reassigned partitions of these deleted topics have left behind. */
   public void deleteLostTails(List<Uuid> topicIds) {
-    Directory directory = folder.directory();
+    Directory directory = logDir.directory();
     // Runs after the pending renames, which create such directories, and in a shared queue, since
     // every shard finds them all.
     work.afterQueued(

@@ -5,9 +5,9 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CopySource;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.PurgeMark;
 import dev.tidemark.log.TailCopy;
@@ -18,27 +18,31 @@ import java.nio.ByteBuffer;
 public final class FutureLog {
   private static final int STEP_BYTES = 1 << 20;
 
-  private final Directory folder;
+  private final Directory logDir;
   private final String name;
   private final PartitionLog log;
-  private volatile boolean named;
+  private volatile boolean promoted;
 
-  private FutureLog(Directory folder, String name, PartitionLog log) {
-    this.folder = folder;
+  private FutureLog(Directory logDir, String name, PartitionLog log) {
+    this.logDir = logDir;
     this.name = name;
     this.log = log;
   }
 
   /** Creates an empty copy in {@code logDir}, replacing that of an earlier attempt. */
-  public static FutureLog begin(
-      LogId id, Directory folder, LogSettings settings, long logStartOffset, Clock clock)
+  public static FutureLog create(
+      LogId id, Directory logDir, LogConfig config, long logStartOffset, Clock clock)
       throws IOException {
     String name = LogDirectory.futureName(id);
-    folder.delete(name);
+    logDir.delete(name);
     PartitionLog log =
         PartitionLog.open(
-            id, folder.directory(name), settings, new LogOpening(false, 0, logStartOffset), clock);
-    return new FutureLog(folder, name, log);
+            id,
+            logDir.directory(name),
+            config,
+            new LogOpenOptions(false, 0, logStartOffset),
+            clock);
+    return new FutureLog(logDir, name, log);
   }
 
   public long endOffset() {
@@ -72,14 +76,14 @@ public final class FutureLog {
       append(step);
     }
     attempt.finish(log);
-    copyOwnFiles(source.folder());
+    copyExtraFiles(source.dir());
     log.close(true);
   }
 
   /** Copies the lost tails and the purge mark. */
-  private void copyOwnFiles(Directory from) throws IOException {
+  private void copyExtraFiles(Directory from) throws IOException {
     for (String file : from.list()) {
-      if (TailCopy.isKept(file) || file.equals(PurgeMark.FILE)) {
+      if (TailCopy.isLostTailFile(file) || file.equals(PurgeMark.FILE)) {
         copy(from, file);
       }
     }
@@ -88,7 +92,7 @@ public final class FutureLog {
   private void copy(Directory from, String name) throws IOException {
     ByteBuffer part = ByteBuffer.allocate(STEP_BYTES);
     try (LogFile source = from.open(name, OpenMode.READ);
-        LogFile target = log.folder().open(name, OpenMode.READ_WRITE)) {
+        LogFile target = log.dir().open(name, OpenMode.READ_WRITE)) {
       long position = 0;
       while (source.read(part, position) > 0) {
         int length = part.flip().remaining();
@@ -101,15 +105,15 @@ public final class FutureLog {
   }
 
   /** Renames the completed copy to the partition's directory name. */
-  public void takeName() throws IOException {
-    folder.rename(name, log.id().folderName());
-    named = true;
-    folder.sync();
+  public void promote() throws IOException {
+    logDir.rename(name, log.id().dirName());
+    promoted = true;
+    logDir.sync();
   }
 
   /** True once the copy has been renamed, which makes it the current log. */
-  public boolean isNamed() {
-    return named;
+  public boolean isPromoted() {
+    return promoted;
   }
 
   public void close() throws IOException {
@@ -118,6 +122,6 @@ public final class FutureLog {
 
   public void abandon() throws IOException {
     close();
-    folder.delete(name);
+    logDir.delete(name);
   }
 }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** The initial voters of the metadata log, as written when a node is formatted (KIP-853). */
 public sealed interface InitialVoters {
   /**
- * A standalone node: it is the whole cluster, and no other node connects to its controller.
- *
- * @param properties its server.properties, since formatting writes the first metadata records
- */
-  record Alone(Map<String, String> properties) implements InitialVoters {}
+   * A standalone node: it is the whole cluster, and no other node connects to its controller.
+   *
+   * @param properties its server.properties, since formatting writes the first metadata records
+   */
+  record Standalone(Map<String, String> properties) implements InitialVoters {}
 
   /** This node is the only initial voter; others may join. */
-  record Itself(String listenerName, QuorumAddress address) implements InitialVoters {}
+  record SelfOnly(String listenerName, QuorumAddress address) implements InitialVoters {}
 
   /** An explicit list, which must be the same on all initial controllers. */
   record Listed(String listenerName, List<QuorumVoter> voters) implements InitialVoters {
@@ -36,15 +36,20 @@ public sealed interface InitialVoters {
     }
   }
 
-  /** The node learns the voters from the quorum: it is a broker, or a controller that joins later. */
+  /**
+   * The node learns the voters from the quorum: it is a broker, or a controller that joins later.
+   */
   record Unknown() implements InitialVoters {}
 
-  /** Parses Kafka's list format: {@code ID@HOST:PORT:DIRECTORY_ID}, separated by commas. Throws {@link IllegalArgumentException} with a one-line message if it is invalid. */
+  /**
+   * Parses Kafka's list format: {@code ID@HOST:PORT:DIRECTORY_ID}, separated by commas. Throws
+   * {@link IllegalArgumentException} with a one-line message if it is invalid.
+   */
   static Listed parse(String listenerName, String text) {
     List<QuorumVoter> voters = new ArrayList<>();
     for (String element : text.split(",", -1)) {
       QuorumVoter voter = parseOne(element.trim());
-      if (voters.stream().anyMatch(other -> clash(other, voter))) {
+      if (voters.stream().anyMatch(other -> conflicts(other, voter))) {
         throw new IllegalArgumentException(
             "'" + element.trim() + "' has the same node id or directory id as another controller");
       }
@@ -53,7 +58,7 @@ public sealed interface InitialVoters {
     return new Listed(listenerName, voters);
   }
 
-  private static boolean clash(QuorumVoter one, QuorumVoter other) {
+  private static boolean conflicts(QuorumVoter one, QuorumVoter other) {
     return one.nodeId() == other.nodeId() || one.directoryId().equals(other.directoryId());
   }
 

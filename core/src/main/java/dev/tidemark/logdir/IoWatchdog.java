@@ -3,19 +3,25 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
 
-/** Detects a hung task in a sequential background queue. The kernel may wait for a disk forever without returning an error. Owned by one shard; holds one timer while tasks are pending. */
+/**
+ * Detects a hung task in a sequential background queue. The kernel may wait for a disk forever
+ * without returning an error. Owned by one shard; holds one timer while tasks are pending.
+ */
 final class IoWatchdog {
   private final Clock clock;
   private final Timers timers;
   private final long limitMs;
   private final Runnable onHang;
-  private int underWay;
+  private int pending;
   private long sinceMs; // the running task's start, which is its predecessor's end
-  private boolean looking;
-  private boolean told; // for the running task
+  private boolean isCheckScheduled;
+  private boolean isReported; // for the running task
 
-  /** A stalled shard receives completions late, so a hang is confirmed by a second check after this delay. */
-  private static final long SECOND_LOOK_MS = 1_000;
+  /**
+   * A stalled shard receives completions late, so a hang is confirmed by a second check after this
+   * delay.
+   */
+  private static final long RECHECK_DELAY_MS = 1_000;
 
   /** {@code onHang} is called once for each task that takes longer than {@code limitMs}. */
   IoWatchdog(Clock clock, Timers timers, long limitMs, Runnable onHang) {
@@ -25,49 +31,49 @@ final class IoWatchdog {
     this.onHang = onHang;
   }
 
-  void begun() {
-    if (underWay++ == 0) {
+  void onQueued() {
+    if (pending++ == 0) {
       sinceMs = clock.monotonicMs();
     }
-    lookLater();
+    scheduleCheck();
   }
 
   /** The oldest task has succeeded or failed. */
-  void ended() {
-    underWay--;
-    told = false;
+  void onCompleted() {
+    pending--;
+    isReported = false;
     sinceMs = clock.monotonicMs();
-    lookLater();
+    scheduleCheck();
   }
 
-  private void lookLater() {
-    if (!looking && !told && underWay > 0) {
-      looking = true;
-      timers.schedule(limitMs - takenMs(), this::look);
+  private void scheduleCheck() {
+    if (!isCheckScheduled && !isReported && pending > 0) {
+      isCheckScheduled = true;
+      timers.schedule(limitMs - elapsedMs(), this::check);
     }
   }
 
-  private long takenMs() {
+  private long elapsedMs() {
     return Math.min(limitMs, clock.monotonicMs() - sinceMs);
   }
 
-  private void look() {
-    if (takenMs() >= limitMs && underWay > 0) {
+  private void check() {
+    if (elapsedMs() >= limitMs && pending > 0) {
       long seenMs = sinceMs;
-      timers.schedule(SECOND_LOOK_MS, () -> lookAgain(seenMs));
+      timers.schedule(RECHECK_DELAY_MS, () -> recheck(seenMs));
       return;
     }
-    looking = false;
-    lookLater();
+    isCheckScheduled = false;
+    scheduleCheck();
   }
 
-  private void lookAgain(long seenMs) {
-    looking = false;
-    if (underWay > 0 && sinceMs == seenMs) {
-      told = true;
+  private void recheck(long seenMs) {
+    isCheckScheduled = false;
+    if (pending > 0 && sinceMs == seenMs) {
+      isReported = true;
       onHang.run();
     } else {
-      lookLater();
+      scheduleCheck();
     }
   }
 }

@@ -11,25 +11,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes logs cleanly at shutdown, on several background threads. If many logs need a sync, one file system sync per log directory replaces their individual syncs. */
+/**
+ * Closes logs cleanly at shutdown, on several background threads. If many logs need a sync, one
+ * file system sync per log directory replaces their individual syncs.
+ */
 public final class LogCloser {
   private static final Logger LOG = LoggerFactory.getLogger(LogCloser.class);
   private static final int QUEUES = 4;
-  private static final int CHUNK = 128;
+  private static final int CHUNK_SIZE = 128;
 
   /** Up to this number of logs are synced individually. */
-  private static final int FEW = 64;
+  private static final int MAX_INDIVIDUAL_SYNCS = 64;
 
   private final Shard shard;
-  private final List<Directory> folders;
+  private final List<Directory> logDirs;
   private final Consumer<@Nullable Throwable> done;
   private final List<PartitionLog> unsynced = new ArrayList<>();
   private @Nullable Throwable failure;
 
   /** {@code done} runs on the shard after all logs are closed, with the first failure or null. */
-  public LogCloser(Shard shard, List<Directory> folders, Consumer<@Nullable Throwable> done) {
+  public LogCloser(Shard shard, List<Directory> logDirs, Consumer<@Nullable Throwable> done) {
     this.shard = shard;
-    this.folders = List.copyOf(folders);
+    this.logDirs = List.copyOf(logDirs);
     this.done = done;
   }
 
@@ -39,10 +42,10 @@ public final class LogCloser {
   }
 
   /** The result of a step on one chunk of logs. */
-  private record Outcome(List<PartitionLog> needMore, @Nullable IOException failure) {}
+  private record Outcome(List<PartitionLog> needSync, @Nullable IOException failure) {}
 
   /** Closes a log without syncing it. A failure is only logged. */
-  public static void closeUnneeded(PartitionLog log) {
+  public static void closeQuietly(PartitionLog log) {
     try {
       log.close(false);
     } catch (IOException e) {
@@ -71,7 +74,7 @@ public final class LogCloser {
 
   private void syncAll() {
     List<PartitionLog> all = List.copyOf(unsynced);
-    if (all.size() <= FEW) {
+    if (all.size() <= MAX_INDIVIDUAL_SYNCS) {
       closeEach(all, false);
       return;
     }
@@ -81,12 +84,13 @@ public final class LogCloser {
             "stop 0",
             () -> {
               boolean synced = true;
-              for (Directory folder : folders) {
-                synced &= folder.syncAll();
+              for (Directory logDir : logDirs) {
+                synced &= logDir.syncAll();
               }
               return synced;
             },
-            (synced, notSynced) -> closeEach(all, notSynced == null && synced != null && synced));
+            (synced, syncFailure) ->
+                closeEach(all, syncFailure == null && synced != null && synced));
   }
 
   private void closeEach(List<PartitionLog> logs, boolean synced) {
@@ -105,22 +109,22 @@ public final class LogCloser {
 
   private void inChunks(List<PartitionLog> logs, Step step, Runnable next) {
     unsynced.clear();
-    int chunks = (logs.size() + CHUNK - 1) / CHUNK;
-    int[] left = {chunks};
+    int chunks = (logs.size() + CHUNK_SIZE - 1) / CHUNK_SIZE;
+    int[] remaining = {chunks};
     if (chunks == 0) {
       next.run();
     }
     for (int chunk = 0; chunk < chunks; chunk++) {
-      int from = chunk * CHUNK;
-      List<PartitionLog> some = logs.subList(from, Math.min(logs.size(), from + CHUNK));
+      int from = chunk * CHUNK_SIZE;
+      List<PartitionLog> chunkLogs = logs.subList(from, Math.min(logs.size(), from + CHUNK_SIZE));
       shard
           .background()
           .run(
               "stop " + chunk % QUEUES,
-              () -> runEach(some, step),
+              () -> runEach(chunkLogs, step),
               (outcome, thrown) -> {
-                note(outcome, thrown);
-                if (--left[0] == 0) {
+                onChunkDone(outcome, thrown);
+                if (--remaining[0] == 0) {
                   next.run();
                 }
               });
@@ -128,12 +132,12 @@ public final class LogCloser {
   }
 
   private static Outcome runEach(List<PartitionLog> logs, Step step) {
-    List<PartitionLog> needMore = new ArrayList<>();
+    List<PartitionLog> needSync = new ArrayList<>();
     IOException first = null;
     for (PartitionLog log : logs) {
       try {
         if (step.run(log)) {
-          needMore.add(log);
+          needSync.add(log);
         }
       } catch (IOException e) {
         if (first == null) {
@@ -143,18 +147,18 @@ public final class LogCloser {
         }
       }
     }
-    return new Outcome(needMore, first);
+    return new Outcome(needSync, first);
   }
 
-  private void note(@Nullable Outcome outcome, @Nullable Throwable thrown) {
-    Throwable bad = outcome == null ? thrown : outcome.failure();
+  private void onChunkDone(@Nullable Outcome outcome, @Nullable Throwable thrown) {
+    Throwable error = outcome == null ? thrown : outcome.failure();
     if (outcome != null) {
-      unsynced.addAll(outcome.needMore());
+      unsynced.addAll(outcome.needSync());
     }
     if (failure == null) {
-      failure = bad;
-    } else if (bad != null) {
-      failure.addSuppressed(bad);
+      failure = error;
+    } else if (error != null) {
+      failure.addSuppressed(error);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
@@ -20,9 +20,14 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint of a log directory: the offsets and summary of each partition, in one file. Kafka's three checkpoint files are written only for its tools, because they have only topic names and would apply a deleted topic's offsets to a recreated one. Here each entry has a topic id, and all its offsets are written atomically.
+ * The checkpoint of a log directory: the offsets and summary of each partition, in one file.
+ * Kafka's three checkpoint files are written only for its tools, because they have only topic names
+ * and would apply a deleted topic's offsets to a recreated one. Here each entry has a topic id, and
+ * all its offsets are written atomically.
  *
- * <p>The format: a version, the kernel's boot id, the number of entries, the entries, their verified and difference offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all that. Numbers are big-endian; strings are UTF-8 with a 2-byte length.
+ * <p>The format: a version, the kernel's boot id, the number of entries, the entries, their
+ * verified and difference offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all
+ * that. Numbers are big-endian; strings are UTF-8 with a 2-byte length.
  */
 public final class LogDirCheckpoint {
   public static final String FILE = "tidemark-checkpoint";
@@ -33,7 +38,9 @@ public final class LogDirCheckpoint {
   private final String bootId;
   private final Map<String, Entry> entries;
 
-  /** Creates an empty checkpoint. {@code bootId} is the kernel's boot id, or empty if it is unknown. */
+  /**
+   * Creates an empty checkpoint. {@code bootId} is the kernel's boot id, or empty if it is unknown.
+   */
   public LogDirCheckpoint(String bootId) {
     this(bootId, new LinkedHashMap<>());
   }
@@ -54,13 +61,14 @@ public final class LogDirCheckpoint {
   }
 
   /**
- * The checkpoint of one partition.
- *
- * @param recoveryPoint every offset below it was synced
- * @param summary lets the log be opened without reading its files, if they are unchanged
- * @param verifiedOffset the log has matched another replica below it; lower than the log start offset if its first segments are lost
- * @param differenceOffset where the log differs from another replica, or {@link Long#MAX_VALUE}
- */
+   * The checkpoint of one partition.
+   *
+   * @param recoveryPoint every offset below it was synced
+   * @param summary lets the log be opened without reading its files, if they are unchanged
+   * @param verifiedOffset the log has matched another replica below it; lower than the log start
+   *     offset if its first segments are lost
+   * @param differenceOffset where the log differs from another replica, or {@link Long#MAX_VALUE}
+   */
   public record Entry(
       LogId id,
       long recoveryPoint,
@@ -91,7 +99,9 @@ public final class LogDirCheckpoint {
       this(id, recoveryPoint, logStartOffset, highWatermark, null);
     }
 
-    /** The current state of a replica. Without {@code summary}, the log is loaded from its files. */
+    /**
+     * The current state of a replica. Without {@code summary}, the log is loaded from its files.
+     */
     public static Entry of(HostedReplica replica, @Nullable LogSummary summary) {
       PartitionLog log = replica.log();
       return new Entry(
@@ -114,9 +124,9 @@ public final class LogDirCheckpoint {
     public Entry unverified() {
       // A verified offset below the log start offset would mean that the first segments are
       // missing.
-      long none = Math.min(verifiedOffset, logStartOffset);
+      long offset = Math.min(verifiedOffset, logStartOffset);
       return new Entry(
-          id, recoveryPoint, logStartOffset, highWatermark, summary, none, differenceOffset);
+          id, recoveryPoint, logStartOffset, highWatermark, summary, offset, differenceOffset);
     }
 
     /** The entry that is valid after a truncation to {@code endOffset}. */
@@ -141,12 +151,15 @@ public final class LogDirCheckpoint {
     return bootId;
   }
 
-  /** Returns an empty checkpoint if there is no file. Throws {@link CorruptLog} if it is damaged. */
-  public static LogDirCheckpoint read(Directory folder) throws IOException {
-    if (!folder.exists(FILE)) {
+  /**
+   * Returns an empty checkpoint if there is no file. Throws {@link CorruptLogException} if it is
+   * damaged.
+   */
+  public static LogDirCheckpoint read(Directory dir) throws IOException {
+    if (!dir.exists(FILE)) {
       return new LogDirCheckpoint("");
     }
-    ByteBuffer file = ByteBuffer.wrap(folder.readAll(FILE));
+    ByteBuffer file = ByteBuffer.wrap(dir.readAll(FILE));
     try {
       if (file.getInt() != VERSION) {
         throw new IllegalArgumentException("unsupported version");
@@ -157,14 +170,16 @@ public final class LogDirCheckpoint {
       }
       return parse(file.limit(end));
     } catch (IndexOutOfBoundsException | BufferUnderflowException e) {
-      throw new CorruptLog("%s/%s is damaged: it is truncated".formatted(folder.path(), FILE));
+      throw new CorruptLogException(
+          "%s/%s is damaged: it is truncated".formatted(dir.path(), FILE));
     } catch (IllegalArgumentException e) {
-      throw new CorruptLog("%s/%s is damaged: %s".formatted(folder.path(), FILE, e.getMessage()));
+      throw new CorruptLogException(
+          "%s/%s is damaged: %s".formatted(dir.path(), FILE, e.getMessage()));
     }
   }
 
   private static LogDirCheckpoint parse(ByteBuffer file) {
-    LogDirCheckpoint known = new LogDirCheckpoint(text(file));
+    LogDirCheckpoint checkpoint = new LogDirCheckpoint(text(file));
     int count = file.getInt();
     String topic = "";
     for (int i = 0; i < count; i++) {
@@ -175,13 +190,13 @@ public final class LogDirCheckpoint {
       long logStartOffset = file.getLong();
       long highWatermark = file.getLong();
       LogSummary summary = file.get() == 0 ? null : LogSummary.read(file);
-      known.put(new Entry(id, recoveryPoint, logStartOffset, highWatermark, summary));
+      checkpoint.put(new Entry(id, recoveryPoint, logStartOffset, highWatermark, summary));
     }
     if (file.hasRemaining()) {
-      known.entries.replaceAll(
+      checkpoint.entries.replaceAll(
           (name, entry) -> entry.withComparison(file.getLong(), file.getLong()));
     }
-    return known;
+    return checkpoint;
   }
 
   private static String text(ByteBuffer file) {
@@ -197,7 +212,7 @@ public final class LogDirCheckpoint {
   }
 
   /** Replaces the file atomically and durably. Blocks. */
-  void write(Directory folder) throws IOException {
+  void write(Directory dir) throws IOException {
     int bytes = 2 * MAX_TEXT_BYTES;
     List<Entry> all = List.copyOf(entries.values());
     for (Entry entry : all) {
@@ -212,7 +227,7 @@ public final class LogDirCheckpoint {
     file.putInt(crc(file, file.position()));
     byte[] content = new byte[file.flip().remaining()];
     file.get(content);
-    folder.writeAtomically(FILE, content);
+    dir.writeAtomically(FILE, content);
   }
 
   private static void write(Entry entry, ByteBuffer file) {
@@ -236,24 +251,24 @@ public final class LogDirCheckpoint {
   }
 
   public void put(Entry entry) {
-    entries.put(entry.id().folderName(), entry);
+    entries.put(entry.id().dirName(), entry);
   }
 
   /** Removes a partition's entry, unless it belongs to another topic id. */
   void remove(LogId id) {
     if (of(id) != null) {
-      entries.remove(id.folderName());
+      entries.remove(id.dirName());
     }
   }
 
   /** The entry of this partition and topic id, or null. */
   @Nullable Entry of(LogId id) {
-    Entry entry = entries.get(id.folderName());
+    Entry entry = entries.get(id.dirName());
     return entry != null && entry.id().topicId().equals(id.topicId()) ? entry : null;
   }
 
   /** Whether there is an entry for a partition directory of this name. */
-  public boolean hasFolder(String name) {
+  public boolean hasPartitionDir(String name) {
     return entries.containsKey(name);
   }
 

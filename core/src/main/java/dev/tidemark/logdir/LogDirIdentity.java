@@ -10,7 +10,8 @@ import java.util.Properties;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The content of a log directory's {@code meta.properties}: Kafka's version 1, plus {@code tidemark.format.version}.
+ * The content of a log directory's {@code meta.properties}: Kafka's version 1, plus {@code
+ * tidemark.format.version}.
  *
  * @param clusterId by convention a base64 UUID
  * @param directoryId unique within the cluster
@@ -25,30 +26,35 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
   private static final String WRITER = "Written by Tidemark";
   private static final String FORMAT_KEY = "tidemark.format.version";
 
-  /** Entries that a directory may contain and still count as empty. The launcher creates {@code .cache} if the directory is its user's home, and an interrupted format leaves the {@code .tmp} file. */
+  /**
+   * Entries that a directory may contain and still count as empty. The launcher creates {@code
+   * .cache} if the directory is its user's home, and an interrupted format leaves the {@code .tmp}
+   * file.
+   */
   private static final List<String> NOT_DATA =
       List.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".cache", ".lock", FILE + ".tmp");
 
-  /** Returns empty if the directory is not formatted. Throws {@link LogDirRejectedException} if the file is Apache Kafka's, is damaged, or has a newer format. */
-  public static Optional<LogDirIdentity> read(Directory folder) throws IOException {
-    return folder.exists(FILE)
-        ? Optional.of(parse(folder.path(), folder.readAll(FILE)))
-        : Optional.empty();
+  /**
+   * Returns empty if the directory is not formatted. Throws {@link LogDirRejectedException} if the
+   * file is Apache Kafka's, is damaged, or has a newer format.
+   */
+  public static Optional<LogDirIdentity> read(Directory dir) throws IOException {
+    return dir.exists(FILE) ? Optional.of(parse(dir.path(), dir.readAll(FILE))) : Optional.empty();
   }
 
   /** Throws {@link LogDirRejectedException} if a directory that is to be formatted is not empty. */
-  static void refuseContent(Directory folder) throws IOException {
-    for (String name : folder.list()) {
+  static void requireEmpty(Directory dir) throws IOException {
+    for (String name : dir.list()) {
       if (!NOT_DATA.contains(name)) {
         throw new LogDirRejectedException(
             "%s has no %s but is not empty (it contains %s). Nothing was changed; choose an empty directory."
-                .formatted(folder.path(), FILE, name));
+                .formatted(dir.path(), FILE, name));
       }
     }
   }
 
   /** Writes the file. The directory must exist. */
-  public void write(Directory folder) throws IOException {
+  public void write(Directory dir) throws IOException {
     String text =
         ("# " + WRITER + ". It says whose this folder is; do not edit it.\n")
             + "version=1\n"
@@ -56,7 +62,7 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
             + ("node.id=" + nodeId + "\n")
             + ("directory.id=" + directoryId + "\n")
             + (FORMAT_KEY + "=" + formatVersion + "\n");
-    folder.writeAtomically(FILE, text.getBytes(StandardCharsets.UTF_8));
+    dir.writeAtomically(FILE, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static LogDirIdentity parse(String path, byte[] content) throws IOException {
@@ -67,7 +73,7 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
       throw damaged(path, "its text", "cannot be read: " + e.getMessage());
     }
     String format = properties.getProperty(FORMAT_KEY);
-    if (format == null && !isKafkas(properties, content)) {
+    if (format == null && !isFromKafka(properties, content)) {
       throw damaged(path, FORMAT_KEY, "is missing");
     }
     if (format == null) {
@@ -88,8 +94,11 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
         formatVersion);
   }
 
-  /** Distinguishes Apache Kafka's file, which lacks only the format key, from a damaged file of Tidemark. */
-  private static boolean isKafkas(Properties properties, byte[] content) {
+  /**
+   * Distinguishes Apache Kafka's file, which lacks only the format key, from a damaged file of
+   * Tidemark.
+   */
+  private static boolean isFromKafka(Properties properties, byte[] content) {
     return !new String(content, StandardCharsets.UTF_8).contains(WRITER)
         && properties.containsKey("version")
         && (properties.containsKey("node.id") || properties.containsKey("broker.id"));
@@ -121,9 +130,9 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
     }
   }
 
-  private static LogDirRejectedException damaged(String path, String key, String what) {
+  private static LogDirRejectedException damaged(String path, String key, String problem) {
     return new LogDirRejectedException(
         "%s/%s is damaged (%s %s): restore the file from a backup, or choose another directory."
-            .formatted(path, FILE, key, what));
+            .formatted(path, FILE, key, problem));
   }
 }

@@ -5,7 +5,10 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.replica.PartitionLeader;
 
-/** The background queues of one log directory. Each directory has its own, so that a hung disk delays no other. Syncs and probes are watched for hangs. Owned by the data shard. */
+/**
+ * The background queues of one log directory. Each directory has its own, so that a hung disk
+ * delays no other. Syncs and probes are watched for hangs. Owned by the data shard.
+ */
 public final class LogDirWork implements Background {
   public static final String PROBES = "probe";
 
@@ -15,8 +18,11 @@ public final class LogDirWork implements Background {
   /** The queue that creates and renames partition directories. */
   public static final String NAMES = "names";
 
-  /** The timeout for one sync or probe. Syncing a whole segment to a slow, busy disk takes less, and Linux reports a hung task after the same time. */
-  public static final long MAX_MS = 120_000;
+  /**
+   * The timeout for one sync or probe. Syncing a whole segment to a slow, busy disk takes less, and
+   * Linux reports a hung task after the same time.
+   */
+  public static final long IO_TIMEOUT_MS = 120_000;
 
   private final Background background;
   private final Background shared;
@@ -25,20 +31,23 @@ public final class LogDirWork implements Background {
   private final IoWatchdog probes;
 
   /**
- * Creates the queues.
- *
- * @param first data shard 0
- * @param onHang called on the shard when a sync or probe times out
- */
-  public LogDirWork(Shard shard, Shard first, Directory folder, Runnable onHang) {
-    this.shared = new SharedQueues(first, shard, folder);
+   * Creates the queues.
+   *
+   * @param first data shard 0
+   * @param onHang called on the shard when a sync or probe times out
+   */
+  public LogDirWork(Shard shard, Shard first, Directory dir, Runnable onHang) {
+    this.shared = new SharedQueues(first, shard, dir);
     this.background = shard.background();
-    this.suffix = " " + folder.path();
-    this.syncs = new IoWatchdog(shard.clock(), shard.timers(), MAX_MS, onHang);
-    this.probes = new IoWatchdog(shard.clock(), shard.timers(), MAX_MS, onHang);
+    this.suffix = " " + dir.path();
+    this.syncs = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
+    this.probes = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
   }
 
-  /** Runs {@code action} on the shard after all tasks that are currently in the queue have completed. */
+  /**
+   * Runs {@code action} on the shard after all tasks that are currently in the queue have
+   * completed.
+   */
   public void afterQueued(String queue, Runnable action) {
     run(queue, () -> queue, (done, none) -> action.run());
   }
@@ -59,10 +68,10 @@ public final class LogDirWork implements Background {
     }
   }
 
-  private static <T> Completion<T> watched(IoWatchdog watch, Completion<T> completion) {
-    watch.begun();
+  private static <T> Completion<T> watched(IoWatchdog watchdog, Completion<T> completion) {
+    watchdog.onQueued();
     return (result, failure) -> {
-      watch.ended();
+      watchdog.onCompleted();
       completion.onDone(result, failure);
     };
   }

@@ -21,9 +21,9 @@ public final class LogDirectories {
   private LogDirectories() {}
 
   /** Whether none of the directories is formatted. Throws {@link LogDirRejectedException}. */
-  public static boolean areUnformatted(List<Directory> folders) throws IOException {
-    for (Directory folder : folders) {
-      if (LogDirIdentity.read(folder).isPresent()) {
+  public static boolean areUnformatted(List<Directory> dirs) throws IOException {
+    for (Directory dir : dirs) {
+      if (LogDirIdentity.read(dir).isPresent()) {
         return false;
       }
     }
@@ -34,21 +34,27 @@ public final class LogDirectories {
     return RandomIds.next(randomness).toString();
   }
 
-  /** Formats empty directories for a node, and bootstraps the metadata log in the first. Directories that already belong to the node are kept, so that an interrupted format can be run again. Throws {@link LogDirRejectedException}. */
+  /**
+   * Formats empty directories for a node, and bootstraps the metadata log in the first. Directories
+   * that already belong to the node are kept, so that an interrupted format can be run again.
+   * Throws {@link LogDirRejectedException}.
+   */
   public static List<LogDirIdentity> format(
-      List<Directory> folders,
+      List<Directory> dirs,
       String clusterId,
       int nodeId,
       InitialVoters voters,
       Randomness randomness,
       Clock clock)
       throws IOException {
-    return format(folders, clusterId, nodeId, voters, List.of(), randomness, clock);
+    return format(dirs, clusterId, nodeId, voters, List.of(), randomness, clock);
   }
 
-  /** Formats the directories, with additional bootstrap records for a new cluster's metadata log. */
+  /**
+   * Formats the directories, with additional bootstrap records for a new cluster's metadata log.
+   */
   public static List<LogDirIdentity> format(
-      List<Directory> folders,
+      List<Directory> dirs,
       String clusterId,
       int nodeId,
       InitialVoters voters,
@@ -57,101 +63,104 @@ public final class LogDirectories {
       Clock clock)
       throws IOException {
     List<Optional<LogDirIdentity>> found = new ArrayList<>();
-    for (Directory folder : folders) {
-      folder.create();
-      Optional<LogDirIdentity> identity = LogDirIdentity.read(folder);
+    for (Directory dir : dirs) {
+      dir.create();
+      Optional<LogDirIdentity> identity = LogDirIdentity.read(dir);
       if (identity.isPresent()) {
-        refuseForeign(folder, identity.get(), clusterId, nodeId);
+        requireOwnedBy(dir, identity.get(), clusterId, nodeId);
       } else {
-        LogDirIdentity.refuseContent(folder);
+        LogDirIdentity.requireEmpty(dir);
       }
       found.add(identity);
     }
-    Uuid metadataFolder = metadataFolderId(voters, nodeId, randomness);
-    refuseOtherDirectory(folders.get(0), found.get(0), voters, metadataFolder);
+    Uuid metadataDirId = chooseMetadataDirId(voters, nodeId, randomness);
+    requireListedDirectoryId(dirs.get(0), found.get(0), voters, metadataDirId);
     List<LogDirIdentity> identities = new ArrayList<>();
-    for (int i = 0; i < folders.size(); i++) {
+    for (int i = 0; i < dirs.size(); i++) {
       LogDirIdentity identity = found.get(i).orElse(null);
       if (identity == null) {
-        Uuid directoryId = i == 0 ? metadataFolder : RandomIds.next(randomness);
+        Uuid directoryId = i == 0 ? metadataDirId : RandomIds.next(randomness);
         identity =
             new LogDirIdentity(clusterId, nodeId, directoryId, LogDirIdentity.CURRENT_FORMAT);
-        identity.write(folders.get(i));
+        identity.write(dirs.get(i));
       }
       identities.add(identity);
     }
     boolean canFetch = voters instanceof InitialVoters.Unknown;
-    requireMetadataLog(folders, canFetch);
-    BootstrapRecords.write(folders.get(0), records, clock.wallMs());
-    writeMetadata(folders.get(0), nodeId, identities.get(0).directoryId(), voters, clock);
-    requireMetadataLog(folders, canFetch);
+    requireMetadataLog(dirs, canFetch);
+    BootstrapRecords.write(dirs.get(0), records, clock.wallMs());
+    writeMetadata(dirs.get(0), nodeId, identities.get(0).directoryId(), voters, clock);
+    requireMetadataLog(dirs, canFetch);
     return identities;
   }
 
-  private static Uuid metadataFolderId(InitialVoters voters, int nodeId, Randomness randomness) {
+  private static Uuid chooseMetadataDirId(InitialVoters voters, int nodeId, Randomness randomness) {
     Uuid listed = voters instanceof InitialVoters.Listed list ? list.directoryId(nodeId) : null;
     return listed == null ? RandomIds.next(randomness) : listed;
   }
 
-  private static void refuseOtherDirectory(
-      Directory folder, Optional<LogDirIdentity> found, InitialVoters voters, Uuid directoryId) {
+  private static void requireListedDirectoryId(
+      Directory dir, Optional<LogDirIdentity> found, InitialVoters voters, Uuid directoryId) {
     if (voters instanceof InitialVoters.Listed
         && found.isPresent()
         && !found.get().directoryId().equals(directoryId)) {
       throw new LogDirRejectedException(
           "%s is formatted with the directory id %s, not with %s. Nothing was changed; use that id, or choose another directory."
-              .formatted(folder.path(), found.get().directoryId(), directoryId));
+              .formatted(dir.path(), found.get().directoryId(), directoryId));
     }
   }
 
   private static void writeMetadata(
-      Directory folder, int nodeId, Uuid directoryId, InitialVoters voters, Clock clock)
+      Directory dir, int nodeId, Uuid directoryId, InitialVoters voters, Clock clock)
       throws IOException {
-    if (voters instanceof InitialVoters.Alone alone) {
-      try (SingleVoterLog log = new SingleVoterLog(folder, nodeId, directoryId, clock)) {
+    if (voters instanceof InitialVoters.Standalone standalone) {
+      try (SingleVoterLog log = new SingleVoterLog(dir, nodeId, directoryId, clock)) {
         MetadataBootstrap.writeIfMissing(
             log,
-            MetadataBootstrap.records(alone.properties(), BootstrapRecords.read(folder)),
+            MetadataBootstrap.records(standalone.properties(), BootstrapRecords.read(dir)),
             batch -> {});
       }
-    } else if (voters instanceof InitialVoters.Itself itself) {
-      QuorumVoter self = new QuorumVoter(nodeId, directoryId, itself.address());
-      writeVoters(folder, List.of(self), itself.listenerName(), clock);
+    } else if (voters instanceof InitialVoters.SelfOnly selfOnly) {
+      QuorumVoter self = new QuorumVoter(nodeId, directoryId, selfOnly.address());
+      writeVoters(dir, List.of(self), selfOnly.listenerName(), clock);
     } else if (voters instanceof InitialVoters.Listed list) {
-      writeVoters(folder, list.voters(), list.listenerName(), clock);
+      writeVoters(dir, list.voters(), list.listenerName(), clock);
     }
   }
 
   /** An existing metadata log takes precedence over the initial voters. */
   private static void writeVoters(
-      Directory folder, List<QuorumVoter> voters, String listenerName, Clock clock)
+      Directory dir, List<QuorumVoter> voters, String listenerName, Clock clock)
       throws IOException {
-    if (!holdsMetadata(folder, SingleVoterLog.LOG_ID.folderName())) {
-      QuorumBootstrap.write(folder, voters, listenerName, clock.wallMs());
+    if (!hasMetadataLog(dir, SingleVoterLog.LOG_ID.dirName())) {
+      QuorumBootstrap.write(dir, voters, listenerName, clock.wallMs());
     }
   }
 
-  /** Reads the identities of a node's log directories, in order. Throws {@link LogDirRejectedException} if one is unformatted or belongs to another node or cluster. */
-  public static List<LogDirIdentity> load(List<Directory> folders, int nodeId) throws IOException {
+  /**
+   * Reads the identities of a node's log directories, in order. Throws {@link
+   * LogDirRejectedException} if one is unformatted or belongs to another node or cluster.
+   */
+  public static List<LogDirIdentity> load(List<Directory> dirs, int nodeId) throws IOException {
     List<LogDirIdentity> identities = new ArrayList<>();
-    for (Directory folder : folders) {
-      LogDirIdentity identity = LogDirIdentity.read(folder).orElse(null);
+    for (Directory dir : dirs) {
+      LogDirIdentity identity = LogDirIdentity.read(dir).orElse(null);
       if (identity == null) {
         throw new LogDirRejectedException(
-            holdsPartitions(folder)
+            hasPartitions(dir)
                 ? "%s contains partitions, but %s is missing: restore that file from a backup."
-                    .formatted(folder.path(), LogDirIdentity.FILE)
+                    .formatted(dir.path(), LogDirIdentity.FILE)
                 : "%s is not formatted: run 'tidemark format' with the same configuration first%s."
-                    .formatted(folder.path(), mountHint(folders, folder)));
+                    .formatted(dir.path(), mountHint(dirs, dir)));
       }
       String clusterId =
           identities.isEmpty() ? identity.clusterId() : identities.get(0).clusterId();
-      refuseForeign(folder, identity, clusterId, nodeId);
+      requireOwnedBy(dir, identity, clusterId, nodeId);
       for (LogDirIdentity other : identities) {
         if (other.directoryId().equals(identity.directoryId())) {
           throw new LogDirRejectedException(
               "%s has the same directory id as another entry of log.dirs: it is a copy; remove it from log.dirs."
-                  .formatted(folder.path()));
+                  .formatted(dir.path()));
         }
       }
       identities.add(identity);
@@ -161,13 +170,13 @@ public final class LogDirectories {
 
   /** Whether no broker has used the directory since it was formatted. */
   public static boolean isUnused(Directory directory) throws IOException {
-    return !directory.exists(LogDirCheckpoint.FILE) && !holdsPartitions(directory);
+    return !directory.exists(LogDirCheckpoint.FILE) && !hasPartitions(directory);
   }
 
-  private static boolean holdsPartitions(Directory folder) {
+  private static boolean hasPartitions(Directory dir) {
     try {
-      for (String name : folder.list()) {
-        if (name.matches(".+-\\d+") && folder.isDirectory(name)) {
+      for (String name : dir.list()) {
+        if (name.matches(".+-\\d+") && dir.isDirectory(name)) {
           return true;
         }
       }
@@ -178,9 +187,9 @@ public final class LogDirectories {
   }
 
   /** An empty directory next to formatted ones is probably an unmounted disk. */
-  private static String mountHint(List<Directory> folders, Directory empty) throws IOException {
-    for (Directory folder : folders) {
-      if (!folder.path().equals(empty.path()) && folder.exists(LogDirIdentity.FILE)) {
+  private static String mountHint(List<Directory> dirs, Directory empty) throws IOException {
+    for (Directory dir : dirs) {
+      if (!dir.path().equals(empty.path()) && dir.exists(LogDirIdentity.FILE)) {
         return "; but if it had data, its disk is not mounted: mount it instead";
       }
     }
@@ -188,56 +197,57 @@ public final class LogDirectories {
   }
 
   /**
- * Throws {@link LogDirRejectedException} if the metadata log belongs to another node or cluster, is not in the first directory, or is missing although there are partitions. The node would otherwise start as an empty cluster and treat its own data as stray.
- *
- * @param canFetch whether the node can fetch a missing metadata log from the quorum
- */
-  public static void requireMetadataLog(List<Directory> folders, boolean canFetch)
-      throws IOException {
-    String log = SingleVoterLog.LOG_ID.folderName();
-    if (holdsMetadata(folders.get(0), log)) {
-      LogDirIdentity identity = LogDirIdentity.read(folders.get(0)).orElseThrow();
-      MetadataOwner.require(folders.get(0), folders.get(0).directory(log), identity);
+   * Throws {@link LogDirRejectedException} if the metadata log belongs to another node or cluster,
+   * is not in the first directory, or is missing although there are partitions. The node would
+   * otherwise start as an empty cluster and treat its own data as stray.
+   *
+   * @param canFetch whether the node can fetch a missing metadata log from the quorum
+   */
+  public static void requireMetadataLog(List<Directory> dirs, boolean canFetch) throws IOException {
+    String log = SingleVoterLog.LOG_ID.dirName();
+    if (hasMetadataLog(dirs.get(0), log)) {
+      LogDirIdentity identity = LogDirIdentity.read(dirs.get(0)).orElseThrow();
+      MetadataOwner.require(dirs.get(0), dirs.get(0).directory(log), identity);
       return;
     }
-    for (Directory folder : folders) {
-      if (holdsMetadata(folder, log)) {
+    for (Directory dir : dirs) {
+      if (hasMetadataLog(dir, log)) {
         throw new LogDirRejectedException(
             "The metadata log is in %s, but log.dirs starts with %s, and metadata.log.dir has no effect: put %s first in log.dirs."
-                .formatted(folder.path(), folders.get(0).path(), folder.path()));
+                .formatted(dir.path(), dirs.get(0).path(), dir.path()));
       }
     }
     if (canFetch) {
       return;
     }
-    for (Directory folder : folders) {
-      for (String name : folder.list()) {
-        if (name.matches(".+-\\d+") && !name.equals(log) && folder.isDirectory(name)) {
+    for (Directory dir : dirs) {
+      for (String name : dir.list()) {
+        if (name.matches(".+-\\d+") && !name.equals(log) && dir.isDirectory(name)) {
           throw new LogDirRejectedException(
               "%s/%s is missing or empty, though %s contains %s. The topics are unknown without the metadata log; restore it from a backup, or start with empty directories."
-                  .formatted(folders.get(0).path(), log, folder.path(), name));
+                  .formatted(dirs.get(0).path(), log, dir.path(), name));
         }
       }
     }
   }
 
-  private static boolean holdsMetadata(Directory folder, String log) throws IOException {
-    return folder.exists(log)
-        && folder.directory(log).list().stream()
+  private static boolean hasMetadataLog(Directory dir, String log) throws IOException {
+    return dir.exists(log)
+        && dir.directory(log).list().stream()
             .anyMatch(name -> name.endsWith(".log") || name.endsWith(".checkpoint"));
   }
 
-  private static void refuseForeign(
-      Directory folder, LogDirIdentity identity, String clusterId, int nodeId) {
+  private static void requireOwnedBy(
+      Directory dir, LogDirIdentity identity, String clusterId, int nodeId) {
     if (!identity.clusterId().equals(clusterId)) {
       throw new LogDirRejectedException(
           "%s belongs to cluster %s, not to %s. Nothing was changed; choose another directory."
-              .formatted(folder.path(), identity.clusterId(), clusterId));
+              .formatted(dir.path(), identity.clusterId(), clusterId));
     }
     if (identity.nodeId() != nodeId) {
       throw new LogDirRejectedException(
           "%s belongs to node %d, but node.id is %d. Nothing was changed; set node.id=%d or choose another directory."
-              .formatted(folder.path(), identity.nodeId(), nodeId, identity.nodeId()));
+              .formatted(dir.path(), identity.nodeId(), nodeId, identity.nodeId()));
     }
   }
 }

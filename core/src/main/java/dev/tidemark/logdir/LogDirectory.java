@@ -3,9 +3,9 @@ package dev.tidemark.logdir;
 import static dev.tidemark.logdir.PartitionDirectoryNames.suffixed;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.OffsetCheckpoint;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One entry of {@code log.dirs}: its partitions, and the checkpoint that was read at startup. All data shards share it, and each changes only the entries of its own partitions. Methods that throw {@link IOException} block. */
+/**
+ * One entry of {@code log.dirs}: its partitions, and the checkpoint that was read at startup. All
+ * data shards share it, and each changes only the entries of its own partitions. Methods that throw
+ * {@link IOException} block.
+ */
 public final class LogDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
@@ -32,71 +36,74 @@ public final class LogDirectory {
   private static final String STRAY_SUFFIX = "-stray";
   private static final String DAMAGED_SUFFIX = "-damaged";
   private static final String FUTURE_SUFFIX = "-future";
-  private static final int MAX_NAMES_TOLD = 10;
+  private static final int MAX_NAMES_LOGGED = 10;
 
   private final Directory directory;
   private final CheckpointFiles checkpoint;
   private final Uuid directoryId;
-  private final Set<String> partitionFolders;
-  private final Set<String> copies;
-  private final boolean cleanStop;
-  private final LogDirCheckpoint known;
+  private final Set<String> partitionDirs;
+  private final Set<String> futureLogs;
+  private final boolean cleanShutdown;
+  private final LogDirCheckpoint checkpointed;
   private final boolean sameBoot;
 
-  /** The stray and damaged directories found at startup. {@code restored} lists those that were given back to their partitions. */
+  /**
+   * The stray and damaged directories found at startup. {@code restored} lists those that were
+   * given back to their partitions.
+   */
   private final Set<String> strays = new TreeSet<>();
 
-  private final Set<String> takenBack = ConcurrentHashMap.newKeySet();
-  private List<String> lostTailFolders = List.of();
+  private final Set<String> restored = ConcurrentHashMap.newKeySet();
+  private List<String> lostTailDirs = List.of();
   private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
   private boolean isNew;
 
   private LogDirectory(
       Directory directory,
       Uuid directoryId,
-      Set<String> partitionFolders,
-      Set<String> copies,
-      boolean cleanStop,
-      LogDirCheckpoint known,
+      Set<String> partitionDirs,
+      Set<String> futureLogs,
+      boolean cleanShutdown,
+      LogDirCheckpoint checkpointed,
       String bootId) {
     this.directory = directory;
     this.checkpoint = new CheckpointFiles(directory, bootId);
     this.directoryId = directoryId;
-    this.partitionFolders = partitionFolders;
-    this.copies = copies;
-    this.cleanStop = cleanStop;
-    this.known = known.concurrentCopy();
-    this.sameBoot = !bootId.isEmpty() && bootId.equals(known.bootId());
+    this.partitionDirs = partitionDirs;
+    this.futureLogs = futureLogs;
+    this.cleanShutdown = cleanShutdown;
+    this.checkpointed = checkpointed.concurrentCopy();
+    this.sameBoot = !bootId.isEmpty() && bootId.equals(checkpointed.bootId());
   }
 
   /**
- * Loads a log directory, and deletes the clean shutdown marker before any log is written.
- *
- * @param bootId the kernel's boot id; empty if unknown
- */
+   * Loads a log directory, and deletes the clean shutdown marker before any log is written.
+   *
+   * @param bootId the kernel's boot id; empty if unknown
+   */
   public static LogDirectory load(Directory directory, Uuid directoryId, String bootId)
       throws IOException {
-    LogDirCheckpoint known = readOrNothing(directory);
-    Set<String> partitionFolders = ConcurrentHashMap.newKeySet();
-    Set<String> copies = ConcurrentHashMap.newKeySet();
+    LogDirCheckpoint checkpointed = readOrEmpty(directory);
+    Set<String> partitionDirs = ConcurrentHashMap.newKeySet();
+    Set<String> futureLogs = ConcurrentHashMap.newKeySet();
     Set<String> strays = new TreeSet<>();
     List<String> deleted = new ArrayList<>();
     List<String> lostTails = new ArrayList<>();
     for (String name : directory.list()) {
-      if (!PartitionDirectoryNames.isOurs(name)) {
+      if (!PartitionDirectoryNames.isPartitionDir(name)) {
         if (name.indexOf('-') > 0 && directory.isDirectory(name)) {
           LOG.warn("{}/{} is not a partition directory; it is left alone", directory.path(), name);
         }
       } else if (name.endsWith(DELETED_SUFFIX)) {
         deleted.add(name);
       } else if (name.endsWith(FUTURE_SUFFIX)) {
-        copies.add(name);
+        futureLogs.add(name);
       } else if (name.endsWith(STRAY_SUFFIX) || name.endsWith(DAMAGED_SUFFIX)) {
         strays.add(name);
       } else if (name.endsWith(LostTailDirectory.SUFFIX)) {
         lostTails.add(name);
-      } else if (known.hasFolder(name) || directory.isDirectory(name)) {
-        partitionFolders.add(name);
+      } else if (checkpointed.hasPartitionDir(name) || directory.isDirectory(name)) {
+        partitionDirs.add(name);
       }
     }
     finishDeletions(directory, deleted);
@@ -104,20 +111,21 @@ public final class LogDirectory {
       LostTailDirectory.deleteRest(directory, name);
     }
     boolean clean = directory.exists(BrokerEpochFiles.CLEAN_MARKER);
-    LogDirectory folder =
-        new LogDirectory(directory, directoryId, partitionFolders, copies, clean, known, bootId);
-    folder.strays.addAll(strays);
-    folder.lostTailFolders = lostTails;
-    folder.isNew = !clean && !directory.exists(LogDirCheckpoint.FILE);
+    LogDirectory logDir =
+        new LogDirectory(
+            directory, directoryId, partitionDirs, futureLogs, clean, checkpointed, bootId);
+    logDir.strays.addAll(strays);
+    logDir.lostTailDirs = lostTails;
+    logDir.isNew = !clean && !directory.exists(LogDirCheckpoint.FILE);
     // Without a checkpoint nothing would show that a log is missing or shortened.
-    if (clean || !known.bootId().isEmpty()) {
-      folder.storedEpoch = BrokerEpochFiles.read(directory);
+    if (clean || !checkpointed.bootId().isEmpty()) {
+      logDir.storedEpoch = BrokerEpochFiles.read(directory);
     }
     if (clean) {
       directory.delete(BrokerEpochFiles.CLEAN_MARKER);
       directory.sync();
     }
-    return folder;
+    return logDir;
   }
 
   /** Logs first, since the deletion may take long and cannot be undone. */
@@ -129,19 +137,21 @@ public final class LogDirectory {
         "Deleting in {} the remaining files of {} deleted partitions: {}",
         directory.path(),
         names.size(),
-        String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES_TOLD)))
-            + (names.size() > MAX_NAMES_TOLD ? ", …" : ""));
+        String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES_LOGGED)))
+            + (names.size() > MAX_NAMES_LOGGED ? ", …" : ""));
     for (String name : names) {
       directory.delete(name);
     }
   }
 
   /** Without a checkpoint, every log is recovered from its start and nothing counts as synced. */
-  private static LogDirCheckpoint readOrNothing(Directory directory) {
+  private static LogDirCheckpoint readOrEmpty(Directory directory) {
     try {
       return LogDirCheckpoint.read(directory);
     } catch (IOException e) {
-      LOG.warn("{}; the partitions of this log directory are recovered from their start", e.getMessage());
+      LOG.warn(
+          "{}; the partitions of this log directory are recovered from their start",
+          e.getMessage());
       return new LogDirCheckpoint("");
     }
   }
@@ -169,70 +179,76 @@ public final class LogDirectory {
     return storedEpoch;
   }
 
-  public boolean cleanStop() {
-    return cleanStop;
+  public boolean cleanShutdown() {
+    return cleanShutdown;
   }
 
-  /** Whether the checkpoint was written since the machine last booted. All later writes then still exist, at least in the page cache, because killing a process loses none. */
+  /**
+   * Whether the checkpoint was written since the machine last booted. All later writes then still
+   * exist, at least in the page cache, because killing a process loses none.
+   */
   public boolean isSameBoot() {
     return sameBoot;
   }
 
   /** Whether the checkpoint has this partition with this topic id. Does no I/O. */
-  public boolean isKnownAs(LogId id) {
-    return known.of(id) != null;
+  public boolean isCheckpointed(LogId id) {
+    return checkpointed.of(id) != null;
   }
 
   /** A partition's checkpoint entry, as read at startup or passed to {@link #remember}; or null. */
-  public LogDirCheckpoint.@Nullable Entry known(LogId id) {
-    return known.of(id);
+  public LogDirCheckpoint.@Nullable Entry checkpointEntry(LogId id) {
+    return checkpointed.of(id);
   }
 
   /** A partition's checkpointed high watermark, or 0. */
-  public long knownHighWatermark(LogId id) {
-    LogDirCheckpoint.Entry entry = known.of(id);
+  public long checkpointedHighWatermark(LogId id) {
+    LogDirCheckpoint.Entry entry = checkpointed.of(id);
     return entry == null ? 0 : entry.highWatermark();
   }
 
   /** Drops the checkpoint entries in memory that are no longer needed. */
-  public void forgetKnown(Predicate<LogId> needed) {
-    known.keepOnly(needed);
+  public void retainCheckpointEntries(Predicate<LogId> needed) {
+    checkpointed.keepOnly(needed);
   }
 
   public boolean holds(LogId id) {
-    return partitionFolders.contains(id.folderName());
+    return partitionDirs.contains(id.dirName());
   }
 
   /** Whether an interrupted move of the partition to this directory has left a future log. */
-  boolean hasCopyOf(LogId id) {
-    return !copies.isEmpty() && copies.contains(futureName(id));
+  boolean hasFutureLog(LogId id) {
+    return !futureLogs.isEmpty() && futureLogs.contains(futureName(id));
   }
 
   /** The future logs that interrupted moves have left, by name. */
-  public List<String> copies() {
-    return copies.stream().sorted().toList();
+  public List<String> futureLogs() {
+    return futureLogs.stream().sorted().toList();
   }
 
   /** Forgets a future log that is about to be deleted; false if there is none of that name. */
-  public boolean takeCopy(String name) {
-    return copies.remove(name);
+  public boolean takeFutureLog(String name) {
+    return futureLogs.remove(name);
   }
 
   int size() {
-    return partitionFolders.size();
+    return partitionDirs.size();
   }
 
-  List<String> partitionFolders() {
-    return partitionFolders.stream().sorted().toList();
+  List<String> partitionDirs() {
+    return partitionDirs.stream().sorted().toList();
   }
 
-  /** Throws if the directory of a checkpointed partition is missing, and no power loss can explain that. */
-  public void requireNotMissing(LogId id) throws CorruptLog {
-    LogDirCheckpoint.Entry entry = known.of(id);
-    if (!holds(id) && entry != null && (cleanStop || sameBoot || entry.recoveryPoint() > 0)) {
-      throw new CorruptLog(
+  /**
+   * Throws if the directory of a checkpointed partition is missing, and no power loss can explain
+   * that.
+   */
+  public void requireNotMissing(LogId id) throws CorruptLogException {
+    LogDirCheckpoint.Entry entry = checkpointed.of(id);
+    if (!holds(id) && entry != null && (cleanShutdown || sameBoot || entry.recoveryPoint() > 0)) {
+      throw new CorruptLogException(
           "%s/%s is missing, though it was there before. Unless it is copied again from a leader on another broker, restore it from a backup and restart"
-              .formatted(directory.path(), id.folderName()));
+              .formatted(directory.path(), id.dirName()));
     }
   }
 
@@ -248,86 +264,103 @@ public final class LogDirectory {
   /** Throws if a new partition's directory must not be created here. */
   public void requireCreatable(LogId id) throws IOException {
     requireFormatted();
-    String other = spelledOtherwise(id.folderName());
+    String other = caseVariantOf(id.dirName());
     if (other != null) {
       throw new IOException(
           "%s collides with %s/%s, because that disk ignores case. Delete the topic %s and choose a name that differs in more than case"
-              .formatted(id.folderName(), directory.path(), other, id.topic()));
+              .formatted(id.dirName(), directory.path(), other, id.topic()));
     }
   }
 
-  /** The existing entry that differs from {@code name} only in case, on a disk that ignores case; or null. */
-  private @Nullable String spelledOtherwise(String name) throws IOException {
+  /**
+   * The existing entry that differs from {@code name} only in case, on a disk that ignores case; or
+   * null.
+   */
+  private @Nullable String caseVariantOf(String name) throws IOException {
     List<String> names = directory.exists(name) ? directory.list() : List.of();
     return names.contains(name)
         ? null
         : names.stream().filter(name::equalsIgnoreCase).findFirst().orElse(null);
   }
 
-  /** Whether the directory with the partition's name belongs to that partition. If its topic id cannot be read, the exact name decides. */
+  /**
+   * Whether the directory with the partition's name belongs to that partition. If its topic id
+   * cannot be read, the exact name decides.
+   */
   boolean confirmOwner(LogId id) throws IOException {
-    String name = id.folderName();
+    String name = id.dirName();
     Uuid found = topicIdIn(name);
     if (id.topicId().equals(found)) {
       return true;
     }
-    if (spelledOtherwise(name) != null) {
-      partitionFolders.remove(name);
+    if (caseVariantOf(name) != null) {
+      partitionDirs.remove(name);
     } else if (found == null) {
       return true;
     }
-    LOG.warn("{}/{} belongs to another topic than {}; it is not deleted or renamed", directory.path(), name, id);
+    LOG.warn(
+        "{}/{} belongs to another topic than {}; it is not deleted or renamed",
+        directory.path(),
+        name,
+        id);
     return false;
   }
 
   /** The clean shutdown marker does not cover a directory that was stray at that time. */
   boolean wasClosedCleanly(LogId id) {
-    return cleanStop && !takenBack.contains(id.folderName());
+    return cleanShutdown && !restored.contains(id.dirName());
   }
 
-  /** Whether no power loss occurred between the last use of a partition's directory and this startup. */
+  /**
+   * Whether no power loss occurred between the last use of a partition's directory and this
+   * startup.
+   */
   boolean hasAllWritesOf(LogId id) {
-    return (cleanStop || sameBoot) && !takenBack.contains(id.folderName());
+    return (cleanShutdown || sameBoot) && !restored.contains(id.dirName());
   }
 
   /** The options for reopening a partition after a disk failure; see {@link #remember}. */
-  public LogOpening reopening(LogId id) {
-    LogDirCheckpoint.Entry entry = known.of(id);
+  public LogOpenOptions reopenOptions(LogId id) {
+    LogDirCheckpoint.Entry entry = checkpointed.of(id);
     return entry == null
-        ? LogOpening.afterFailure(0, 0)
-        : LogOpening.afterFailure(entry.recoveryPoint(), entry.logStartOffset());
+        ? LogOpenOptions.afterFailure(0, 0)
+        : LogOpenOptions.afterFailure(entry.recoveryPoint(), entry.logStartOffset());
   }
 
   /** Keeps the state of a partition that is taken offline. */
   public void remember(LogDirCheckpoint.Entry entry) {
-    known.put(entry);
+    checkpointed.put(entry);
   }
 
   /** The topic id in a partition directory's partition.metadata, or null if it cannot be read. */
-  @Nullable Uuid topicIdIn(String partitionFolder) {
-    return FoundTopicId.read(directory.directory(partitionFolder));
+  @Nullable Uuid topicIdIn(String partitionDir) {
+    return PartitionMetadataFile.read(directory.directory(partitionDir));
   }
 
   public void added(LogId id) {
-    partitionFolders.add(id.folderName());
+    partitionDirs.add(id.dirName());
   }
 
   /** The directory name of a partition's future log. */
   public static String futureName(LogId id) {
-    return suffixed(id.folderName(), id.topicId(), FUTURE_SUFFIX);
+    return suffixed(id.dirName(), id.topicId(), FUTURE_SUFFIX);
   }
 
   public void removed(LogId id) {
-    partitionFolders.remove(id.folderName());
-    known.remove(id);
+    partitionDirs.remove(id.dirName());
+    checkpointed.remove(id);
   }
 
-  /** Renames the directory of a partition that has moved to another log directory, and returns the new name. The rename is synced, or a power loss could bring back the stale log. Blocks; may be retried after a failure. */
-  public static String leave(Directory directory, LogId id) throws IOException {
-    String name = suffixed(id.folderName(), id.topicId(), DELETED_SUFFIX);
-    if (id.topicId().equals(FoundTopicId.read(directory.directory(id.folderName())))) {
+  /**
+   * Renames the directory of a partition that has moved to another log directory, and returns the
+   * new name. The rename is synced, or a power loss could bring back the stale log. Blocks; may be
+   * retried after a failure.
+   */
+  public static String renameAfterMove(Directory directory, LogId id) throws IOException {
+    String name = suffixed(id.dirName(), id.topicId(), DELETED_SUFFIX);
+    if (id.topicId().equals(PartitionMetadataFile.read(directory.directory(id.dirName())))) {
       directory.delete(name); // left by an earlier move, and not yet removed
-      directory.rename(id.folderName(), name);
+      directory.rename(id.dirName(), name);
     }
     directory.sync();
     return name;
@@ -335,26 +368,33 @@ public final class LogDirectory {
 
   /** Renames a deleted partition's directory to free its name, and returns the new name. */
   String renameForDeletion(LogId id) throws IOException {
-    return renameForDeletion(id.folderName(), id.topicId());
+    return renameForDeletion(id.dirName(), id.topicId());
   }
 
-  /** Renames the directory of a partition that was reassigned to other brokers. Its lost tails are kept. */
-  String renameForLeaving(LogId id) throws IOException {
-    boolean keeps = directory.directory(id.folderName()).exists(TailCopy.LIST);
-    return rename(id.folderName(), id.topicId(), keeps ? LostTailDirectory.SUFFIX : DELETED_SUFFIX);
+  /**
+   * Renames the directory of a partition that was reassigned to other brokers. Its lost tails are
+   * kept.
+   */
+  String renameAfterReassignment(LogId id) throws IOException {
+    boolean hasLostTails = directory.directory(id.dirName()).exists(TailCopy.LIST);
+    return rename(
+        id.dirName(), id.topicId(), hasLostTails ? LostTailDirectory.SUFFIX : DELETED_SUFFIX);
   }
 
   /** The directories found at startup that contain only the lost tails of reassigned partitions. */
-  List<String> lostTailFolders() {
-    return lostTailFolders;
+  List<String> lostTailDirs() {
+    return lostTailDirs;
   }
 
   /** Drops the checkpoint entry of a partition that leaves, and may be assigned here again. */
   public void forget(LogId id) {
-    known.remove(id);
+    checkpointed.remove(id);
   }
 
-  /** Like {@link #forget}, but also updates the checkpoint file. Blocks; call only before any log is opened. */
+  /**
+   * Like {@link #forget}, but also updates the checkpoint file. Blocks; call only before any log is
+   * opened.
+   */
   void forgetAtStartup(LogId id) {
     forget(id);
     try {
@@ -383,10 +423,14 @@ public final class LogDirectory {
     return rename(name, found == null ? Uuid.ZERO_UUID : found, STRAY_SUFFIX);
   }
 
-  /** Renames a damaged replica's directory, so that the replica can be recreated. The files remain until an operator deletes them. Remove the checkpoint entry only afterwards: without it, the damage could look like an interrupted write. */
+  /**
+   * Renames a damaged replica's directory, so that the replica can be recreated. The files remain
+   * until an operator deletes them. Remove the checkpoint entry only afterwards: without it, the
+   * damage could look like an interrupted write.
+   */
   public void setAsideDamaged(LogId id) throws IOException {
     if (holds(id) && confirmOwner(id)) {
-      String renamed = rename(id.folderName(), id.topicId(), DAMAGED_SUFFIX);
+      String renamed = rename(id.dirName(), id.topicId(), DAMAGED_SUFFIX);
       LOG.warn(
           "The damaged files of {} were moved to {}/{}, and stay until you delete them",
           id,
@@ -398,14 +442,14 @@ public final class LogDirectory {
 
   /** Frees the name that a new replica needs. Throws if the directory is that replica's own. */
   public void setAsideLeftover(LogId id) throws IOException {
-    if (id.topicId().equals(topicIdIn(id.folderName()))) {
+    if (id.topicId().equals(topicIdIn(id.dirName()))) {
       throw new IOException("its directory already exists, and is about to be opened");
     }
     LOG.warn(
         "{}/{} does not have the id of the new topic; it was renamed to {}, and stays until you delete it",
         directory.path(),
-        id.folderName(),
-        setAside(id.folderName()));
+        id.dirName(),
+        setAside(id.dirName()));
   }
 
   boolean hasStrays() {
@@ -413,42 +457,43 @@ public final class LogDirectory {
   }
 
   /** Renames a partition's stray directory back. Returns false if there is none. */
-  boolean takeBack(LogId id) throws IOException {
-    String stray = suffixed(id.folderName(), id.topicId(), STRAY_SUFFIX);
+  boolean restoreStray(LogId id) throws IOException {
+    String stray = suffixed(id.dirName(), id.topicId(), STRAY_SUFFIX);
     if (!strays.remove(stray)) {
       return false;
     }
-    directory.rename(stray, id.folderName());
-    partitionFolders.add(id.folderName());
-    takenBack.add(id.folderName());
+    directory.rename(stray, id.dirName());
+    partitionDirs.add(id.dirName());
+    restored.add(id.dirName());
     return true;
   }
 
   private String rename(String name, Uuid topicId, String suffix) throws IOException {
     String renamed = suffixed(name, topicId, suffix);
     for (int i = 2; directory.exists(renamed); i++) {
-      renamed = suffixed(name, topicId, "." + i + suffix); // an earlier directory already has that name
+      renamed =
+          suffixed(name, topicId, "." + i + suffix); // an earlier directory already has that name
     }
     if (!suffix.equals(DELETED_SUFFIX)) {
       PartitionDirectoryNames.saveTopic(directory, name, renamed);
     }
     directory.rename(name, renamed);
-    partitionFolders.remove(name);
+    partitionDirs.remove(name);
     return renamed;
   }
 
   /** Writes Tidemark's checkpoint file, and Kafka's three for its tools. Blocks. */
-  static void writeDown(Directory directory, LogDirCheckpoint now) throws IOException {
+  static void writeCheckpoint(Directory directory, LogDirCheckpoint current) throws IOException {
     Map<TopicPartition, Long> recoveryPoints = new LinkedHashMap<>();
     Map<TopicPartition, Long> logStartOffsets = new LinkedHashMap<>();
     Map<TopicPartition, Long> highWatermarks = new LinkedHashMap<>();
-    for (LogDirCheckpoint.Entry entry : now.all()) {
+    for (LogDirCheckpoint.Entry entry : current.all()) {
       TopicPartition key = new TopicPartition(entry.id().topic(), entry.id().partition());
       recoveryPoints.put(key, entry.recoveryPoint());
       logStartOffsets.put(key, entry.logStartOffset());
       highWatermarks.put(key, entry.highWatermark());
     }
-    now.write(directory);
+    current.write(directory);
     OffsetCheckpoint.write(directory, OffsetCheckpoint.RECOVERY_POINTS, recoveryPoints);
     OffsetCheckpoint.write(directory, OffsetCheckpoint.LOG_START_OFFSETS, logStartOffsets);
     OffsetCheckpoint.write(directory, OffsetCheckpoint.HIGH_WATERMARKS, highWatermarks);

@@ -3,9 +3,9 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.ExpectedEndMarker;
-import dev.tidemark.log.LogOpening;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
@@ -13,16 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the logs at startup. After a clean shutdown, a log is resumed from its checkpointed summary. After a kill, so is a log whose file names and sizes show that nothing was written since. The other logs are recovered. All I/O runs on several background threads. */
+/**
+ * Opens the logs at startup. After a clean shutdown, a log is resumed from its checkpointed
+ * summary. After a kill, so is a log whose file names and sizes show that nothing was written
+ * since. The other logs are recovered. All I/O runs on several background threads.
+ */
 public final class LogOpener {
   private static final int QUEUES = 2;
 
   /** Logs per background task. */
-  private static final int CHUNK = 64;
+  private static final int CHUNK_SIZE = 64;
 
   private final Shard shard;
   private final Listener listener;
-  private final List<Opening> inBackground = new ArrayList<>();
+  private final List<PendingOpen> inBackground = new ArrayList<>();
 
   /** Receives each result on the shard. Exactly one of the log and the failure is non-null. */
   @FunctionalInterface
@@ -30,10 +34,10 @@ public final class LogOpener {
     void onOpened(AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure);
   }
 
-  private record Opening(
+  private record PendingOpen(
       AssignedLog assigned,
       Directory directory,
-      LogOpening opening,
+      LogOpenOptions opening,
       @Nullable LogSummary left,
       long expectedEndOffset) {}
 
@@ -46,70 +50,78 @@ public final class LogOpener {
   }
 
   /**
- * Opens a log immediately if that needs no I/O, and otherwise queues it for {@link #openAll}.
- *
- * @param isReplicated whether other replicas may follow this one, in which case its files are always checked
- * @param leaderEpoch the last epoch that can have records, according to metadata that includes this broker's registration
- */
+   * Opens a log immediately if that needs no I/O, and otherwise queues it for {@link #openAll}.
+   *
+   * @param isReplicated whether other replicas may follow this one, in which case its files are
+   *     always checked
+   * @param leaderEpoch the last epoch that can have records, according to metadata that includes
+   *     this broker's registration
+   */
   public void add(
-      AssignedLog assigned, LogDirectory folder, boolean isReplicated, int leaderEpoch) {
-    Directory directory = folder.directory().directory(assigned.id().folderName());
-    LogDirCheckpoint.Entry known = folder.known(assigned.id());
-    LogSummary left = known == null ? null : known.summary();
-    if (!isReplicated && left != null && folder.cleanStop() && folder.holds(assigned.id())) {
-      tell(resume(assigned, directory, left, true, shard.inApplicationTime().clock()));
+      AssignedLog assigned, LogDirectory logDir, boolean isReplicated, int leaderEpoch) {
+    Directory directory = logDir.directory().directory(assigned.id().dirName());
+    LogDirCheckpoint.Entry entry = logDir.checkpointEntry(assigned.id());
+    LogSummary left = entry == null ? null : entry.summary();
+    if (!isReplicated && left != null && logDir.cleanShutdown() && logDir.holds(assigned.id())) {
+      notifyListener(resume(assigned, directory, left, true, shard.inApplicationTime().clock()));
       return;
     }
-    LogOpening opening =
-        known == null
-            ? new LogOpening(folder.wasClosedCleanly(assigned.id()), 0, 0)
-            : new LogOpening(
-                folder.cleanStop(),
-                Math.max(known.recoveryPoint(), syncedEnd(left, folder)),
-                known.logStartOffset());
+    LogOpenOptions opening =
+        entry == null
+            ? new LogOpenOptions(logDir.wasClosedCleanly(assigned.id()), 0, 0)
+            : new LogOpenOptions(
+                logDir.cleanShutdown(),
+                Math.max(entry.recoveryPoint(), syncedEnd(left, logDir)),
+                entry.logStartOffset());
     // An entry without a summary may be that of a log that was never recovered after a power loss.
-    if (folder.hasAllWritesOf(assigned.id()) && (known == null || left != null)) {
+    if (logDir.hasAllWritesOf(assigned.id()) && (entry == null || left != null)) {
       opening = opening.withAllWrites();
     }
     boolean survived =
-        left != null && (folder.isSameBoot() || folder.cleanStop()) && folder.holds(assigned.id());
+        left != null
+            && (logDir.isSameBoot() || logDir.cleanShutdown())
+            && logDir.holds(assigned.id());
     LogSummary summary = survived ? left : null;
     long expectedEnd =
         Math.max(
-            folder.knownHighWatermark(assigned.id()), summary == null ? 0 : summary.logEndOffset());
+            logDir.checkpointedHighWatermark(assigned.id()),
+            summary == null ? 0 : summary.logEndOffset());
     inBackground.add(
         isReplicated
-            ? new Opening(
+            ? new PendingOpen(
                 assigned,
                 directory,
                 opening
-                    .markingDamage(folder.isSameBoot() || folder.cleanStop())
-                    .upToLeaderEpoch(leaderEpoch),
+                    .withMarking(logDir.isSameBoot() || logDir.cleanShutdown())
+                    .withMaxLeaderEpoch(leaderEpoch),
                 summary,
                 expectedEnd)
-            : new Opening(assigned, directory, opening, summary, 0));
+            : new PendingOpen(assigned, directory, opening, summary, 0));
   }
 
-  /** After a clean shutdown the whole log was synced, so a missing directory must not look like a new log. */
-  private static long syncedEnd(@Nullable LogSummary left, LogDirectory folder) {
-    return left != null && folder.cleanStop() ? left.logEndOffset() : 0;
+  /**
+   * After a clean shutdown the whole log was synced, so a missing directory must not look like a
+   * new log.
+   */
+  private static long syncedEnd(@Nullable LogSummary left, LogDirectory logDir) {
+    return left != null && logDir.cleanShutdown() ? left.logEndOffset() : 0;
   }
 
-  private void tell(Opened opened) {
+  private void notifyListener(Opened opened) {
     listener.onOpened(opened.assigned(), opened.log(), opened.failure());
   }
 
   /** Opens the queued logs, and calls {@code done} on the shard after the last one. */
   public void openAll(Runnable done) {
-    int chunks = (inBackground.size() + CHUNK - 1) / CHUNK;
+    int chunks = (inBackground.size() + CHUNK_SIZE - 1) / CHUNK_SIZE;
     int[] left = {chunks};
     if (chunks == 0) {
       done.run();
     }
     for (int chunk = 0; chunk < chunks; chunk++) {
-      int from = chunk * CHUNK;
-      int to = Math.min(inBackground.size(), from + CHUNK);
-      List<Opening> openings = List.copyOf(inBackground.subList(from, to));
+      int from = chunk * CHUNK_SIZE;
+      int to = Math.min(inBackground.size(), from + CHUNK_SIZE);
+      List<PendingOpen> openings = List.copyOf(inBackground.subList(from, to));
       Clock clock = shard.inApplicationTime().clock();
       shard
           .background()
@@ -118,7 +130,7 @@ public final class LogOpener {
               () -> openings.stream().map(opening -> open(opening, clock)).toList(),
               (opened, failure) -> {
                 if (opened != null) {
-                  opened.forEach(this::tell);
+                  opened.forEach(this::notifyListener);
                 } else {
                   openings.forEach(o -> listener.onOpened(o.assigned(), null, failure));
                 }
@@ -129,20 +141,20 @@ public final class LogOpener {
     }
   }
 
-  private static Opened open(Opening opening, Clock clock) {
+  private static Opened open(PendingOpen opening, Clock clock) {
     AssignedLog assigned = opening.assigned();
     try {
       LogSummary left = opening.left();
-      if (left != null && left.isStillTrue(opening.directory())) {
+      if (left != null && left.matchesFiles(opening.directory())) {
         Opened resumed =
-            resume(assigned, opening.directory(), left, opening.opening().cleanStop(), clock);
+            resume(assigned, opening.directory(), left, opening.opening().cleanShutdown(), clock);
         if (resumed.log() != null) {
           resumed.log().markSegments();
-          syncIfAsked(resumed.log());
+          syncIfRequired(resumed.log());
         }
         return resumed;
       }
-      if (left != null && opening.opening().cleanStop()) {
+      if (left != null && opening.opening().cleanShutdown()) {
         left.markSegmentsIn(assigned.id(), opening.directory());
       }
       // A sync may have failed, and only a rewrite makes the kernel try its pages again.
@@ -151,7 +163,7 @@ public final class LogOpener {
           openChecked(
               assigned,
               opening.directory(),
-              hadFailed ? opening.opening().rewriting() : opening.opening(),
+              hadFailed ? opening.opening().withRewrite() : opening.opening(),
               clock);
       updateMarker(log, opening, hadFailed);
       return new Opened(assigned, log, null);
@@ -161,16 +173,16 @@ public final class LogOpener {
   }
 
   /** The marker of a replicated log stays until the replica is admitted. */
-  private static void updateMarker(PartitionLog log, Opening opening, boolean hadMarker)
+  private static void updateMarker(PartitionLog log, PendingOpen opening, boolean hadMarker)
       throws IOException {
     try {
       if (log.logEndOffset() < opening.expectedEndOffset()) {
-        ExpectedEndMarker.raise(log.folder(), opening.expectedEndOffset());
-      } else if (hadMarker && opening.opening().marking() == LogOpening.Marking.NONE) {
-        ExpectedEndMarker.delete(log.folder());
+        ExpectedEndMarker.raise(log.dir(), opening.expectedEndOffset());
+      } else if (hadMarker && opening.opening().marking() == LogOpenOptions.Marking.NONE) {
+        ExpectedEndMarker.delete(log.dir());
       }
     } catch (IOException e) {
-      LogCloser.closeUnneeded(log);
+      LogCloser.closeQuietly(log);
       throw e;
     }
   }
@@ -179,33 +191,37 @@ public final class LogOpener {
       AssignedLog assigned, Directory directory, LogSummary left, boolean clean, Clock clock) {
     try {
       PartitionLog log =
-          PartitionLog.resume(assigned.id(), directory, assigned.settings(), left, clean, clock);
+          PartitionLog.resume(assigned.id(), directory, assigned.config(), left, clean, clock);
       return new Opened(assigned, log, null);
-    } catch (CorruptLog e) {
+    } catch (CorruptLogException e) {
       return new Opened(assigned, null, e);
     }
   }
 
-  /** Opens a log, and throws if it ends below its recovery point, which means that files were lost. */
+  /**
+   * Opens a log, and throws if it ends below its recovery point, which means that files were lost.
+   */
   public static PartitionLog openChecked(
-      AssignedLog assigned, Directory directory, LogOpening opening, Clock clock)
+      AssignedLog assigned, Directory directory, LogOpenOptions opening, Clock clock)
       throws IOException {
     PartitionLog log =
-        PartitionLog.open(assigned.id(), directory, assigned.settings(), opening, clock);
+        PartitionLog.open(assigned.id(), directory, assigned.config(), opening, clock);
     if (log.logEndOffset() < opening.recoveryPoint()) {
       long end = log.logEndOffset();
       log.close(false);
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a backup"
               .formatted(directory.path(), end, opening.recoveryPoint()));
     }
-    syncIfAsked(log);
+    syncIfRequired(log);
     return log;
   }
 
-  /** If the topic syncs before acknowledging, also syncs what the previous process left unsynced. */
-  private static void syncIfAsked(PartitionLog log) throws IOException {
-    if (!log.settings().syncBeforeAck() || log.syncedEndOffset() == log.logEndOffset()) {
+  /**
+   * If the topic syncs before acknowledging, also syncs what the previous process left unsynced.
+   */
+  private static void syncIfRequired(PartitionLog log) throws IOException {
+    if (!log.config().syncBeforeAck() || log.syncedEndOffset() == log.logEndOffset()) {
       return;
     }
     try {

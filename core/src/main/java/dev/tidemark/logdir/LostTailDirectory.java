@@ -14,7 +14,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that may contain a partition's lost tails: the partition directory, or one that the partition has left behind on this broker. Methods that throw {@link IOException} block.
+ * A directory that may contain a partition's lost tails: the partition directory, or one that the
+ * partition has left behind on this broker. Methods that throw {@link IOException} block.
  *
  * @param parent the log directory
  * @param name the directory's name in it
@@ -24,22 +25,22 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
   static final String SUFFIX = "-losttails";
 
   /** Also matches stray and damaged directories. */
-  private static final Pattern LEFT =
+  private static final Pattern LEFT_BEHIND =
       Pattern.compile("(.+)-(\\d+)\\.[A-Za-z0-9_]{22}(?:\\.\\d+)?-(?:losttails|stray|damaged)");
 
   /** The directory of a partition that is hosted in {@code parent}. */
   public static LostTailDirectory of(LogId id, Directory parent) {
-    return new LostTailDirectory(parent, id.folderName(), id.topic(), id.partition());
+    return new LostTailDirectory(parent, id.dirName(), id.topic(), id.partition());
   }
 
   /** The directories that partitions have left behind in a log directory. */
-  public static List<LostTailDirectory> leftIn(Directory parent) throws IOException {
+  public static List<LostTailDirectory> leftBehindIn(Directory parent) throws IOException {
     List<LostTailDirectory> left = new ArrayList<>();
     for (String name : parent.list()) {
-      Matcher words = LEFT.matcher(name);
-      if (words.matches() && PartitionDirectoryNames.isOurs(name)) {
-        int partition = Integer.parseInt(words.group(2));
-        String topic = PartitionDirectoryNames.topic(parent, name, words.group(1));
+      Matcher matcher = LEFT_BEHIND.matcher(name);
+      if (matcher.matches() && PartitionDirectoryNames.isPartitionDir(name)) {
+        int partition = Integer.parseInt(matcher.group(2));
+        String topic = PartitionDirectoryNames.topic(parent, name, matcher.group(1));
         left.add(new LostTailDirectory(parent, name, topic, partition));
       }
     }
@@ -56,15 +57,18 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
     }
   }
 
-  /** Deletes a renamed directory. In a lost tail directory, keeps the lost tails and the files that identify the topic. */
+  /**
+   * Deletes a renamed directory. In a lost tail directory, keeps the lost tails and the files that
+   * identify the topic.
+   */
   static void deleteRest(Directory parent, String name) throws IOException {
     if (!name.endsWith(SUFFIX)) {
       parent.delete(name);
     } else if (parent.exists(name)) {
       Directory left = parent.directory(name);
       for (String file : left.list()) {
-        if (!TailCopy.isKept(file)
-            && !file.equals(FoundTopicId.FILE)
+        if (!TailCopy.isLostTailFile(file)
+            && !file.equals(PartitionMetadataFile.FILE)
             && !file.equals(PartitionDirectoryNames.TOPIC_FILE)) {
           left.delete(file);
         }

@@ -6,7 +6,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 
-/** A file in the metadata log's directory with the cluster id and the node id. The log's records name neither, so with a single log directory, an edited or foreign {@code meta.properties} would otherwise go unnoticed. */
+/**
+ * A file in the metadata log's directory with the cluster id and the node id. The log's records
+ * name neither, so with a single log directory, an edited or foreign {@code meta.properties} would
+ * otherwise go unnoticed.
+ */
 final class MetadataOwner {
   static final String FILE = "tidemark-owner";
 
@@ -15,17 +19,19 @@ final class MetadataOwner {
 
   private MetadataOwner() {}
 
-  /** Throws {@link LogDirRejectedException} if the log belongs to another identity. Creates the file if it is missing, as in directories of earlier releases. */
-  static void require(Directory dataFolder, Directory log, LogDirIdentity identity)
-      throws IOException {
+  /**
+   * Throws {@link LogDirRejectedException} if the log belongs to another identity. Creates the file
+   * if it is missing, as in directories of earlier releases.
+   */
+  static void require(Directory logDir, Directory log, LogDirIdentity identity) throws IOException {
     if (!log.exists(FILE)) {
       write(log, identity);
       return;
     }
     Properties owner = new Properties();
     owner.load(new ByteArrayInputStream(log.readAll(FILE)));
-    requireSame(dataFolder, log, CLUSTER, owner, identity.clusterId());
-    requireSame(dataFolder, log, NODE, owner, String.valueOf(identity.nodeId()));
+    requireSame(logDir, log, CLUSTER, owner, identity.clusterId());
+    requireSame(logDir, log, NODE, owner, String.valueOf(identity.nodeId()));
   }
 
   private static void write(Directory log, LogDirIdentity identity) throws IOException {
@@ -35,13 +41,13 @@ final class MetadataOwner {
   }
 
   private static void requireSame(
-      Directory dataFolder, Directory log, String key, Properties owner, String found) {
+      Directory logDir, Directory log, String key, Properties owner, String found) {
     String expected = owner.getProperty(key);
     if (!found.equals(expected)) {
       throw new LogDirRejectedException(
           "%s/%s has %s=%s, but %s/%s says that the metadata log belongs to %s=%s: one of the two files was edited or copied from elsewhere. Nothing was changed; set %s=%s again, or restore the file from a backup."
               .formatted(
-                  dataFolder.path(),
+                  logDir.path(),
                   LogDirIdentity.FILE,
                   key,
                   found,

@@ -6,7 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
-/** Names of partition directories: {@code TOPIC-PARTITION} in use, {@code TOPIC-PARTITION.TOPICID[.N]-SUFFIX} otherwise. The broker must not touch a directory with any other name. */
+/**
+ * Names of partition directories: {@code TOPIC-PARTITION} in use, {@code
+ * TOPIC-PARTITION.TOPICID[.N]-SUFFIX} otherwise. The broker must not touch a directory with any
+ * other name.
+ */
 final class PartitionDirectoryNames {
   /** Stores the full topic name in a directory whose name had to be shortened. */
   static final String TOPIC_FILE = "tidemark-topic";
@@ -22,7 +26,7 @@ final class PartitionDirectoryNames {
 
   private PartitionDirectoryNames() {}
 
-  static boolean isOurs(String name) {
+  static boolean isPartitionDir(String name) {
     return PLAIN.matcher(name).matches() || SUFFIXED.matcher(name).matches();
   }
 

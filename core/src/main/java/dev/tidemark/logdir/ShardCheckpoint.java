@@ -13,15 +13,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One data shard's share of a log directory's checkpoint files. Writes reach the disk in the order of the calls. Owned by that shard, on which every callback runs with the failure or null.
+ * One data shard's share of a log directory's checkpoint files. Writes reach the disk in the order
+ * of the calls. Owned by that shard, on which every callback runs with the failure or null.
  *
- * <p>A log is truncated only after its checkpoint has been lowered. A checkpoint that is collected in between still sees the longer log and is written later, so the same limit is applied to it.
+ * <p>A log is truncated only after its checkpoint has been lowered. A checkpoint that is collected
+ * in between still sees the longer log and is written later, so the same limit is applied to it.
  */
 public final class ShardCheckpoint {
   /** The maximum number of lowerings in one write. Their truncations then run in one event. */
   private static final int MAX_BATCH = 128;
 
-  private final LogDirectory folder;
+  private final LogDirectory logDir;
   private final CheckpointFiles files;
   private final Share share;
   private final Background queues;
@@ -35,26 +37,26 @@ public final class ShardCheckpoint {
   }
 
   /** {@code queues} are the directory's {@linkplain LogDirWork#shared shared queues}. */
-  public ShardCheckpoint(LogDirectory folder, Share share, Background queues) {
-    this.folder = folder;
-    this.files = folder.checkpoint();
+  public ShardCheckpoint(LogDirectory logDir, Share share, Background queues) {
+    this.logDir = logDir;
+    this.files = logDir.checkpoint();
     this.share = share;
     this.queues = queues;
   }
 
   /** The checkpoint entry of a log that has just been opened, or null. */
-  public LogDirCheckpoint.@Nullable Entry known(LogId id) {
-    return folder.known(id);
+  public LogDirCheckpoint.@Nullable Entry entry(LogId id) {
+    return logDir.checkpointEntry(id);
   }
 
   /** Whether the checkpoint that was read at startup is from a clean shutdown. */
-  public boolean isOfCleanShutdown() {
-    return folder.cleanStop();
+  public boolean isFromCleanShutdown() {
+    return logDir.cleanShutdown();
   }
 
   /** False until {@link #writeAll} has succeeded, and again after the file was lost. */
   public boolean isComplete() {
-    return files.hasAllOf(share);
+    return files.isComplete(share);
   }
 
   public void writeAll(List<LogDirCheckpoint.Entry> entries, Consumer<@Nullable Throwable> done) {
@@ -75,13 +77,19 @@ public final class ShardCheckpoint {
     submit(limits -> files.writeCleaned(share, offsets, limits), done);
   }
 
-  /** Lowers the log's checkpointed offsets to {@code endOffset}. Truncate the log within {@code done}. */
+  /**
+   * Lowers the log's checkpointed offsets to {@code endOffset}. Truncate the log within {@code
+   * done}.
+   */
   public void lower(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {
     waiting.add(new Lowering(id, endOffset, done));
     lowerNext();
   }
 
-  /** Removes a log that leaves the directory, so that the next startup does not report it as missing. */
+  /**
+   * Removes a log that leaves the directory, so that the next startup does not report it as
+   * missing.
+   */
   public void forget(LogId id, Consumer<@Nullable Throwable> done) {
     lower(id, CheckpointFiles.GONE, done);
   }
@@ -93,15 +101,15 @@ public final class ShardCheckpoint {
     List<Lowering> batch = new ArrayList<>();
     Map<LogId, Long> endOffsets = new LinkedHashMap<>();
     while (batch.size() < MAX_BATCH && !waiting.isEmpty()) {
-      Lowering one = waiting.remove();
-      batch.add(one);
-      endOffsets.merge(one.id(), one.endOffset(), Math::min);
+      Lowering lowering = waiting.remove();
+      batch.add(lowering);
+      endOffsets.merge(lowering.id(), lowering.endOffset(), Math::min);
     }
     inFlight = endOffsets;
     submit(
         files::lower,
         failure -> {
-          batch.forEach(one -> one.done().accept(failure));
+          batch.forEach(lowering -> lowering.done().accept(failure));
           inFlight = Map.of();
           lowerNext();
         });

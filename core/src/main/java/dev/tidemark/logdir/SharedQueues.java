@@ -5,7 +5,9 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 
 /**
- * Background queues for the files of a log directory that all data shards write. They are shard 0's queues, so each file has one writer at a time and no thread waits for a lock. Each caller's tasks run in order.
+ * Background queues for the files of a log directory that all data shards write. They are shard 0's
+ * queues, so each file has one writer at a time and no thread waits for a lock. Each caller's tasks
+ * run in order.
  *
  * @param first data shard 0
  * @param caller the shard that submits the work and runs its completion
@@ -17,9 +19,9 @@ public record SharedQueues(Shard first, Shard caller, Directory directory) imple
     if (first.equals(caller)) {
       first.background().run(name, work, completion);
     } else {
-      Completion<T> back =
+      Completion<T> onCaller =
           (result, failure) -> caller.execute(() -> completion.onDone(result, failure));
-      first.execute(() -> first.background().run(name, work, back));
+      first.execute(() -> first.background().run(name, work, onCaller));
     }
   }
 }

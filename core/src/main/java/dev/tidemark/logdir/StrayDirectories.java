@@ -16,44 +16,52 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renames, at startup, the partition directories that belong to no topic or to a partition that was reassigned to other brokers. A directory is deleted only if the metadata records its topic's deletion. All others are kept as strays, so that metadata that has lost a topic does not cost its data. */
+/**
+ * Renames, at startup, the partition directories that belong to no topic or to a partition that was
+ * reassigned to other brokers. A directory is deleted only if the metadata records its topic's
+ * deletion. All others are kept as strays, so that metadata that has lost a topic does not cost its
+ * data.
+ */
 public final class StrayDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
 
-  private final LogDirectorySet folders;
+  private final LogDirectorySet logDirs;
   private final Set<Uuid> deletedTopics;
   private final List<Renamed> toDelete = new ArrayList<>();
 
   /** A directory of a deleted topic, under its new name. */
-  public record Renamed(LogDirectory folder, String name) {}
+  public record Renamed(LogDirectory logDir, String name) {}
 
-  public StrayDirectories(LogDirectorySet folders, Set<Uuid> deletedTopics) {
-    this.folders = folders;
+  public StrayDirectories(LogDirectorySet logDirs, Set<Uuid> deletedTopics) {
+    this.logDirs = logDirs;
     this.deletedTopics = deletedTopics;
   }
 
   /**
- * Blocks. Runs once per node, before any log is opened.
- *
- * @param assigned the logs of all shards according to {@code image}
- * @return the directories to delete after the usual delay
- */
+   * Blocks. Runs once per node, before any log is opened.
+   *
+   * @param assigned the logs of all shards according to {@code image}
+   * @return the directories to delete after the usual delay
+   */
   public List<Renamed> run(MetadataImage image, List<AssignedLog> assigned) {
     setAside(image, assigned);
-    folders.all().forEach(folder -> deleteFutureLogs(folder, assigned));
+    logDirs.all().forEach(logDir -> deleteFutureLogs(logDir, assigned));
     return toDelete;
   }
 
-  /** Skips the future logs of assigned partitions: they may show where the partition is, so its shard decides. */
-  private static void deleteFutureLogs(LogDirectory folder, List<AssignedLog> assigned) {
-    Set<String> names = new TreeSet<>(folder.copies());
+  /**
+   * Skips the future logs of assigned partitions: they may show where the partition is, so its
+   * shard decides.
+   */
+  private static void deleteFutureLogs(LogDirectory logDir, List<AssignedLog> assigned) {
+    Set<String> names = new TreeSet<>(logDir.futureLogs());
     if (!names.isEmpty()) {
-      assigned.forEach(one -> names.remove(LogDirectory.futureName(one.id())));
+      assigned.forEach(log -> names.remove(LogDirectory.futureName(log.id())));
     }
     for (String name : names) {
       try {
-        if (folder.takeCopy(name)) {
-          folder.directory().delete(name);
+        if (logDir.takeFutureLog(name)) {
+          logDir.directory().delete(name);
         }
       } catch (IOException e) {
         LOG.warn("Cannot delete a future log; it remains until the next start: {}", e.getMessage());
@@ -61,59 +69,63 @@ public final class StrayDirectories {
     }
   }
 
-  /** Renames the directories that neither {@code assigned} nor the topics of {@code image} account for. */
+  /**
+   * Renames the directories that neither {@code assigned} nor the topics of {@code image} account
+   * for.
+   */
   private void setAside(MetadataImage image, List<AssignedLog> assigned) {
-    Map<String, AssignedLog> wanted = new HashMap<>();
-    assigned.forEach(one -> wanted.put(one.id().folderName(), one));
-    for (LogDirectory folder : folders.all()) {
-      for (String name : folder.partitionFolders()) {
-        if (!name.equals(SingleVoterLog.LOG_ID.folderName())) {
-          setAsideIfStray(image, folder, name, wanted.get(name));
+    Map<String, AssignedLog> expected = new HashMap<>();
+    assigned.forEach(log -> expected.put(log.id().dirName(), log));
+    for (LogDirectory logDir : logDirs.all()) {
+      for (String name : logDir.partitionDirs()) {
+        if (!name.equals(SingleVoterLog.LOG_ID.dirName())) {
+          setAsideIfStray(image, logDir, name, expected.get(name));
         }
       }
-      deleteLostTails(folder);
+      deleteLostTails(logDir);
     }
-    if (folders.all().stream().noneMatch(LogDirectory::hasStrays)) {
+    if (logDirs.all().stream().noneMatch(LogDirectory::hasStrays)) {
       return; // the common case, which needs no loop over the partitions
     }
-    for (AssignedLog one : assigned) {
-      if (folders.holding(one.id()) == null) {
-        takeBack(one);
+    for (AssignedLog log : assigned) {
+      if (logDirs.logDirOf(log.id()) == null) {
+        restoreStray(log);
       }
     }
   }
 
   /** Deletes the lost tails of topics that were deleted while the broker was down. */
-  private void deleteLostTails(LogDirectory folder) {
+  private void deleteLostTails(LogDirectory logDir) {
     List<Uuid> deleted = new ArrayList<>();
-    for (String name : folder.lostTailFolders()) {
-      Uuid found = folder.topicIdIn(name);
+    for (String name : logDir.lostTailDirs()) {
+      Uuid found = logDir.topicIdIn(name);
       if (found != null && deletedTopics.contains(found)) {
         deleted.add(found);
       }
     }
     try {
       if (!deleted.isEmpty()) {
-        LostTailDirectory.deleteAllOf(deleted, folder.directory());
+        LostTailDirectory.deleteAllOf(deleted, logDir.directory());
       }
     } catch (IOException e) {
-      LOG.error("Lost tails in {} cannot be deleted", folder.directory().path(), e);
+      LOG.error("Lost tails in {} cannot be deleted", logDir.directory().path(), e);
     }
   }
 
   /** Restores a stray directory whose topic is back, as after a restore of the metadata. */
-  private void takeBack(AssignedLog one) {
-    LogId id = one.id();
-    for (LogDirectory folder : folders.all()) {
+  private void restoreStray(AssignedLog log) {
+    LogId id = log.id();
+    for (LogDirectory logDir : logDirs.all()) {
       // A stray in another log directory was left by a move. A checkpointed partition without a
       // directory is missing, not stray.
-      boolean isIts = folder.directoryId().equals(one.directoryId()) && !folder.isKnownAs(id);
+      boolean isRestorable =
+          logDir.directoryId().equals(log.directoryId()) && !logDir.isCheckpointed(id);
       try {
-        if (isIts && folder.takeBack(id)) {
+        if (isRestorable && logDir.restoreStray(id)) {
           LOG.warn(
               "Restored {}/{} from its stray directory, since its topic is known again",
-              folder.directory().path(),
-              id.folderName());
+              logDir.directory().path(),
+              id.dirName());
           return;
         }
       } catch (IOException e) {
@@ -123,61 +135,66 @@ public final class StrayDirectories {
   }
 
   private void setAsideIfStray(
-      MetadataImage image, LogDirectory folder, String name, @Nullable AssignedLog wanted) {
-    boolean copy = wanted != null && folders.isCopy(folder, wanted.id(), wanted.directoryId());
-    if (wanted != null && folder.isKnownAs(wanted.id()) && !copy) {
+      MetadataImage image, LogDirectory logDir, String name, @Nullable AssignedLog expected) {
+    boolean copy =
+        expected != null && logDirs.isDuplicate(logDir, expected.id(), expected.directoryId());
+    if (expected != null && logDir.isCheckpointed(expected.id()) && !copy) {
       return;
     }
-    Uuid found = folder.topicIdIn(name);
+    Uuid found = logDir.topicIdIn(name);
     boolean stray =
-        wanted == null
-            ? found != null && !isCopyByHand(image, idOf(name, found))
-            : copy || (found != null && !found.equals(wanted.id().topicId()));
-    String path = folder.directory().path() + "/" + name;
+        expected == null
+            ? found != null && !isManualCopy(image, idOf(name, found))
+            : copy || (found != null && !found.equals(expected.id().topicId()));
+    String path = logDir.directory().path() + "/" + name;
     if (!stray) {
-      if (wanted == null) {
+      if (expected == null) {
         LOG.warn("{} belongs to no partition of this broker; it is left alone", path);
       }
       return;
     }
     try {
       if (found != null && deletedTopics.contains(found)) {
-        LOG.info("{} belongs to a topic that was deleted; its files are scheduled for removal", path);
-        toDelete.add(new Renamed(folder, folder.renameForDeletion(name, found)));
+        LOG.info(
+            "{} belongs to a topic that was deleted; its files are scheduled for removal", path);
+        toDelete.add(new Renamed(logDir, logDir.renameForDeletion(name, found)));
         return;
       }
       if (found != null) {
-        folder.forgetAtStartup(idOf(name, found));
+        logDir.forgetAtStartup(idOf(name, found));
       }
-      String renamed = folder.setAside(name);
+      String renamed = logDir.setAside(name);
       LOG.warn(
           "{} belongs to {}; it was renamed to {}, and stays until you delete it",
           path,
-          owner(image, found, wanted),
+          owner(image, found, expected),
           renamed);
     } catch (IOException e) {
       LOG.error("{} belongs to no partition of this log directory and cannot be renamed", path, e);
     }
   }
 
-  /** Whether a directory has a known topic's id under another name, such as {@code orders-0-20240101}. */
-  private static boolean isCopyByHand(MetadataImage image, LogId found) {
+  /**
+   * Whether a directory has a known topic's id under another name, such as {@code
+   * orders-0-20240101}.
+   */
+  private static boolean isManualCopy(MetadataImage image, LogId found) {
     TopicImage topic = image.topics().getTopic(found.topicId());
     return topic != null && !topic.name().equals(found.topic());
   }
 
-  private static LogId idOf(String folderName, Uuid topicId) {
-    int dash = folderName.lastIndexOf('-');
+  private static LogId idOf(String dirName, Uuid topicId) {
+    int dash = dirName.lastIndexOf('-');
     return new LogId(
-        folderName.substring(0, dash), Integer.parseInt(folderName.substring(dash + 1)), topicId);
+        dirName.substring(0, dash), Integer.parseInt(dirName.substring(dash + 1)), topicId);
   }
 
   private static String owner(
-      MetadataImage image, @Nullable Uuid found, @Nullable AssignedLog wanted) {
+      MetadataImage image, @Nullable Uuid found, @Nullable AssignedLog expected) {
     if (found == null || image.topics().getTopic(found) == null) {
       return "an unknown topic";
     }
-    return wanted == null
+    return expected == null
         ? "a partition that was moved to other brokers while this one was down"
         : "a partition of another log directory";
   }

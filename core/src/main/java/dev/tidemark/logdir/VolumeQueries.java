@@ -8,35 +8,40 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Queries the total and usable bytes of log directories in parallel (KIP-827). A query that fails or times out leaves an error in its result. */
+/**
+ * Queries the total and usable bytes of log directories in parallel (KIP-827). A query that fails
+ * or times out leaves an error in its result.
+ */
 public final class VolumeQueries {
   private static final long MAX_WAIT_MS = 10_000;
 
-  private final Timers.Timer limit;
-  private final Runnable whenAnswered;
-  private int unanswered = 1; // until all queries are started
+  private final Timers.Timer timeout;
+  private final Runnable onDone;
+  private int pending = 1; // until all queries are started
   private boolean done;
 
   private record Volume(long totalBytes, long usableBytes) {
-    static Volume of(Directory folder) throws IOException {
-      return new Volume(folder.totalBytes(), folder.usableBytes());
+    static Volume of(Directory directory) throws IOException {
+      return new Volume(directory.totalBytes(), directory.usableBytes());
     }
   }
 
-  /** {@code onDone} is called once, from {@link #allAsked} or later. */
-  public VolumeQueries(Timers timers, Runnable whenAnswered) {
-    this.whenAnswered = whenAnswered;
-    this.limit = timers.schedule(MAX_WAIT_MS, this::finish);
+  /** {@code onDone} is called once, from {@link #onAllStarted} or later. */
+  public VolumeQueries(Timers timers, Runnable onDone) {
+    this.onDone = onDone;
+    this.timeout = timers.schedule(MAX_WAIT_MS, this::finish);
   }
 
   /** Queries one log directory, unless it is offline. */
-  public void ask(LogDirStatus dir, DescribeLogDirsResult result) {
+  public void query(LogDirStatus dir, DescribeLogDirsResult result) {
     if (!dir.online()) {
       return;
     }
-    unanswered++;
+    pending++;
     List<DescribeLogDirsTopic> topics = result.topics();
-    result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()).setTopics(List.of()); // until the query succeeds
+    result
+        .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code())
+        .setTopics(List.of()); // until the query succeeds
     dir.work()
         .run(
             "room",
@@ -49,17 +54,17 @@ public final class VolumeQueries {
                     .setTotalBytes(volume.totalBytes())
                     .setUsableBytes(volume.usableBytes());
               }
-              answered();
+              onQueryDone();
             });
   }
 
-  public void allAsked() {
-    answered();
+  public void onAllStarted() {
+    onQueryDone();
   }
 
-  private void answered() {
-    unanswered--;
-    if (unanswered == 0) {
+  private void onQueryDone() {
+    pending--;
+    if (pending == 0) {
       finish();
     }
   }
@@ -67,8 +72,8 @@ public final class VolumeQueries {
   private void finish() {
     if (!done) {
       done = true;
-      limit.cancel();
-      whenAnswered.run();
+      timeout.cancel();
+      onDone.run();
     }
   }
 }

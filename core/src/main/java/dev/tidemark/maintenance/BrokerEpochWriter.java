@@ -47,8 +47,8 @@ public final class BrokerEpochWriter {
   }
 
   /** Stores the new epoch before log recovery, which may take long and be interrupted. */
-  public void onRegistered(List<LogDirectory> folders) {
-    folders.forEach(folder -> write(folder, folder.storedEpoch().syncedTopics()));
+  public void onRegistered(List<LogDirectory> logDirs) {
+    logDirs.forEach(logDir -> write(logDir, logDir.storedEpoch().syncedTopics()));
   }
 
   /** Updates one shard's {@link SyncedTopics}. A topic is stored once all shards report it. */
@@ -61,27 +61,27 @@ public final class BrokerEpochWriter {
     if (syncedByShard.size() == shardCount) {
       Set<Uuid> synced = new HashSet<>(requireNonNull(syncedByShard.get(0)));
       syncedByShard.values().forEach(synced::retainAll);
-      writable.get().forEach(folder -> write(folder, synced));
+      writable.get().forEach(logDir -> write(logDir, synced));
     }
   }
 
-  private void write(LogDirectory folder, Set<Uuid> syncedTopics) {
+  private void write(LogDirectory logDir, Set<Uuid> syncedTopics) {
     BrokerEpochFiles.Stored stored =
         new BrokerEpochFiles.Stored(brokerEpoch.getAsLong(), syncedTopics);
-    if (stored.equals(writtenByDirectory.put(folder.directoryId(), stored))) {
+    if (stored.equals(writtenByDirectory.put(logDir.directoryId(), stored))) {
       return;
     }
-    new SharedQueues(shard, shard, folder.directory())
+    new SharedQueues(shard, shard, logDir.directory())
         .run(
             LogDirWork.CHECKPOINTS,
             () -> {
-              BrokerEpochFiles.write(folder.directory(), stored);
+              BrokerEpochFiles.write(logDir.directory(), stored);
               return stored;
             },
             (done, failure) -> {
               if (failure != null) {
                 LOG.debug("The broker epoch is not stored yet: {}", failure.getMessage());
-                writtenByDirectory.remove(folder.directoryId());
+                writtenByDirectory.remove(logDir.directoryId());
                 retryLater();
               }
             });

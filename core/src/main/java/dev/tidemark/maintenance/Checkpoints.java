@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a shard's partitions to the checkpoint of each log directory. Only changed partitions are visited, and the other entries in the file are kept, so that idle partitions cost the shard no time or memory. Owned by the data shard. */
+/**
+ * Writes a shard's partitions to the checkpoint of each log directory. Only changed partitions are
+ * visited, and the other entries in the file are kept, so that idle partitions cost the shard no
+ * time or memory. Owned by the data shard.
+ */
 public final class Checkpoints {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
@@ -38,13 +42,16 @@ public final class Checkpoints {
     return visits;
   }
 
-  /** Writes the changes since the previous call, and reports whether that succeeded in all directories. Returns false, and never calls {@code done}, if nothing has changed. */
+  /**
+   * Writes the changes since the previous call, and reports whether that succeeded in all
+   * directories. Returns false, and never calls {@code done}, if nothing has changed.
+   */
   boolean writeChanges(Consumer<Boolean> done) {
     List<LogId> changed = partitions.takeChanged();
-    List<LogDirectory> online = logs.onlineFolders();
+    List<LogDirectory> online = logs.onlineLogDirs();
     if (changed != null
         && changed.isEmpty()
-        && online.stream().allMatch(folder -> logs.checkpointIn(folder).isComplete())) {
+        && online.stream().allMatch(logDir -> logs.checkpointIn(logDir).isComplete())) {
       return false;
     }
     Set<String> before = written;
@@ -53,33 +60,35 @@ public final class Checkpoints {
         new Round(
             online.size(),
             (succeeded, failure) -> {
-              ended(failure);
+              onWritten(failure);
               done.accept(failure == null);
             });
-    for (LogDirectory folder : online) {
-      String path = folder.directory().path();
-      if (changed != null && before.contains(path) && logs.checkpointIn(folder).isComplete()) {
-        writeChanged(folder, changed, round);
+    for (LogDirectory logDir : online) {
+      String path = logDir.directory().path();
+      if (changed != null && before.contains(path) && logs.checkpointIn(logDir).isComplete()) {
+        writeChanged(logDir, changed, round);
       } else {
-        writeAll(folder, round);
+        writeAll(logDir, round);
       }
       written.add(path);
     }
     return true;
   }
 
-  /** Writes all entries. {@code done} gets the directories in which that succeeded, and any failure. */
+  /**
+   * Writes all entries. {@code done} gets the directories in which that succeeded, and any failure.
+   */
   void writeAll(BiConsumer<List<LogDirectory>, @Nullable Throwable> done) {
-    List<LogDirectory> online = logs.onlineFolders();
+    List<LogDirectory> online = logs.onlineLogDirs();
     Round round = new Round(online.size(), done);
-    online.forEach(folder -> writeAll(folder, round));
+    online.forEach(logDir -> writeAll(logDir, round));
   }
 
   /** After a failure, the next checkpoint rewrites all entries. */
-  private void ended(@Nullable Throwable failure) {
+  private void onWritten(@Nullable Throwable failure) {
     if (failure != null) {
-      logs.suspectFolders();
-      partitions.noteAllChanged();
+      logs.suspectLogDirs();
+      partitions.markAllChanged();
       if (!failing) {
         LOG.error(
             "Cannot write the checkpoints; retrying. Until then, a start after a crash takes longer: {}",
@@ -89,36 +98,39 @@ public final class Checkpoints {
     failing = failure != null;
   }
 
-  private void writeChanged(LogDirectory folder, List<LogId> changed, Round round) {
+  private void writeChanged(LogDirectory logDir, List<LogId> changed, Round round) {
     List<LogDirCheckpoint.Entry> entries = new ArrayList<>();
     List<LogId> gone = new ArrayList<>();
     for (LogId id : changed) {
-      LogDirCheckpoint.Entry entry = entry(folder, id);
+      LogDirCheckpoint.Entry entry = entry(logDir, id);
       if (entry == null) {
         gone.add(id);
       } else {
         entries.add(entry);
       }
     }
-    logs.checkpointIn(folder).writeChanges(gone, entries, failure -> round.onDone(folder, failure));
+    logs.checkpointIn(logDir).writeChanges(gone, entries, failure -> round.onDone(logDir, failure));
   }
 
-  private LogDirCheckpoint.@Nullable Entry entry(LogDirectory folder, LogId id) {
+  private LogDirCheckpoint.@Nullable Entry entry(LogDirectory logDir, LogId id) {
     if (partitions.isOffline(id)) {
-      return offline(folder, id);
+      return offline(logDir, id);
     }
     HostedReplica partition = partitions.replica(id.topicId(), id.partition());
-    return partition != null && isIn(folder, partition.log()) ? entry(partition) : null;
+    return partition != null && isIn(logDir, partition.log()) ? entry(partition) : null;
   }
 
   /** A log that is listed without having a directory would count as lost after a kill. */
-  private static boolean isIn(LogDirectory folder, PartitionLog log) {
-    return log.hasDirectory() && folder.holds(log.id());
+  private static boolean isIn(LogDirectory logDir, PartitionLog log) {
+    return log.hasDirectory() && logDir.holds(log.id());
   }
 
-  /** An offline partition keeps its entry. Without its recovery point, the next startup would truncate at the damage instead of reporting it. */
-  private static LogDirCheckpoint.@Nullable Entry offline(LogDirectory folder, LogId id) {
-    LogDirCheckpoint.Entry before = folder.known(id);
+  /**
+   * An offline partition keeps its entry. Without its recovery point, the next startup would
+   * truncate at the damage instead of reporting it.
+   */
+  private static LogDirCheckpoint.@Nullable Entry offline(LogDirectory logDir, LogId id) {
+    LogDirCheckpoint.Entry before = logDir.checkpointEntry(id);
     return before == null ? null : before.withoutSummary();
   }
 
@@ -127,21 +139,21 @@ public final class Checkpoints {
     return LogDirCheckpoint.Entry.of(partition, partition.log().summary());
   }
 
-  private void writeAll(LogDirectory folder, Round round) {
-    List<LogDirCheckpoint.Entry> now = new ArrayList<>();
+  private void writeAll(LogDirectory logDir, Round round) {
+    List<LogDirCheckpoint.Entry> entries = new ArrayList<>();
     for (LogId id : partitions.offline()) {
-      LogDirCheckpoint.Entry entry = offline(folder, id);
+      LogDirCheckpoint.Entry entry = offline(logDir, id);
       if (entry != null) {
-        now.add(entry);
+        entries.add(entry);
       }
     }
     partitions.forEachReplica(
         partition -> {
-          if (isIn(folder, partition.log())) {
-            now.add(entry(partition));
+          if (isIn(logDir, partition.log())) {
+            entries.add(entry(partition));
           }
         });
-    logs.checkpointIn(folder).writeAll(now, failure -> round.onDone(folder, failure));
+    logs.checkpointIn(logDir).writeAll(entries, failure -> round.onDone(logDir, failure));
   }
 
   /** One write to each online directory, of which there is always at least one. */
@@ -149,20 +161,20 @@ public final class Checkpoints {
     private final BiConsumer<List<LogDirectory>, @Nullable Throwable> done;
     private final List<LogDirectory> succeeded = new ArrayList<>();
     private @Nullable Throwable failure;
-    private int left;
+    private int remaining;
 
     Round(int directories, BiConsumer<List<LogDirectory>, @Nullable Throwable> done) {
-      this.left = directories;
+      this.remaining = directories;
       this.done = done;
     }
 
-    void onDone(LogDirectory folder, @Nullable Throwable failed) {
+    void onDone(LogDirectory logDir, @Nullable Throwable failed) {
       if (failed == null) {
-        succeeded.add(folder);
+        succeeded.add(logDir);
       } else {
         failure = failed;
       }
-      if (--left == 0) {
+      if (--remaining == 0) {
         done.accept(succeeded, failure);
       }
     }

@@ -21,7 +21,7 @@ public final class CleanShutdown {
   private final Shard data;
   private final Partitions partitions;
   private final HostedLogs hosted;
-  private final Checkpoints known;
+  private final Checkpoints checkpoints;
   private final Consumer<List<LogDirectory>> done;
 
   /** {@code done} gets the directories in which none of this shard's logs needs recovery. */
@@ -29,31 +29,31 @@ public final class CleanShutdown {
       Shard data,
       Partitions partitions,
       HostedLogs hosted,
-      Checkpoints known,
+      Checkpoints checkpoints,
       Consumer<List<LogDirectory>> done) {
     this.data = data;
     this.partitions = partitions;
     this.hosted = hosted;
-    this.known = known;
+    this.checkpoints = checkpoints;
     this.done = done;
   }
 
   /**
- * Call once no sync is in progress.
- *
- * @param unclean logs whose state on disk is unknown
- */
+   * Call once no sync is in progress.
+   *
+   * @param unclean logs whose state on disk is unknown
+   */
   public void close(List<PartitionLog> open, List<PartitionLog> unclean) {
     LogCloser closer =
         new LogCloser(
             data,
-            hosted.onlineFolders().stream().map(LogDirectory::directory).toList(),
+            hosted.onlineLogDirs().stream().map(LogDirectory::directory).toList(),
             failure -> {
               if (failure != null) {
                 LOG.error("Cannot close the logs cleanly; the next start recovers them", failure);
                 done.accept(List.of());
               } else {
-                known.writeAll(this::onCheckpointed);
+                checkpoints.writeAll(this::onCheckpointed);
               }
             });
     closer.close(open, unclean);
@@ -66,6 +66,6 @@ public final class CleanShutdown {
     // An offline partition was not recovered, so its log directory must not be marked clean.
     Collection<LogId> offline = partitions.offline();
     done.accept(
-        written.stream().filter(folder -> offline.stream().noneMatch(folder::holds)).toList());
+        written.stream().filter(logDir -> offline.stream().noneMatch(logDir::holds)).toList());
   }
 }

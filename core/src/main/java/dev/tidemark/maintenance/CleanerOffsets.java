@@ -18,19 +18,25 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves first dirty offsets between the cleaner checkpoint and the logs. An open log tracks its own offset, since it sees its truncations. */
+/**
+ * Moves first dirty offsets between the cleaner checkpoint and the logs. An open log tracks its own
+ * offset, since it sees its truncations.
+ */
 final class CleanerOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(CleanerOffsets.class);
 
   /** The logs that may have a cleaner offset. */
   private final Set<LogId> compacted = new HashSet<>();
 
-  /** Reads each log directory's offsets, keyed by its path. Blocks. A damaged file only costs one more compaction. */
-  static Map<String, Map<LogId, Long>> read(List<Directory> folders) {
+  /**
+   * Reads each log directory's offsets, keyed by its path. Blocks. A damaged file only costs one
+   * more compaction.
+   */
+  static Map<String, Map<LogId, Long>> read(List<Directory> logDirs) {
     Map<String, Map<LogId, Long>> all = new HashMap<>();
-    for (Directory folder : folders) {
+    for (Directory logDir : logDirs) {
       try {
-        all.put(folder.path(), CleanerCheckpoint.read(folder));
+        all.put(logDir.path(), CleanerCheckpoint.read(logDir));
       } catch (IOException e) {
         LOG.warn("{}; its logs are compacted from their start", e.getMessage());
       }
@@ -38,27 +44,30 @@ final class CleanerOffsets {
     return all;
   }
 
-  /** Gives the logs that were opened at startup their checkpointed offsets. A log that is opened later may have been truncated or copied again meanwhile, so it is compacted from its start. */
-  void startWith(
-      Map<String, Map<LogId, Long>> read, List<LogDirectory> folders, List<PartitionLog> opened) {
-    for (LogDirectory folder : folders) {
-      Map<LogId, Long> stored = read.getOrDefault(folder.directory().path(), Map.of());
+  /**
+   * Gives the logs that were opened at startup their checkpointed offsets. A log that is opened
+   * later may have been truncated or copied again meanwhile, so it is compacted from its start.
+   */
+  void restore(
+      Map<String, Map<LogId, Long>> read, List<LogDirectory> logDirs, List<PartitionLog> opened) {
+    for (LogDirectory logDir : logDirs) {
+      Map<LogId, Long> stored = read.getOrDefault(logDir.directory().path(), Map.of());
       for (PartitionLog log : opened) {
         Long offset = stored.get(log.id());
-        if (offset != null && folder.holds(log.id())) {
-          cleaned(log, offset);
+        if (offset != null && logDir.holds(log.id())) {
+          onCompacted(log, offset);
         }
       }
     }
   }
 
-  void cleaned(PartitionLog log, long endOffset) {
-    log.compaction().noteCompacted(endOffset);
+  void onCompacted(PartitionLog log, long endOffset) {
+    log.compaction().markCompacted(endOffset);
     compacted.add(log.id());
   }
 
   /** The offsets to checkpoint in a log directory. Drops the logs that are offline or deleted. */
-  Map<LogId, Long> of(LogDirectory folder, Partitions partitions) {
+  Map<LogId, Long> of(LogDirectory logDir, Partitions partitions) {
     Map<LogId, Long> offsets =
         new TreeMap<>(
             Comparator.comparing(LogId::topic)
@@ -69,7 +78,7 @@ final class CleanerOffsets {
       long offset = replica == null ? -1 : replica.log().compaction().cleanEndOffset();
       if (offset < 0) {
         compacted.remove(id);
-      } else if (folder.holds(id)) {
+      } else if (logDir.holds(id)) {
         offsets.put(id, offset);
       }
     }

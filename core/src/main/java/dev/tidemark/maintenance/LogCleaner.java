@@ -27,13 +27,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time: overdue logs first, then by dirty ratio. I/O runs in bounded background steps, between which the data shard swaps in the finished segments. A log that fails is quarantined for a while, and the others are still compacted. Owned by the data shard. */
+/**
+ * Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time: overdue logs
+ * first, then by dirty ratio. I/O runs in bounded background steps, between which the data shard
+ * swaps in the finished segments. A log that fails is quarantined for a while, and the others are
+ * still compacted. Owned by the data shard.
+ */
 public final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
   private static final String QUEUE = "cleaner";
   private static final int STEP_BYTES = 1 << 20;
-  private static final long SYNC_LOOK_MS = 20;
-  private static final int MAX_SYNC_LOOKS = 500;
+  private static final long SYNC_POLL_MS = 20;
+  private static final int MAX_SYNC_POLLS = 500;
   private static final long FIRST_QUARANTINE_MS = 60_000;
   private static final int MAX_DOUBLINGS = 6;
 
@@ -42,7 +47,7 @@ public final class LogCleaner {
   private final HostedLogs logs;
   private final CleanerPermit permit;
   private boolean hasPermit;
-  private LogCleanerConfig settings;
+  private LogCleanerConfig config;
   private final CleanerOffsets offsets = new CleanerOffsets();
   private final Map<LogId, Quarantine> quarantined = new HashMap<>();
   private final Set<PartitionLog> waiting = new LinkedHashSet<>();
@@ -50,7 +55,7 @@ public final class LogCleaner {
   private Timers.@Nullable Timer timer;
   private @Nullable Cleaner running;
   private @Nullable LogId chosen;
-  private boolean idles;
+  private boolean isIdle;
   private boolean stopped;
 
   /** How long a failed log is skipped, and how often its backoff has doubled. */
@@ -70,41 +75,41 @@ public final class LogCleaner {
       Partitions partitions,
       HostedLogs logs,
       CleanerPermit permit,
-      LogCleanerConfig settings) {
+      LogCleanerConfig config) {
     this.permit = permit;
     this.shard = new RestartingShard(shard, "the log cleaner", this::restart);
     this.partitions = partitions;
     this.logs = logs;
-    this.settings = settings;
+    this.config = config;
   }
 
   public void start() {
-    if (!settings.enabled()) {
+    if (!config.enabled()) {
       return;
     }
-    List<Directory> folders = logs.folders().stream().map(LogDirectory::directory).toList();
+    List<Directory> logDirs = logs.logDirs().stream().map(LogDirectory::directory).toList();
     List<PartitionLog> opened = new ArrayList<>();
-    partitions.lookAtEachReplica(replica -> opened.add(replica.log()));
+    partitions.visitReplicas(replica -> opened.add(replica.log()));
     shard
         .background()
         .run(
             QUEUE,
-            () -> CleanerOffsets.read(folders),
+            () -> CleanerOffsets.read(logDirs),
             (read, failure) -> {
               if (read != null) {
-                offsets.startWith(read, logs.folders(), opened);
+                offsets.restore(read, logs.logDirs(), opened);
               }
-              lookAfter(settings.backoffMs());
+              scheduleNext(config.backoffMs());
             });
   }
 
   /** Applies a changed config. A running pass keeps its memory limits. */
-  public void onSettings(LogCleanerConfig changed) {
-    boolean lookAgain = idles && changed.backoffMs() != settings.backoffMs();
-    settings = changed;
-    if (lookAgain && timer != null) {
+  public void onConfigChanged(LogCleanerConfig changed) {
+    boolean reschedule = isIdle && changed.backoffMs() != config.backoffMs();
+    config = changed;
+    if (reschedule && timer != null) {
       timer.cancel();
-      lookAfter(settings.backoffMs());
+      scheduleNext(config.backoffMs());
     }
   }
 
@@ -119,7 +124,10 @@ public final class LogCleaner {
     }
   }
 
-  /** Recovers from an internal error. The log that was being compacted is quarantined, so that it cannot starve the others. */
+  /**
+   * Recovers from an internal error. The log that was being compacted is quarantined, so that it
+   * cannot starve the others.
+   */
   private void restart() {
     if (timer != null) {
       timer.cancel();
@@ -130,25 +138,25 @@ public final class LogCleaner {
     if (chosen != null) {
       quarantine(chosen, new IllegalStateException("an internal error, which is logged next"));
     }
-    lookAfter(settings.backoffMs());
+    scheduleNext(config.backoffMs());
   }
 
-  private void lookAfter(long delayMs) {
+  private void scheduleNext(long delayMs) {
     running = null;
     chosen = null;
-    idles = true;
+    isIdle = true;
     if (hasPermit) {
       hasPermit = false;
       permit.release();
     }
     if (!stopped) {
-      timer = shard.timers().schedule(delayMs, this::look);
+      timer = shard.timers().schedule(delayMs, this::cleanNext);
     }
   }
 
-  private void look() {
-    idles = false;
-    gather();
+  private void cleanNext() {
+    isIdle = false;
+    collectChangedLogs();
     Candidate best = null;
     for (Iterator<PartitionLog> all = waiting.iterator(); all.hasNext(); ) {
       PartitionLog log = all.next();
@@ -159,30 +167,30 @@ public final class LogCleaner {
         continue;
       }
       Candidate candidate = candidate(partition);
-      if (candidate == null && !isLeftOut(log.id()) && !changesWithTime(log)) {
+      if (candidate == null && !isSkipped(log.id()) && !changesWithTime(log)) {
         all.remove();
       } else if (candidate != null && candidate.isBetterThan(best)) {
         best = candidate;
       }
     }
     if (best == null) {
-      lookAfter(settings.backoffMs());
+      scheduleNext(config.backoffMs());
     } else if (hasPermit || permit.acquire(shard, this::onPermit)) {
       hasPermit = true;
       chosen = best.partition().log().id();
-      beginWhenSynced(best, 0);
+      startWhenSynced(best, 0);
     }
   }
 
   private void onPermit() {
     hasPermit = true;
     if (!stopped) {
-      look();
+      cleanNext();
     }
   }
 
   /** Adds the logs that may have changed since the previous check. */
-  private void gather() {
+  private void collectChangedLogs() {
     waiting.addAll(partitions.activeLogs().takeUncompacted());
     for (PartitionLog log : partitions.activeLogs().all()) {
       if (mayBeCompacted(log)) {
@@ -192,13 +200,13 @@ public final class LogCleaner {
   }
 
   private static boolean mayBeCompacted(PartitionLog log) {
-    return log.settings().compact() && log.segmentCount() > 1;
+    return log.config().compact() && log.segmentCount() > 1;
   }
 
   /** Whether a compaction lag can make the log cleanable without an append. */
   private static boolean changesWithTime(PartitionLog log) {
-    return log.settings().minCompactionLagMs() > 0
-        || log.settings().maxCompactionLagMs() < Long.MAX_VALUE;
+    return log.config().minCompactionLagMs() > 0
+        || log.config().maxCompactionLagMs() < Long.MAX_VALUE;
   }
 
   /** The number of log visits so far. */
@@ -208,7 +216,7 @@ public final class LogCleaner {
 
   private @Nullable Candidate candidate(HostedReplica partition) {
     PartitionLog log = partition.log();
-    if (isLeftOut(log.id())) {
+    if (isSkipped(log.id())) {
       return null;
     }
     try {
@@ -218,9 +226,9 @@ public final class LogCleaner {
       if (section == null) {
         return null;
       }
-      boolean worthIt =
-          section.overdue() || section.cleanableRatio() > log.settings().minCleanableDirtyRatio();
-      return worthIt ? new Candidate(partition, section) : null;
+      boolean isCleanable =
+          section.overdue() || section.cleanableRatio() > log.config().minCleanableDirtyRatio();
+      return isCleanable ? new Candidate(partition, section) : null;
     } catch (IOException e) {
       quarantine(log.id(), e);
       return null;
@@ -228,7 +236,7 @@ public final class LogCleaner {
   }
 
   /** A move to another log directory may have to start over after each pass. */
-  private boolean isLeftOut(LogId id) {
+  private boolean isSkipped(LogId id) {
     return isQuarantined(id) || logs.moves().isMoving(id);
   }
 
@@ -237,30 +245,33 @@ public final class LogCleaner {
     return one != null && shard.clock().monotonicMs() < one.untilMs();
   }
 
-  private void quarantine(LogId id, Throwable why) {
+  private void quarantine(LogId id, Throwable cause) {
     Quarantine before = quarantined.get(id);
     int times = before == null ? 0 : Math.min(before.times() + 1, MAX_DOUBLINGS);
-    long pauseMs = FIRST_QUARANTINE_MS << times;
-    quarantined.put(id, new Quarantine(shard.clock().monotonicMs() + pauseMs, times));
+    long backoffMs = FIRST_QUARANTINE_MS << times;
+    quarantined.put(id, new Quarantine(shard.clock().monotonicMs() + backoffMs, times));
     LOG.warn(
         "Cannot compact {}: {}. It keeps all records and is retried in {} s; other logs are not affected",
         id,
-        why.getMessage(),
-        pauseMs / 1000);
+        cause.getMessage(),
+        backoffMs / 1000);
   }
 
-  /** Waits for a flush: the markers that made the section stable must be durable before older records are removed. */
-  private void beginWhenSynced(Candidate one, int looks) {
+  /**
+   * Waits for a flush: the markers that made the section stable must be durable before older
+   * records are removed.
+   */
+  private void startWhenSynced(Candidate one, int polls) {
     if (stopped) {
       return;
     }
-    if (!isCurrent(one.partition()) || looks > MAX_SYNC_LOOKS) {
-      lookAfter(settings.backoffMs());
+    if (!isCurrent(one.partition()) || polls > MAX_SYNC_POLLS) {
+      scheduleNext(config.backoffMs());
     } else if (one.partition().log().syncedEndOffset() < one.section().mustBeSyncedTo()) {
       startFlush(one.partition());
-      timer = shard.timers().schedule(SYNC_LOOK_MS, () -> beginWhenSynced(one, looks + 1));
+      timer = shard.timers().schedule(SYNC_POLL_MS, () -> startWhenSynced(one, polls + 1));
     } else {
-      begin(one);
+      startPass(one);
     }
   }
 
@@ -271,22 +282,22 @@ public final class LogCleaner {
     }
   }
 
-  private void begin(Candidate one) {
+  private void startPass(Candidate one) {
     PartitionLog log = one.partition().log();
-    CleanerBounds bounds = settings.bounds();
+    CleanerBounds bounds = config.bounds();
     try {
       Cleaner cleaner =
           log.compaction()
               .clean(
                   one.section(),
                   bounds,
-                  one.partition().beginCompaction(),
+                  one.partition().startCompaction(),
                   logs.roles().isReplicated(log.id()));
       running = cleaner;
       step(one, cleaner);
     } catch (IOException e) {
       quarantine(log.id(), e);
-      lookAfter(0);
+      scheduleNext(0);
     }
   }
 
@@ -318,32 +329,32 @@ public final class LogCleaner {
       long startMs) {
     PartitionLog log = one.partition().log();
     if (!isCurrent(one.partition())) {
-      giveUp(cleaner, 0);
-    } else if (progress == null && !log.compaction().holdsSourcesOf(cleaner)) {
-      giveUpChanged(log, cleaner); // retention has renamed a source segment
+      abortPass(cleaner, 0);
+    } else if (progress == null && !log.compaction().hasSourcesOf(cleaner)) {
+      abortChanged(log, cleaner); // retention has renamed a source segment
     } else if (progress == null) {
       quarantine(log.id(), failure == null ? new IOException("no result") : failure);
-      giveUp(cleaner, 0);
+      abortPass(cleaner, 0);
     } else if (progress == Cleaner.Progress.DONE) {
       finish(one, cleaner);
-    } else if (progress == Cleaner.Progress.MORE || adopt(one, cleaner)) {
-      pace(startMs, () -> step(one, cleaner));
+    } else if (progress == Cleaner.Progress.MORE || swapIn(one, cleaner)) {
+      throttle(startMs, () -> step(one, cleaner));
     }
   }
 
   /** Swaps in the finished segment. Returns false if the pass was abandoned. */
-  private boolean adopt(Candidate one, Cleaner cleaner) {
+  private boolean swapIn(Candidate one, Cleaner cleaner) {
     PartitionLog log = one.partition().log();
     try {
-      if (log.compaction().adopt(cleaner.takeReady())) {
+      if (log.compaction().replaceSegments(cleaner.takeReady())) {
         one.partition().marks().setPurgeMark(cleaner.purgeMark());
         deleteRemovedFiles(one.partition());
         return true;
       }
-      giveUpChanged(log, cleaner);
+      abortChanged(log, cleaner);
     } catch (IOException e) {
       quarantine(log.id(), e);
-      giveUp(cleaner, 0);
+      abortPass(cleaner, 0);
     } catch (RuntimeException e) {
       throw log.failUnexpectedly("compaction", e);
     }
@@ -358,8 +369,8 @@ public final class LogCleaner {
   }
 
   /** Both reads and writes count toward the rate limit, hence the factor 2. */
-  private void pace(long startMs, Runnable next) {
-    double dueMs = 2.0 * STEP_BYTES * 1000 / settings.maxBytesPerSecond();
+  private void throttle(long startMs, Runnable next) {
+    double dueMs = 2.0 * STEP_BYTES * 1000 / config.maxBytesPerSecond();
     long tookMs = shard.clock().monotonicMs() - startMs;
     if (dueMs <= tookMs) {
       next.run();
@@ -371,23 +382,23 @@ public final class LogCleaner {
   private void finish(Candidate one, Cleaner cleaner) {
     PartitionLog log = one.partition().log();
     quarantined.remove(log.id());
-    offsets.cleaned(log, cleaner.cleanEndOffset());
+    offsets.onCompacted(log, cleaner.cleanEndOffset());
     LOG.info(
         "Compacted {} up to offset {}: {} bytes became {}",
         log.id(),
         cleaner.cleanEndOffset(),
         one.section().cleanBytes() + one.section().dirtyBytes(),
         cleaner.bytesWritten());
-    writeDown(log.id());
-    lookAfter(0);
+    writeCheckpoint(log.id());
+    scheduleNext(0);
   }
 
-  private void writeDown(LogId id) {
-    for (LogDirectory folder : logs.onlineFolders()) {
-      if (folder.holds(id)) {
-        logs.checkpointIn(folder)
+  private void writeCheckpoint(LogId id) {
+    for (LogDirectory logDir : logs.onlineLogDirs()) {
+      if (logDir.holds(id)) {
+        logs.checkpointIn(logDir)
             .writeCleaned(
-                offsets.of(folder, partitions),
+                offsets.of(logDir, partitions),
                 failure -> {
                   if (failure != null) {
                     LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());
@@ -397,14 +408,14 @@ public final class LogCleaner {
     }
   }
 
-  private void giveUpChanged(PartitionLog log, Cleaner cleaner) {
+  private void abortChanged(PartitionLog log, Cleaner cleaner) {
     LOG.debug("{} changed during compaction; the pass will be retried", log.id());
-    giveUp(cleaner, settings.backoffMs());
+    abortPass(cleaner, config.backoffMs());
   }
 
-  private void giveUp(Cleaner cleaner, long delayMs) {
+  private void abortPass(Cleaner cleaner, long delayMs) {
     abandon(cleaner);
-    lookAfter(delayMs);
+    scheduleNext(delayMs);
   }
 
   private void abandon(Cleaner cleaner) {
@@ -419,7 +430,8 @@ public final class LogCleaner {
             (done, failure) -> {
               if (failure != null) {
                 LOG.debug(
-                    "The files of an abandoned compaction remain until the next start: {}", failure.getMessage());
+                    "The files of an abandoned compaction remain until the next start: {}",
+                    failure.getMessage());
               }
             });
   }

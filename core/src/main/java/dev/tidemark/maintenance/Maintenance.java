@@ -21,14 +21,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A shard's periodic tasks: retention, producer expiration, checkpoints, ISR checks and closing idle files. The tasks on logs visit only those that were used or have a deadline, however many there are. Owned by the data shard; files are written in the background. */
+/**
+ * A shard's periodic tasks: retention, producer expiration, checkpoints, ISR checks and closing
+ * idle files. The tasks on logs visit only those that were used or have a deadline, however many
+ * there are. Owned by the data shard; files are written in the background.
+ */
 public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
   private static final long FIRST_RETENTION_MS = 30_000;
   private static final long PRODUCER_EXPIRY_INTERVAL_MS = 600_000;
   private static final long PRODUCER_COUNT_INTERVAL_MS = 1_000;
-  private static final int SYNCS_AT_ONCE = 500;
-  private static final long NEXT_SYNCS_MS = 1_000;
+  private static final int MAX_FLUSHES_PER_ROUND = 500;
+  private static final long FLUSH_ROUND_INTERVAL_MS = 1_000;
 
   /** A file is closed after one to two such intervals without use. */
   private static final long IDLE_INTERVAL_MS = 10_000;
@@ -63,12 +67,12 @@ public final class Maintenance {
         .schedule(Math.min(FIRST_RETENTION_MS, retentionIntervalMs), this::applyRetention);
     // Until the first checkpoint, a kill would be treated as a power loss, which costs ISR and ELR
     // membership.
-    scheduleCheckpoints(replication.hasOthers());
+    scheduleCheckpoints(replication.isClustered());
     partitions.checkpointRequests().onRequest(this::checkpointEarly);
     shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers);
     shard.timers().schedule(IDLE_INTERVAL_MS, this::closeIdleFiles);
-    if (replication.hasOthers()) {
-      shard.timers().schedule(replication.lagCheckIntervalMs(), this::checkInSync);
+    if (replication.isClustered()) {
+      shard.timers().schedule(replication.lagCheckIntervalMs(), this::checkIsr);
     }
   }
 
@@ -80,7 +84,7 @@ public final class Maintenance {
     ProducerLimit limit = partitions.producerLimit();
     if (active.openCount() > 0 || limit.isNearlyFull()) { // otherwise nothing was appended recently
       List<PartitionLog> logs = new ArrayList<>();
-      partitions.lookAtEachReplica(replica -> logs.add(replica.log()));
+      partitions.visitReplicas(replica -> logs.add(replica.log()));
       long maxProducers = heap.maxProducers() / partitions.share().placement().count();
       limit.update(logs, maxProducers, shard.inApplicationTime().clock());
     }
@@ -121,7 +125,7 @@ public final class Maintenance {
       return;
     }
     active.closeIdle();
-    active.dismissResting();
+    active.deactivateIdle();
     shard.timers().schedule(IDLE_INTERVAL_MS, this::closeIdleFiles);
   }
 
@@ -134,7 +138,7 @@ public final class Maintenance {
             "[Log partition={}, dir={}] Deleting {} segments due to retention; incremented log"
                 + " start offset to {}",
             id,
-            partition.log().folder().path(),
+            partition.log().dir().path(),
             deleted,
             partition.log().logStartOffset());
       }
@@ -144,12 +148,12 @@ public final class Maintenance {
     }
   }
 
-  private void checkInSync() {
+  private void checkIsr() {
     if (stopped) {
       return;
     }
-    partitions.forEachLeader(PartitionLeader::checkInSync);
-    shard.timers().schedule(replication.lagCheckIntervalMs(), this::checkInSync);
+    partitions.forEachLeader(PartitionLeader::checkIsr);
+    shard.timers().schedule(replication.lagCheckIntervalMs(), this::checkIsr);
   }
 
   private void expireProducers() {
@@ -179,7 +183,7 @@ public final class Maintenance {
           HostedReplica replica = partitions.replicaOf(partition.log());
           boolean moved = replica != null && replica.takeHighWatermarkMoved();
           if (partition.log().takeChanged() || moved) {
-            partitions.noteChanged(partition.log().id());
+            partitions.markChanged(partition.log().id());
           }
         });
     CheckpointRequests requests = partitions.checkpointRequests();
@@ -197,27 +201,30 @@ public final class Maintenance {
     }
   }
 
-  /** Starts the flushes that no append triggers, such as that of an idle partition's last rolled segment. A flush keeps files open, so only a limited number start at a time. */
+  /**
+   * Starts the flushes that no append triggers, such as that of an idle partition's last rolled
+   * segment. A flush keeps files open, so only a limited number start at a time.
+   */
   private void flushDue() {
     if (stopped) {
       return;
     }
-    int[] begun = {0};
+    int[] due = {0};
     forEachActive(
         partition -> {
-          if (partition.log().needsFlush() && begun[0]++ < SYNCS_AT_ONCE) {
+          if (partition.log().needsFlush() && due[0]++ < MAX_FLUSHES_PER_ROUND) {
             partition.startFlush();
           }
         });
-    if (begun[0] > SYNCS_AT_ONCE) {
-      shard.timers().schedule(NEXT_SYNCS_MS, this::flushDue);
+    if (due[0] > MAX_FLUSHES_PER_ROUND) {
+      shard.timers().schedule(FLUSH_ROUND_INTERVAL_MS, this::flushDue);
     }
   }
 
-  private void scheduleCheckpoints(boolean now) {
+  private void scheduleCheckpoints(boolean immediately) {
     nextCheckpoint =
         shard
             .timers()
-            .schedule(now ? 0 : replication.checkpointIntervalMs(), this::writeCheckpoints);
+            .schedule(immediately ? 0 : replication.checkpointIntervalMs(), this::writeCheckpoints);
   }
 }

@@ -18,7 +18,10 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
-/** Finds the topics whose acknowledged records this shard has all synced, for the {@link BrokerEpochWriter}. Owned by the data shard. */
+/**
+ * Finds the topics whose acknowledged records this shard has all synced, for the {@link
+ * BrokerEpochWriter}. Owned by the data shard.
+ */
 public final class SyncedTopics implements MetadataListener {
   private static final long RETRY_MS = 1_000;
 
@@ -28,7 +31,10 @@ public final class SyncedTopics implements MetadataListener {
   private final MetadataView view;
   private final Consumer<Set<Uuid>> listener;
 
-  /** For each topic that syncs before acknowledging, the logs with unsynced records from before that config applied. */
+  /**
+   * For each topic that syncs before acknowledging, the logs with unsynced records from before that
+   * config applied.
+   */
   private Map<Uuid, List<Backlog>> backlogs = Map.of();
 
   private boolean isRetryScheduled;
@@ -39,7 +45,9 @@ public final class SyncedTopics implements MetadataListener {
     }
   }
 
-  /** {@code listener} gets a set that is never modified, also after each new broker registration. */
+  /**
+   * {@code listener} gets a set that is never modified, also after each new broker registration.
+   */
   public SyncedTopics(
       Timers timers,
       HostedLogs logs,
@@ -71,7 +79,7 @@ public final class SyncedTopics implements MetadataListener {
     backlogs = new HashMap<>();
     Set<Uuid> synced = new HashSet<>();
     for (TopicImage topic : view.image().topics().topicsById().values()) {
-      if (logs.settings(topic.name()).syncBeforeAck()) {
+      if (logs.logConfig(topic.name()).syncBeforeAck()) {
         List<Backlog> backlog =
             before.containsKey(topic.id()) ? before.get(topic.id()) : backlogOf(topic.name());
         backlog.removeIf(one -> one.isSynced() || partitions.replicaOf(one.log) == null);

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeId -1 while none is known
  * @param epoch the quorum epoch
- * @param isHere whether it runs in this process and is already active
+ * @param isLocal whether it runs in this process and is already active
  * @param address null while unknown, or if it has none
  */
 public record ActiveController(
-    int nodeId, int epoch, boolean isHere, @Nullable QuorumAddress address) {
+    int nodeId, int epoch, boolean isLocal, @Nullable QuorumAddress address) {
   /** None is known. */
   public static final ActiveController NONE = new ActiveController(Leadership.NONE, 0, false, null);
 }

@@ -14,7 +14,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.protocol.KnownRegistrationField;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.protocol.SessionField;
+import dev.tidemark.protocol.SessionTimeoutField;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,7 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers one incarnation of a broker and sends its heartbeats (KIP-631). Owned by the data shard.
+ * Registers one incarnation of a broker and sends its heartbeats (KIP-631). Owned by the data
+ * shard.
  *
  * <pre>
  * WAITING ------> REGISTERING ----> LOADING ----> FENCED &lt;---> RUNNING
@@ -46,8 +47,9 @@ import org.slf4j.LoggerFactory;
  * any state ----> STOPPING ----> STOPPED
  * </pre>
  *
- * <p>One heartbeat is in flight at a time. Heartbeats follow the {@link HeartbeatSchedule}, but are sent at once
- * when the controller or a request waits for one. An acknowledged heartbeat renews the {@link LeaderLease}.
+ * <p>One heartbeat is in flight at a time. Heartbeats follow the {@link HeartbeatSchedule}, but are
+ * sent at once when the controller or a request waits for one. An acknowledged heartbeat renews the
+ * {@link LeaderLease}.
  *
  * <p>A standalone broker is registered unfenced and sends no heartbeats: no other broker could take
  * over, and each acknowledgment would be a metadata write, which a full disk rejects.
@@ -55,14 +57,16 @@ import org.slf4j.LoggerFactory;
 public final class BrokerLifecycle implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
 
-  /** The backoff after a failed request, and the heartbeat interval while fenced or shutting down. */
+  /**
+   * The backoff after a failed request, and the heartbeat interval while fenced or shutting down.
+   */
   private static final long RETRY_MS = 100;
 
   /** How long a controlled shutdown waits without any response from a controller. */
-  private static final long ALONE_STOP_MS = 3_000;
+  private static final long NO_CONTROLLER_TIMEOUT_MS = 3_000;
 
   /** How long a controlled shutdown waits for other brokers to take over the leaderships. */
-  private static final long STOP_MS = 20_000;
+  private static final long SHUTDOWN_TIMEOUT_MS = 20_000;
 
   private enum State {
     WAITING,
@@ -70,39 +74,39 @@ public final class BrokerLifecycle implements MetadataListener {
     LOADING,
     FENCED,
     RUNNING,
-    LEAVING,
-    GONE
+    STOPPING,
+    STOPPED
   }
 
   private final BrokerIncarnation incarnation;
-  private final LifecycleConfig settings;
+  private final LifecycleConfig config;
   private final RoutedChannel channel;
   private final LeaderLease lease;
   private final ConfirmationRounds rounds;
   private final MetadataView view;
   private final Shard data;
-  private final HeartbeatSchedule rhythm;
+  private final HeartbeatSchedule heartbeatSchedule;
   private final Clock clock;
   private final Timers timers;
   private final Owner owner;
-  private Supplier<List<Uuid>> offlineFolders = List::of;
+  private Supplier<List<Uuid>> offlineLogDirs = List::of;
   private Consumer<Consumer<List<ShardStatus>>> shardStatus;
   private IntSupplier shardCount = () -> 1;
   private History history = (previous, image, request) -> {};
   private State state = State.WAITING;
   private volatile long brokerEpoch = -1;
   private boolean isLoaded;
-  private boolean isRegistrationTold;
-  private boolean isStartTold;
+  private boolean isRegistrationReported;
+  private boolean isStartReported;
   private boolean inFlight;
-  private boolean beatAgain;
+  private boolean isHeartbeatQueued;
   private boolean hasController;
-  private long lastAnswerMs;
-  private @Nullable String lastTrouble;
+  private long lastResponseMs;
+  private @Nullable String lastError;
   private Timers.@Nullable Timer next;
-  private Timers.@Nullable Timer startLimit;
-  private Timers.@Nullable Timer stopLimit;
-  private Runnable whenGone = () -> {};
+  private Timers.@Nullable Timer registrationTimer;
+  private Timers.@Nullable Timer shutdownTimer;
+  private Runnable onStopped = () -> {};
 
   /** Describes the state that the previous incarnation left in the log directories. */
   @FunctionalInterface
@@ -125,13 +129,13 @@ public final class BrokerLifecycle implements MetadataListener {
   }
 
   /**
- * Does nothing before {@link #start}.
- *
- * @param channel a channel that is used only by this class
- */
+   * Does nothing before {@link #start}.
+   *
+   * @param channel a channel that is used only by this class
+   */
   public BrokerLifecycle(
       BrokerIncarnation incarnation,
-      LifecycleConfig settings,
+      LifecycleConfig config,
       RoutedChannel channel,
       KnownController known,
       LeaderLease lease,
@@ -139,19 +143,20 @@ public final class BrokerLifecycle implements MetadataListener {
       Shard data,
       Owner owner) {
     this.incarnation = incarnation;
-    this.settings = settings;
+    this.config = config;
     this.channel = channel;
     this.lease = lease;
     this.view = view;
     this.data = data;
-    this.rhythm = new HeartbeatSchedule(settings);
+    this.heartbeatSchedule = new HeartbeatSchedule(config);
     this.clock = data.clock();
     this.timers = data.timers();
     this.owner = owner;
-    this.rounds = new ConfirmationRounds(view, lease, clock, settings.standalone(), this::beatNow);
+    this.rounds =
+        new ConfirmationRounds(view, lease, clock, config.standalone(), this::sendHeartbeatNow);
     this.shardStatus =
         done -> done.accept(List.of(new ShardStatus(view.image().offset(), List.of())));
-    lease.onWanted(this::beatNow);
+    lease.setRenewalAction(this::sendHeartbeatNow);
     channel.whenLost(this::onConnectionLost);
     known.onChange(this::onControllerChange);
   }
@@ -166,8 +171,8 @@ public final class BrokerLifecycle implements MetadataListener {
   }
 
   /** Sets the source of the offline log directories that each heartbeat reports. */
-  public void offlineFolders(Supplier<List<Uuid>> failed) {
-    offlineFolders = failed;
+  public void offlineLogDirs(Supplier<List<Uuid>> failed) {
+    offlineLogDirs = failed;
   }
 
   /** Sets how the status of all data shards is collected for a heartbeat. */
@@ -187,16 +192,17 @@ public final class BrokerLifecycle implements MetadataListener {
 
   /** Registers as soon as this node has cluster metadata. */
   public void start() {
-    lastAnswerMs = clock.monotonicMs();
-    if (!settings.standalone()) {
-      startLimit = timers.schedule(settings.registrationTimeoutMs(), this::onStartLimit);
+    lastResponseMs = clock.monotonicMs();
+    if (!config.standalone()) {
+      registrationTimer =
+          timers.schedule(config.registrationTimeoutMs(), this::onRegistrationTimeout);
     }
     view.addListener(this);
     view.addListener(rounds);
-    goOn();
+    advance();
   }
 
-  private void goOn() {
+  private void advance() {
     MetadataImage image = view.image();
     switch (state) {
       case WAITING -> {
@@ -204,16 +210,16 @@ public final class BrokerLifecycle implements MetadataListener {
           transitionToRegistering();
         }
       }
-      case LOADING -> tellIfRegistered(image);
-      case FENCED -> beat();
+      case LOADING -> maybeReportRegistered(image);
+      case FENCED -> sendHeartbeat();
       default -> {}
     }
   }
 
-  private void tellIfRegistered(MetadataImage image) {
+  private void maybeReportRegistered(MetadataImage image) {
     BrokerRegistration self = image.cluster().broker(incarnation.brokerId());
-    if (self != null && self.epoch() == brokerEpoch && !isRegistrationTold) {
-      isRegistrationTold = true;
+    if (self != null && self.epoch() == brokerEpoch && !isRegistrationReported) {
+      isRegistrationReported = true;
       data.execute(owner::onRegistered); // the owner adds listeners of its own
     }
   }
@@ -222,14 +228,14 @@ public final class BrokerLifecycle implements MetadataListener {
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     boolean isAwaited = Leaderships.isAwaited(delta, image, incarnation.brokerId());
     // Send in a later event: all listeners must have applied the offset that the heartbeat reports.
-    if (isAwaited && (state == State.RUNNING || state == State.LEAVING)) {
-      data.execute(this::beat);
+    if (isAwaited && (state == State.RUNNING || state == State.STOPPING)) {
+      data.execute(this::sendHeartbeat);
     }
     if (state == State.WAITING || state == State.LOADING || state == State.FENCED) {
-      data.execute(this::goOn);
+      data.execute(this::advance);
     }
-    if (state == State.RUNNING && HeartbeatSchedule.isAnswerOnly(delta)) {
-      joinOthers(image);
+    if (state == State.RUNNING && HeartbeatSchedule.isAckOnly(delta)) {
+      alignHeartbeat(image);
     }
   }
 
@@ -242,9 +248,9 @@ public final class BrokerLifecycle implements MetadataListener {
 
   private void register() {
     BrokerRegistrationRequestData request =
-        incarnation.registration(settings.clusterId(), brokerEpoch);
-    RegisteredSession.put(request, settings.sessionTimeoutMs());
-    InterBrokerListener.put(request, settings.interBrokerListener());
+        incarnation.registration(config.clusterId(), brokerEpoch);
+    RegisteredSession.put(request, config.sessionTimeoutMs());
+    InterBrokerListener.put(request, config.interBrokerListener());
     RegisteredShards.put(request, shardCount.getAsInt());
     BrokerRegistration known = view.image().cluster().broker(id());
     KnownRegistrationField.put(request, known == null ? -1 : known.epoch());
@@ -254,13 +260,13 @@ public final class BrokerLifecycle implements MetadataListener {
     channel.send(
         ApiKeys.BROKER_REGISTRATION,
         request,
-        settings.sessionTimeoutMs(),
+        config.sessionTimeoutMs(),
         new LocalController.RejectionListener() {
           @Override
           public void onRejected(Throwable cause) {
             // There is no other controller to wait for.
-            if (settings.standalone() && state == State.REGISTERING) {
-              transitionToGone();
+            if (config.standalone() && state == State.REGISTERING) {
+              transitionToStopped();
               owner.onFailed(cause);
             }
           }
@@ -277,11 +283,11 @@ public final class BrokerLifecycle implements MetadataListener {
         });
   }
 
-  private void registerLater(String why) {
-    if (!why.equals(lastTrouble)) {
-      LOG.warn("Broker {} is not registered yet and keeps retrying: {}", id(), why);
+  private void registerLater(String reason) {
+    if (!reason.equals(lastError)) {
+      LOG.warn("Broker {} is not registered yet and keeps retrying: {}", id(), reason);
     }
-    lastTrouble = why;
+    lastError = reason;
     if (state == State.REGISTERING) {
       schedule(RETRY_MS);
     }
@@ -295,38 +301,39 @@ public final class BrokerLifecycle implements MetadataListener {
     switch (error) {
       case NONE -> onRegistered(response.brokerEpoch());
       case INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION ->
-          fail(RegistrationErrors.refused(id(), error));
+          fail(RegistrationErrors.rejected(id(), error));
       case DUPLICATE_BROKER_REGISTRATION -> registerLater(RegistrationErrors.duplicate(id()));
       case STALE_BROKER_EPOCH -> registerLater("it has yet to catch up with the metadata");
-      default -> registerLater("the controller responded with %s: %s".formatted(error, error.message()));
+      default ->
+          registerLater("the controller responded with %s: %s".formatted(error, error.message()));
     }
   }
 
   private void onRegistered(long epoch) {
     LOG.info("Broker {} is registered with epoch {}", incarnation.brokerId(), epoch);
     brokerEpoch = epoch;
-    lastTrouble = null;
+    lastError = null;
     state = isLoaded ? State.FENCED : State.LOADING;
-    goOn();
-    if (!settings.standalone()) {
-      schedule(settings.heartbeatIntervalMs());
+    advance();
+    if (!config.standalone()) {
+      schedule(config.heartbeatIntervalMs());
     }
   }
 
-  private void onStartLimit() {
-    if (!isRegistrationTold) {
-      fail(RegistrationErrors.late(id(), settings.registrationTimeoutMs(), lastTrouble));
+  private void onRegistrationTimeout() {
+    if (!isRegistrationReported) {
+      fail(RegistrationErrors.timedOut(id(), config.registrationTimeoutMs(), lastError));
     }
   }
 
-  private void fail(String why) {
-    if (isStartTold) {
-      LOG.error("{}", why);
-      schedule(settings.heartbeatIntervalMs());
+  private void fail(String reason) {
+    if (isStartReported) {
+      LOG.error("{}", reason);
+      schedule(config.heartbeatIntervalMs());
       return;
     }
-    transitionToGone();
-    owner.onFailed(new IOException(why));
+    transitionToStopped();
+    owner.onFailed(new IOException(reason));
   }
 
   // --- heartbeats ---
@@ -336,33 +343,41 @@ public final class BrokerLifecycle implements MetadataListener {
     isLoaded = true;
     if (state == State.LOADING) {
       state = State.FENCED;
-      if (settings.standalone()) {
-        follow(false);
+      if (config.standalone()) {
+        updateFencedState(false);
       } else {
-        beat();
+        sendHeartbeat();
       }
     }
   }
 
-  /** Sends a heartbeat now, for example because a log directory has failed or a request waits for the lease. */
-  public void beatNow() {
-    if (state == State.RUNNING || state == State.FENCED || state == State.LEAVING) {
-      beat();
+  /**
+   * Sends a heartbeat now, for example because a log directory has failed or a request waits for
+   * the lease.
+   */
+  public void sendHeartbeatNow() {
+    if (state == State.RUNNING || state == State.FENCED || state == State.STOPPING) {
+      sendHeartbeat();
     }
   }
 
-  /** Aligns the next heartbeat with those of other brokers, unless the lease has expired or a controlled shutdown is waiting. */
-  private void joinOthers(MetadataImage image) {
+  /**
+   * Aligns the next heartbeat with those of other brokers, unless the lease has expired or a
+   * controlled shutdown is waiting.
+   */
+  private void alignHeartbeat(MetadataImage image) {
     long nowMs = clock.monotonicMs();
-    if (rhythm.isPostponed(nowMs) && lease.isHeld(nowMs) && !Leaderships.isAnyStopping(image)) {
-      long dueMs = rhythm.joinMs(nowMs);
+    if (heartbeatSchedule.shouldPostpone(nowMs)
+        && lease.isHeld(nowMs)
+        && !Leaderships.isAnyStopping(image)) {
+      long dueMs = heartbeatSchedule.alignedDueMs(nowMs);
       schedule(dueMs - nowMs);
-      rhythm.rest(dueMs);
+      heartbeatSchedule.setDue(dueMs);
     }
   }
 
   private void schedule(long delayMs) {
-    rhythm.interrupt();
+    heartbeatSchedule.clearDue();
     if (next != null) {
       next.cancel();
     }
@@ -373,32 +388,32 @@ public final class BrokerLifecycle implements MetadataListener {
     next = null;
     switch (state) {
       case REGISTERING -> register();
-      case LOADING, FENCED, RUNNING, LEAVING -> beat();
+      case LOADING, FENCED, RUNNING, STOPPING -> sendHeartbeat();
       default -> {}
     }
   }
 
-  private void beat() {
-    if (inFlight || brokerEpoch < 0 || settings.standalone()) {
-      beatAgain = inFlight;
+  private void sendHeartbeat() {
+    if (inFlight || brokerEpoch < 0 || config.standalone()) {
+      isHeartbeatQueued = inFlight;
       return;
     }
     inFlight = true;
-    beatAgain = false;
+    isHeartbeatQueued = false;
     // Every shard takes part, so one hung shard gets the whole broker fenced.
-    List<Uuid> offlineDirs = offlineFolders.get();
+    List<Uuid> offlineDirs = offlineLogDirs.get();
     shardStatus.accept(shards -> send(heartbeat(shards).setOfflineLogDirs(offlineDirs)));
   }
 
   private void send(BrokerHeartbeatRequestData request) {
     long sentMs = clock.monotonicMs();
     long sentWallMs = clock.wallMs();
-    rhythm.onSent(sentMs);
+    heartbeatSchedule.onSent(sentMs);
     channel.send(
         ApiKeys.BROKER_HEARTBEAT,
         rounds.onSending(request),
-        Math.max(1, settings.sessionTimeoutMs() / 2),
-        new PeerConnection.Answer() {
+        Math.max(1, config.sessionTimeoutMs() / 2),
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             inFlight = false;
@@ -414,7 +429,7 @@ public final class BrokerLifecycle implements MetadataListener {
               hasController = false;
               lease.onControllerElection();
             }
-            onNoAnswer();
+            onHeartbeatFailed();
           }
         });
   }
@@ -428,69 +443,70 @@ public final class BrokerLifecycle implements MetadataListener {
             .setCurrentMetadataOffset(
                 shards.stream().mapToLong(ShardStatus::metadataOffset).min().orElseThrow())
             .setWantFence(!isLoaded)
-            .setWantShutDown(state == State.LEAVING),
+            .setWantShutDown(state == State.STOPPING),
         shards.stream().flatMap(shard -> shard.reports().stream()).toList());
   }
 
   private void onHeartbeat(BrokerHeartbeatResponseData response, long sentMs, long sentWallMs) {
-    if (state == State.GONE || state == State.REGISTERING) {
+    if (state == State.STOPPED || state == State.REGISTERING) {
       return;
     }
     Errors error = Errors.forCode(response.errorCode());
     switch (error) {
       case NONE -> {
-        lastAnswerMs = clock.monotonicMs();
+        lastResponseMs = clock.monotonicMs();
         hasController = true;
         onAcknowledged(response, sentMs, sentWallMs);
       }
-      case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> onUnknownHere(error);
-      default -> onNoAnswer();
+      case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> onRegistrationLost(error);
+      default -> onHeartbeatFailed();
     }
   }
 
   private void onAcknowledged(BrokerHeartbeatResponseData response, long sentMs, long sentWallMs) {
     if (response.isFenced()) {
-      lease.lose();
+      lease.revoke();
     } else {
-      long sessionMs = SessionField.shorter(response, settings.sessionTimeoutMs());
-      rhythm.onSession(sessionMs);
+      long sessionMs = SessionTimeoutField.shorter(response, config.sessionTimeoutMs());
+      heartbeatSchedule.onSession(sessionMs);
       lease.grant(sentMs, sentWallMs, sessionMs);
     }
-    if (state == State.LEAVING) {
+    if (state == State.STOPPING) {
       if (response.shouldShutDown()) {
-        LOG.info("Other brokers have taken over the leaderships of broker {}", incarnation.brokerId());
-        transitionToGone();
+        LOG.info(
+            "Other brokers have taken over the leaderships of broker {}", incarnation.brokerId());
+        transitionToStopped();
         return;
       }
     } else if (isLoaded) {
-      follow(response.isFenced());
+      updateFencedState(response.isFenced());
     }
-    boolean waits = state == State.FENCED || state == State.LEAVING;
-    schedule(waits ? RETRY_MS : settings.heartbeatIntervalMs());
-    if (beatAgain) {
-      beat();
+    boolean waits = state == State.FENCED || state == State.STOPPING;
+    schedule(waits ? RETRY_MS : config.heartbeatIntervalMs());
+    if (isHeartbeatQueued) {
+      sendHeartbeat();
     } else if (!waits) {
-      rhythm.rest(clock.monotonicMs() + settings.heartbeatIntervalMs());
+      heartbeatSchedule.setDue(clock.monotonicMs() + config.heartbeatIntervalMs());
     }
   }
 
-  private void follow(boolean isFenced) {
+  private void updateFencedState(boolean isFenced) {
     State before = state;
     state = isFenced ? State.FENCED : State.RUNNING;
     if (before == State.RUNNING && isFenced) {
       LOG.warn("The controller has fenced broker {}", incarnation.brokerId());
     }
-    if (!isFenced && !isStartTold) {
-      isStartTold = true;
+    if (!isFenced && !isStartReported) {
+      isStartReported = true;
       owner.onUnfenced();
     }
   }
 
   /** Registers again after another incarnation has taken the id, or the broker was unregistered. */
-  private void onUnknownHere(Errors error) {
-    lease.lose();
-    if (state == State.LEAVING) {
-      transitionToGone();
+  private void onRegistrationLost(Errors error) {
+    lease.revoke();
+    if (state == State.STOPPING) {
+      transitionToStopped();
       return;
     }
     LOG.warn(
@@ -501,12 +517,13 @@ public final class BrokerLifecycle implements MetadataListener {
     transitionToRegistering();
   }
 
-  private void onNoAnswer() {
-    boolean isAlone = clock.monotonicMs() - lastAnswerMs >= ALONE_STOP_MS;
-    if (state == State.LEAVING && isAlone) {
-      LOG.warn("Broker {} stops without a controlled shutdown: the controller does not respond", id());
-      transitionToGone();
-    } else if (state != State.GONE && state != State.REGISTERING) {
+  private void onHeartbeatFailed() {
+    boolean isTimedOut = clock.monotonicMs() - lastResponseMs >= NO_CONTROLLER_TIMEOUT_MS;
+    if (state == State.STOPPING && isTimedOut) {
+      LOG.warn(
+          "Broker {} stops without a controlled shutdown: the controller does not respond", id());
+      transitionToStopped();
+    } else if (state != State.STOPPED && state != State.REGISTERING) {
       schedule(RETRY_MS);
     }
   }
@@ -516,8 +533,8 @@ public final class BrokerLifecycle implements MetadataListener {
   }
 
   private void onConnectionLost() {
-    lease.lose();
-    if (state == State.RUNNING || state == State.FENCED || state == State.LEAVING) {
+    lease.revoke();
+    if (state == State.RUNNING || state == State.FENCED || state == State.STOPPING) {
       schedule(0);
     }
   }
@@ -532,42 +549,47 @@ public final class BrokerLifecycle implements MetadataListener {
 
   // --- shutdown ---
 
-  /** Starts a controlled shutdown (KIP-631). {@code done} runs once other brokers have taken over or the wait times out. The lease is given up by then. */
-  public void leave(Runnable done) {
-    whenGone = done;
-    if (state == State.GONE || brokerEpoch < 0 || settings.standalone()) {
-      transitionToGone();
+  /**
+   * Starts a controlled shutdown (KIP-631). {@code done} runs once other brokers have taken over or
+   * the wait times out. The lease is given up by then.
+   */
+  public void startControlledShutdown(Runnable done) {
+    onStopped = done;
+    if (state == State.STOPPED || brokerEpoch < 0 || config.standalone()) {
+      transitionToStopped();
       return;
     }
-    state = State.LEAVING;
-    lastAnswerMs = clock.monotonicMs();
-    stopLimit =
+    state = State.STOPPING;
+    lastResponseMs = clock.monotonicMs();
+    shutdownTimer =
         timers.schedule(
-            STOP_MS,
+            SHUTDOWN_TIMEOUT_MS,
             () -> {
-              LOG.warn("Controlled shutdown of broker {} timed out; stopping although it may still lead partitions", id());
-              transitionToGone();
+              LOG.warn(
+                  "Controlled shutdown of broker {} timed out; stopping although it may still lead partitions",
+                  id());
+              transitionToStopped();
             });
-    beat();
+    sendHeartbeat();
   }
 
   /** Stops without notifying the controller. */
-  public void end() {
-    if (state != State.GONE) {
-      transitionToGone();
+  public void stop() {
+    if (state != State.STOPPED) {
+      transitionToStopped();
     }
   }
 
-  private void transitionToGone() {
-    state = State.GONE;
-    lease.lose();
+  private void transitionToStopped() {
+    state = State.STOPPED;
+    lease.revoke();
     cancel(next);
-    cancel(startLimit);
-    cancel(stopLimit);
+    cancel(registrationTimer);
+    cancel(shutdownTimer);
     channel.close();
-    Runnable gone = whenGone;
-    whenGone = () -> {};
-    gone.run();
+    Runnable callback = onStopped;
+    onStopped = () -> {};
+    callback.run();
   }
 
   private static void cancel(Timers.@Nullable Timer timer) {

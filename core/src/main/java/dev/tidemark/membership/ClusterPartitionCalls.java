@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends {@link LedPartitionCalls} to the active controller, and replies once the local metadata shows the change. Owned by the data shard. */
+/**
+ * Sends {@link LedPartitionCalls} to the active controller, and replies once the local metadata
+ * shows the change. Owned by the data shard.
+ */
 public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPartitionCalls.class);
   private static final long TIMEOUT_MS = 5_000;
@@ -44,12 +47,16 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   private final ControllerChannel channel;
   private final List<Accepted> accepted = new ArrayList<>(0);
 
-  /** A change that the controller has accepted, and the test for whether the local metadata shows it. */
-  private record Accepted(LogId id, Predicate<PartitionRegistration> shown, Told told) {}
+  /**
+   * A change that the controller has accepted, and the test for whether the local metadata shows
+   * it.
+   */
+  private record Accepted(
+      LogId id, Predicate<PartitionRegistration> shown, Completion completion) {}
 
   /** Called once the change is visible; {@code state} is null if the partition was deleted. */
   @FunctionalInterface
-  private interface Told {
+  private interface Completion {
     void onShown(@Nullable PartitionRegistration state);
   }
 
@@ -87,29 +94,29 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         reply::fail,
         new Accepted(
             id,
-            now -> now.leaderEpoch > before,
-            now -> {
-              if (now == null) {
-                reply.fail(gone(id));
+            current -> current.leaderEpoch > before,
+            current -> {
+              if (current == null) {
+                reply.fail(deleted(id));
               } else {
-                reply.succeed(now.leaderEpoch);
+                reply.succeed(current.leaderEpoch);
               }
             }));
   }
 
   @Override
-  public void withdraw(Map<LogId, WithdrawalRequest> replicas, Consumer<List<LogId>> whenAnswered) {
+  public void withdraw(Map<LogId, WithdrawalRequest> replicas, Consumer<List<LogId>> onComplete) {
     List<LogId> ids = List.copyOf(replicas.keySet());
     AlterPartitionRequestData request =
         new AlterPartitionRequestData().setBrokerId(nodeId).setBrokerEpoch(ownEpoch.getAsLong());
     replicas.forEach(
-        (id, asked) -> {
+        (id, withdrawal) -> {
           AlterPartitionRequestData.TopicData topic =
-              renewal(id, requireNonNull(state(id)), asked.mayBeIntact()).topics().get(0);
+              renewal(id, requireNonNull(state(id)), withdrawal.mayBeIntact()).topics().get(0);
           AlterPartitionRequestData.PartitionData partition = topic.partitions().get(0);
-          partition.setLeaderEpoch(asked.fetchedEpoch()).setNewIsrWithEpochs(List.of());
-          if (!asked.isolatedPeers().isEmpty()) {
-            RenewedLeadership.putIsolatedPeers(partition, asked.isolatedPeers());
+          partition.setLeaderEpoch(withdrawal.fetchedEpoch()).setNewIsrWithEpochs(List.of());
+          if (!withdrawal.isolatedPeers().isEmpty()) {
+            RenewedLeadership.putIsolatedPeers(partition, withdrawal.isolatedPeers());
           }
           request.topics().add(topic);
         });
@@ -117,16 +124,16 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         ApiKeys.ALTER_PARTITION,
         request,
         TIMEOUT_MS,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
-            whenAnswered.accept(irreplaceable(ids, (AlterPartitionResponseData) response));
+            onComplete.accept(irreplaceable(ids, (AlterPartitionResponseData) response));
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
             LOG.debug("Failed to withdraw {} replicas: {}", ids.size(), failure);
-            whenAnswered.accept(List.of());
+            onComplete.accept(List.of());
           }
         });
   }
@@ -143,7 +150,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   private AlterPartitionRequestData renewal(
       LogId id, PartitionRegistration state, boolean isIntact) {
     AlterPartitionRequestData.PartitionData partition =
-        RenewedLeadership.ask(
+        RenewedLeadership.mark(
             new AlterPartitionRequestData.PartitionData()
                 .setPartitionIndex(id.partition())
                 .setLeaderEpoch(state.leaderEpoch)
@@ -184,10 +191,10 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         reply::fail,
         new Accepted(
             id,
-            now -> isIn(now, directoryId),
-            now -> {
-              if (now == null) {
-                reply.fail(gone(id));
+            current -> isIn(current, directoryId),
+            current -> {
+              if (current == null) {
+                reply.fail(deleted(id));
               } else {
                 reply.succeed(directoryId);
               }
@@ -228,7 +235,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
             response.directories().get(0).topics().get(0).partitions().get(0).errorCode());
   }
 
-  private static NotLeaderOrFollowerException gone(LogId id) {
+  private static NotLeaderOrFollowerException deleted(LogId id) {
     return new NotLeaderOrFollowerException(id + " is no longer in the metadata");
   }
 
@@ -249,11 +256,13 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         api,
         request,
         TIMEOUT_MS,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
-            Errors result = error.of(response); if (result != Errors.NONE) { failed.fail(result.exception());
-            } else if (!tell(next)) {
+            Errors result = error.of(response);
+            if (result != Errors.NONE) {
+              failed.fail(result.exception());
+            } else if (!tryComplete(next)) {
               accepted.add(next);
             }
           }
@@ -270,12 +279,12 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   }
 
   /** Completes the change if the local metadata shows it; returns false otherwise. */
-  private boolean tell(Accepted one) {
+  private boolean tryComplete(Accepted one) {
     PartitionRegistration state = state(one.id());
     if (state != null && !one.shown().test(state)) {
       return false;
     }
-    one.told().onShown(state);
+    one.completion().onShown(state);
     return true;
   }
 
@@ -285,7 +294,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
       List<Accepted> all = List.copyOf(accepted);
       accepted.clear();
       for (Accepted one : all) {
-        if (!tell(one)) {
+        if (!tryComplete(one)) {
           accepted.add(one);
         }
       }

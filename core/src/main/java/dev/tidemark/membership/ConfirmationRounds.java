@@ -16,7 +16,11 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/** Proves without clocks that this broker's metadata is current. The controller responds to a heartbeat only after a majority has committed a later record, and includes that record's offset. A broker that has applied that offset has seen every election from before it sent the heartbeat. */
+/**
+ * Proves without clocks that this broker's metadata is current. The controller responds to a
+ * heartbeat only after a majority has committed a later record, and includes that record's offset.
+ * A broker that has applied that offset has seen every election from before it sent the heartbeat.
+ */
 public final class ConfirmationRounds implements LeadershipProof, MetadataListener {
   /** The most rounds that wait for metadata; beyond this the oldest fails. */
   private static final int MAX_UNAPPLIED = 64;
@@ -51,8 +55,8 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
   }
 
   @Override
-  public boolean needsRound(boolean asked) {
-    return !standalone && (asked || !lease.isEnabled());
+  public boolean needsRound(boolean requested) {
+    return !standalone && (requested || !lease.isEnabled());
   }
 
   @Override
@@ -64,7 +68,9 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
     }
   }
 
-  /** Adds the queued callbacks to this heartbeat's round. Later ones wait for the next heartbeat. */
+  /**
+   * Adds the queued callbacks to this heartbeat's round. Later ones wait for the next heartbeat.
+   */
   BrokerHeartbeatRequestData onSending(BrokerHeartbeatRequestData request) {
     if (!queued.isEmpty()) {
       inFlight = List.copyOf(queued.values());

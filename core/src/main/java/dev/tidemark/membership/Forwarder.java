@@ -22,7 +22,10 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Forwards client requests to the active controller (KIP-590), and retries while there is none or it does not respond. Owned by the data shard. */
+/**
+ * Forwards client requests to the active controller (KIP-590), and retries while there is none or
+ * it does not respond. Owned by the data shard.
+ */
 public final class Forwarder {
   /** The default request timeout of Kafka's clients. */
   private static final long TIMEOUT_MS = 30_000;
@@ -43,31 +46,32 @@ public final class Forwarder {
   }
 
   /** The client that sent a request. */
-  public record Asker(KafkaPrincipal principal, InetAddress address, BooleanSupplier isGone) {
+  public record Caller(KafkaPrincipal principal, InetAddress address, BooleanSupplier isGone) {
     /** The broker itself. */
-    public static final Asker SELF =
-        new Asker(KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), () -> false);
+    public static final Caller SELF =
+        new Caller(KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), () -> false);
   }
 
   /**
- * Forwards a request. If the active controller is in this process, {@code local} runs instead and {@code reply} is not called.
- *
- * @param header the request's header, which determines the version that is sent
- */
-  public void ask(
+   * Forwards a request. If the active controller is in this process, {@code local} runs instead and
+   * {@code reply} is not called.
+   *
+   * @param header the request's header, which determines the version that is sent
+   */
+  public void forward(
       RequestHeader header,
       AbstractRequest request,
-      Asker asker,
+      Caller caller,
       Runnable local,
       Reply<ApiMessage> reply) {
-    new Forwarding(header, request, asker, local, reply).attempt();
+    new Forwarding(header, request, caller, local, reply).attempt();
   }
 
   /** One request, until it has a response or times out. */
-  private final class Forwarding implements PeerConnection.Answer {
+  private final class Forwarding implements PeerConnection.ResponseHandler {
     private final RequestHeader header;
     private final AbstractRequest request;
-    private final Asker asker;
+    private final Caller caller;
     private final Runnable local;
     private final Reply<ApiMessage> reply;
     private final long endMs = clock.monotonicMs() + TIMEOUT_MS;
@@ -75,29 +79,29 @@ public final class Forwarder {
     Forwarding(
         RequestHeader header,
         AbstractRequest request,
-        Asker asker,
+        Caller caller,
         Runnable local,
         Reply<ApiMessage> reply) {
       this.header = header;
       this.request = request;
-      this.asker = asker;
+      this.caller = caller;
       this.local = local;
       this.reply = reply;
     }
 
     void attempt() {
-      long leftMs = endMs - clock.monotonicMs();
-      if (asker.isGone().getAsBoolean()) {
+      long remainingMs = endMs - clock.monotonicMs();
+      if (caller.isGone().getAsBoolean()) {
         return;
       }
-      if (known.now().isHere()) {
+      if (known.current().isLocal()) {
         local.run();
-      } else if (leftMs <= 0) {
+      } else if (remainingMs <= 0) {
         reply.fail(
             new TimeoutException(
                 "No active controller responded within " + TIMEOUT_MS + " ms; try again"));
       } else {
-        channels.send(header.apiKey(), envelope(), leftMs, this);
+        channels.send(header.apiKey(), envelope(), remainingMs, this);
       }
     }
 
@@ -105,21 +109,21 @@ public final class Forwarder {
       EnvelopeRequestData envelope =
           new EnvelopeRequestData()
               .setRequestData(request.serializeWithHeader(header))
-              .setRequestPrincipal(ForwardedPrincipal.write(asker.principal()))
-              .setClientHostAddress(asker.address().getAddress());
-      if (asker.equals(Asker.SELF)) {
+              .setRequestPrincipal(ForwardedPrincipal.write(caller.principal()))
+              .setClientHostAddress(caller.address().getAddress());
+      if (caller.equals(Caller.SELF)) {
         OwnRequestField.put(envelope);
       }
       return envelope;
     }
 
-    private void again() {
+    private void retry() {
       var unused = data.timers().schedule(RETRY_MS, this::attempt);
     }
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      again();
+      retry();
     }
 
     @Override
@@ -128,7 +132,7 @@ public final class Forwarder {
       Errors error = Errors.forCode(envelope.errorCode());
       ByteBuffer inner = envelope.responseData();
       if (error == Errors.NOT_CONTROLLER) {
-        again();
+        retry();
       } else if (error != Errors.NONE || inner == null) {
         reply.fail(
             error == Errors.NONE ? Errors.UNKNOWN_SERVER_ERROR.exception() : error.exception());

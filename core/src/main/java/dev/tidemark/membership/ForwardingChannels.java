@@ -9,7 +9,11 @@ import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The connections that carry forwarded requests. The controller handles one request per connection at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So no request is queued behind one of those while another connection can be opened. */
+/**
+ * The connections that carry forwarded requests. The controller handles one request per connection
+ * at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So no request is
+ * queued behind one of those while another connection can be opened.
+ */
 final class ForwardingChannels {
   private static final int MAX_CHANNELS = 8;
 
@@ -34,7 +38,10 @@ final class ForwardingChannels {
 
   /** {@code api} is the API of the request in the envelope. */
   void send(
-      ApiKeys api, EnvelopeRequestData envelope, long timeoutMs, PeerConnection.Answer answer) {
+      ApiKeys api,
+      EnvelopeRequestData envelope,
+      long timeoutMs,
+      PeerConnection.ResponseHandler callback) {
     Lane lane = leastDelayed();
     int count = api == ApiKeys.CREATE_TOPICS || api == ApiKeys.ELECT_LEADERS ? 1 : 0;
     lane.delayable += count;
@@ -42,17 +49,17 @@ final class ForwardingChannels {
         ApiKeys.ENVELOPE,
         envelope,
         timeoutMs,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             lane.delayable -= count;
-            answer.onResponse(response);
+            callback.onResponse(response);
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
             lane.delayable -= count;
-            answer.onFailed(failure);
+            callback.onFailed(failure);
           }
         });
   }

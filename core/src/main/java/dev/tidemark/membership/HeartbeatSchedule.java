@@ -1,10 +1,15 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.config.LifecycleConfig;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import org.apache.kafka.image.MetadataDelta;
 
-/** Decides when the next periodic heartbeat is due. Brokers align their heartbeats, so that one metadata record acknowledges all of them: a broker that sees the record for other brokers' heartbeats restarts its interval from then, as they do. The gap between heartbeats never exceeds two intervals or half a lease. Times are from the monotonic clock. */
+/**
+ * Decides when the next periodic heartbeat is due. Brokers align their heartbeats, so that one
+ * metadata record acknowledges all of them: a broker that sees the record for other brokers'
+ * heartbeats restarts its interval from then, as they do. The gap between heartbeats never exceeds
+ * two intervals or half a lease. Times are from the monotonic clock.
+ */
 final class HeartbeatSchedule {
   private static final long NONE = Long.MIN_VALUE;
 
@@ -13,18 +18,18 @@ final class HeartbeatSchedule {
   private long sentMs;
   private long dueMs = NONE;
 
-  HeartbeatSchedule(LifecycleConfig settings) {
-    intervalMs = settings.heartbeatIntervalMs();
-    onSession(settings.sessionTimeoutMs());
+  HeartbeatSchedule(LifecycleConfig config) {
+    intervalMs = config.heartbeatIntervalMs();
+    onSession(config.sessionTimeoutMs());
   }
 
   /** Applies the session timeout: the shorter of this broker's and its controller's. */
   final void onSession(long sessionMs) {
-    maxGapMs = Math.min(2 * intervalMs, BrokerControlSettings.leaseMs(sessionMs) / 2);
+    maxGapMs = Math.min(2 * intervalMs, BrokerControlConfig.leaseMs(sessionMs) / 2);
   }
 
   /** Whether the delta changes nothing, as for a record that only acknowledges heartbeats. */
-  static boolean isAnswerOnly(MetadataDelta delta) {
+  static boolean isAckOnly(MetadataDelta delta) {
     return delta.featuresDelta() == null
         && delta.clusterDelta() == null
         && delta.topicsDelta() == null
@@ -43,22 +48,29 @@ final class HeartbeatSchedule {
   }
 
   /** Sets when the next periodic heartbeat is due. */
-  void rest(long untilMs) {
-    dueMs = untilMs;
+  void setDue(long atMs) {
+    dueMs = atMs;
   }
 
   /** Clears the due time: the next heartbeat is not periodic and must not be postponed. */
-  void interrupt() {
+  void clearDue() {
     dueMs = NONE;
   }
 
-  /** Whether to postpone the next heartbeat to align it with those that were just acknowledged. A broker waits only for heartbeats that closely follow its own; otherwise many brokers could keep postponing for each other without ever aligning. */
-  boolean isPostponed(long nowMs) {
-    return dueMs != NONE && joinMs(nowMs) > dueMs && nowMs - sentMs <= 2 * intervalMs / 3;
+  /**
+   * Whether to postpone the next heartbeat to align it with those that were just acknowledged. A
+   * broker waits only for heartbeats that closely follow its own; otherwise many brokers could keep
+   * postponing for each other without ever aligning.
+   */
+  boolean shouldPostpone(long nowMs) {
+    return dueMs != NONE && alignedDueMs(nowMs) > dueMs && nowMs - sentMs <= 2 * intervalMs / 3;
   }
 
-  /** When the brokers that were just acknowledged will send again, capped by the maximum gap; {@code nowMs} if that gap has already passed. */
-  long joinMs(long nowMs) {
+  /**
+   * When the brokers that were just acknowledged will send again, capped by the maximum gap; {@code
+   * nowMs} if that gap has already passed.
+   */
+  long alignedDueMs(long nowMs) {
     return Math.max(nowMs, Math.min(nowMs + intervalMs, sentMs + maxGapMs));
   }
 }

@@ -6,17 +6,17 @@ import java.util.List;
 /** Tracks the active controller. Owned by the data shard, and updated from the control shard. */
 public final class KnownController {
   private final List<Runnable> listeners = new ArrayList<>();
-  private ActiveController now = ActiveController.NONE;
+  private ActiveController current = ActiveController.NONE;
 
-  public ActiveController now() {
-    return now;
+  public ActiveController current() {
+    return current;
   }
 
   /** Applies an update from the control shard. */
   public void set(ActiveController known) {
-    boolean isNews = !known.equals(now);
-    now = known;
-    if (isNews) {
+    boolean isChanged = !known.equals(current);
+    current = known;
+    if (isChanged) {
       List.copyOf(listeners).forEach(Runnable::run);
     }
   }

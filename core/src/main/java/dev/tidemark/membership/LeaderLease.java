@@ -1,14 +1,19 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.env.Clock;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * This broker's permission to serve as a leader. An acknowledged heartbeat grants the lease for one session timeout minus a margin, counted from when the heartbeat was sent. The shorter of the broker's and the controller's session timeouts applies. The lease is revoked when the connection to the controller closes, because the controller may then fence this broker early. Shard 0 grants and revokes it. Every shard reads it, and sees a revocation at once.
+ * This broker's permission to serve as a leader. An acknowledged heartbeat grants the lease for one
+ * session timeout minus a margin, counted from when the heartbeat was sent. The shorter of the
+ * broker's and the controller's session timeouts applies. The lease is revoked when the connection
+ * to the controller closes, because the controller may then fence this broker early. Shard 0 grants
+ * and revokes it. Every shard reads it, and sees a revocation at once.
  *
- * <p>The lease is measured on the monotonic clock, which may stop while the machine is suspended. So it also expires if the wall clock gains the margin on the monotonic clock.
+ * <p>The lease is measured on the monotonic clock, which may stop while the machine is suspended.
+ * So it also expires if the wall clock gains the margin on the monotonic clock.
  */
 public final class LeaderLease {
   /** Long enough to reconnect to the controller; the margin of Kafka's default session. */
@@ -34,7 +39,7 @@ public final class LeaderLease {
     this.isNeeded = isNeeded;
     this.term =
         new Term(
-            Long.MIN_VALUE, isNeeded ? sessionMs - BrokerControlSettings.leaseMs(sessionMs) : 0, 0);
+            Long.MIN_VALUE, isNeeded ? sessionMs - BrokerControlConfig.leaseMs(sessionMs) : 0, 0);
   }
 
   /** A lease that is yet to be granted; {@code sessionMs} is broker.session.timeout.ms. */
@@ -48,14 +53,15 @@ public final class LeaderLease {
   }
 
   /**
- * Whether this broker may respond as a leader.
- *
- * @param nowMs from the monotonic clock
- */
+   * Whether this broker may respond as a leader.
+   *
+   * @param nowMs from the monotonic clock
+   */
   public boolean isHeld(long nowMs) {
-    Term now = term;
+    Term current = term;
     return !isNeeded
-        || (nowMs < now.endMs && clock.wallMs() - nowMs - now.wallAheadMs < now.marginMs);
+        || (nowMs < current.endMs
+            && clock.wallMs() - nowMs - current.wallAheadMs < current.marginMs);
   }
 
   /** False if {@link #isHeld} is always true. */
@@ -63,18 +69,28 @@ public final class LeaderLease {
     return isNeeded;
   }
 
-  /** The minimum time between the lease's expiry and another broker's election; 0 if the lease is disabled. */
+  /**
+   * The minimum time between the lease's expiry and another broker's election; 0 if the lease is
+   * disabled.
+   */
   long marginMs() {
     return term.marginMs;
   }
 
-  /** How long a request waits for a renewal. After an early revocation this can exceed the margin, since the session is still valid and this broker probably stays the leader. */
+  /**
+   * How long a request waits for a renewal. After an early revocation this can exceed the margin,
+   * since the session is still valid and this broker probably stays the leader.
+   */
   public long renewalWaitMs(long nowMs) {
     long sessionLeftMs = Math.max(nowMs, sessionEndMs) - nowMs;
     return Math.max(marginMs(), Math.min(sessionLeftMs, RENEWAL_WAIT_MS));
   }
 
-  /** How much longer a request that has waited since {@code sinceMs} waits for the next controller; 0 if no election is in progress. That controller gives this broker a full session, so a client would find no other leader. */
+  /**
+   * How much longer a request that has waited since {@code sinceMs} waits for the next controller;
+   * 0 if no election is in progress. That controller gives this broker a full session, so a client
+   * would find no other leader.
+   */
   public long electionWaitMs(long sinceMs, long nowMs) {
     return Math.max(nowMs, Math.min(electionEndMs, sinceMs + ELECTION_WAIT_MS)) - nowMs;
   }
@@ -90,23 +106,24 @@ public final class LeaderLease {
   }
 
   /** Sets the action that sends a heartbeat to renew the lease. */
-  void onWanted(Runnable action) {
+  void setRenewalAction(Runnable action) {
     renewal = action;
   }
 
   /** Requests a renewal without waiting for the next periodic heartbeat. Call on shard 0. */
-  public void want() {
+  public void requestRenewal() {
     renewal.run();
   }
 
   /**
- * Grants the lease for an acknowledged heartbeat that was sent at the given times.
- *
- * @param sessionMs how long the controller waits for another heartbeat before it elects other leaders
- */
+   * Grants the lease for an acknowledged heartbeat that was sent at the given times.
+   *
+   * @param sessionMs how long the controller waits for another heartbeat before it elects other
+   *     leaders
+   */
   void grant(long sentMs, long sentWallMs, long sessionMs) {
     boolean wasHeld = isHeld(clock.monotonicMs());
-    long leaseMs = BrokerControlSettings.leaseMs(sessionMs);
+    long leaseMs = BrokerControlConfig.leaseMs(sessionMs);
     if (sentMs >= grantedMs) {
       grantedMs = sentMs;
       electionEndMs = Long.MIN_VALUE;
@@ -120,7 +137,7 @@ public final class LeaderLease {
   }
 
   /** Revokes the lease until the next grant. */
-  void lose() {
+  void revoke() {
     grantedMs = Long.MIN_VALUE;
     term = new Term(Long.MIN_VALUE, marginMs(), 0);
   }

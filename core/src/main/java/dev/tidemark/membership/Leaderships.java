@@ -8,11 +8,17 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the metadata changes that a broker should acknowledge at once, such as lost leaderships. */
+/**
+ * Finds the metadata changes that a broker should acknowledge at once, such as lost leaderships.
+ */
 public final class Leaderships {
   private Leaderships() {}
 
-  /** Whether the controller may be waiting for this broker to acknowledge the change: the broker has lost a leadership, a controlled shutdown is in progress, or a topic whose name may be reused was deleted. */
+  /**
+   * Whether the controller may be waiting for this broker to acknowledge the change: the broker has
+   * lost a leadership, a controlled shutdown is in progress, or a topic whose name may be reused
+   * was deleted.
+   */
   static boolean isAwaited(MetadataDelta delta, MetadataImage image, int brokerId) {
     if (delta.topicsDelta() == null) {
       return false;
@@ -29,7 +35,10 @@ public final class Leaderships {
             .anyMatch(topic -> takesFrom(topic, brokerId));
   }
 
-  /** Whether some broker is in a controlled shutdown, which waits for all others to apply its leader changes. */
+  /**
+   * Whether some broker is in a controlled shutdown, which waits for all others to apply its leader
+   * changes.
+   */
   static boolean isAnyStopping(MetadataImage image) {
     return image.cluster().brokers().values().stream().anyMatch(Leaderships::isStopping);
   }

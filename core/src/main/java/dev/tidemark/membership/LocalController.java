@@ -19,7 +19,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/** Passes the broker's requests to the controller in the same process, without a socket. Owned by the data shard. */
+/**
+ * Passes the broker's requests to the controller in the same process, without a socket. Owned by
+ * the data shard.
+ */
 final class LocalController {
   private final ControllerCalls calls;
 
@@ -28,45 +31,48 @@ final class LocalController {
   }
 
   /** Also receives the exception behind an error response, which carries only a code. */
-  interface RejectionListener extends PeerConnection.Answer {
+  interface RejectionListener extends PeerConnection.ResponseHandler {
     /** Called just before the response. */
     void onRejected(Throwable cause);
   }
 
   /** Exactly one method of {@code callback} is called, after this call returns. */
-  void call(ApiKeys api, ApiMessage request, PeerConnection.Answer answer) {
+  void call(ApiKeys api, ApiMessage request, PeerConnection.ResponseHandler callback) {
     switch (api) {
       case BROKER_REGISTRATION -> {
         BrokerRegistrationRequestData data = (BrokerRegistrationRequestData) request;
         calls.call(
             (controller, reply) -> controller.registerBroker(data, reply),
-            new Answered<Long>(
-                api, answer, epoch -> new BrokerRegistrationResponseData().setBrokerEpoch(epoch)));
+            new ResponseAdapter<Long>(
+                api,
+                callback,
+                epoch -> new BrokerRegistrationResponseData().setBrokerEpoch(epoch)));
       }
       case BROKER_HEARTBEAT -> {
         BrokerHeartbeatRequestData data = (BrokerHeartbeatRequestData) request;
         calls.call(
             (controller, reply) -> controller.heartbeat(data, reply),
-            new Answered<BrokerHeartbeatResponseData>(api, answer, response -> response));
+            new ResponseAdapter<BrokerHeartbeatResponseData>(api, callback, response -> response));
       }
       case ALTER_PARTITION -> {
         AlterPartitionRequestData data = (AlterPartitionRequestData) request;
         calls.call(
             (controller, reply) -> controller.alterPartition(data, reply),
-            new Answered<AlterPartitionResponseData>(api, answer, response -> response));
+            new ResponseAdapter<AlterPartitionResponseData>(api, callback, response -> response));
       }
       case ASSIGN_REPLICAS_TO_DIRS -> {
         AssignReplicasToDirsRequestData data = (AssignReplicasToDirsRequestData) request;
         calls.call(
             (controller, reply) -> controller.assignReplicasToDirs(data, reply),
-            new Answered<AssignReplicasToDirsResponseData>(api, answer, response -> response));
+            new ResponseAdapter<AssignReplicasToDirsResponseData>(
+                api, callback, response -> response));
       }
       case ALLOCATE_PRODUCER_IDS -> {
         AllocateProducerIdsRequestData data = (AllocateProducerIdsRequestData) request;
         calls.call(
             (controller, reply) ->
                 controller.allocateProducerIds(data.brokerId(), data.brokerEpoch(), reply),
-            new Answered<>(api, answer, LocalController::response));
+            new ResponseAdapter<>(api, callback, LocalController::response));
       }
       default -> throw new IllegalArgumentException("The local controller does not handle " + api);
     }
@@ -78,7 +84,7 @@ final class LocalController {
         .setProducerIdLen(block.size());
   }
 
-  private static ApiMessage failed(ApiKeys api, Errors error) {
+  private static ApiMessage errorResponse(ApiKeys api, Errors error) {
     return switch (api) {
       case BROKER_REGISTRATION -> new BrokerRegistrationResponseData().setErrorCode(error.code());
       case BROKER_HEARTBEAT -> new BrokerHeartbeatResponseData().setErrorCode(error.code());
@@ -92,20 +98,20 @@ final class LocalController {
   }
 
   /** Turns the controller's reply into the response another process would get. */
-  private record Answered<T>(
-      ApiKeys api, PeerConnection.Answer answer, Function<T, ApiMessage> response)
+  private record ResponseAdapter<T>(
+      ApiKeys api, PeerConnection.ResponseHandler callback, Function<T, ApiMessage> response)
       implements Reply<T> {
     @Override
     public void succeed(T result) {
-      answer.onResponse(response.apply(result));
+      callback.onResponse(response.apply(result));
     }
 
     @Override
     public void fail(Throwable cause) {
-      if (answer instanceof RejectionListener listener) {
+      if (callback instanceof RejectionListener listener) {
         listener.onRejected(cause);
       }
-      answer.onResponse(failed(api, Errors.forException(cause)));
+      callback.onResponse(errorResponse(api, Errors.forException(cause)));
     }
   }
 }

@@ -23,7 +23,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps replication running while the controller moves a partition away from a live leader.
  *
- * <p>The controller first makes the partition leaderless, and elects the next leader when the old one acknowledges that metadata offset. In between, the old leader stops appending, it and its in-sync followers stay in the old epoch, and the acknowledgment is withheld until they have caught up or a timeout expires. To the rest of the protocol this looks like metadata that arrives late, so it needs no safety argument of its own. Owned by the data shard.
+ * <p>The controller first makes the partition leaderless, and elects the next leader when the old
+ * one acknowledges that metadata offset. In between, the old leader stops appending, it and its
+ * in-sync followers stay in the old epoch, and the acknowledgment is withheld until they have
+ * caught up or a timeout expires. To the rest of the protocol this looks like metadata that arrives
+ * late, so it needs no safety argument of its own. Owned by the data shard.
  */
 public final class PlannedHandovers implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedHandovers.class);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class RegistrationErrors {
   private RegistrationErrors() {}
 
-  static String refused(int brokerId, Errors error) {
+  static String rejected(int brokerId, Errors error) {
     return "the controller rejected the registration of broker %d: %s (%s); see the controller's log"
         .formatted(brokerId, error.message(), error);
   }
@@ -18,13 +18,13 @@ final class RegistrationErrors {
   }
 
   /** {@code lastError} is the error of the last attempt, or null if there was none. */
-  static String late(int brokerId, int timeoutMs, @Nullable String last) {
+  static String timedOut(int brokerId, int timeoutMs, @Nullable String lastError) {
     return "broker %d was not registered within %d ms (initial.broker.registration.timeout.ms): %s"
         .formatted(
             brokerId,
             timeoutMs,
-            last == null
+            lastError == null
                 ? "no active controller is known; are a majority of the controllers running, and are their addresses right?"
-                : last);
+                : lastError);
   }
 }

@@ -11,7 +11,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A channel to the active controller. It calls a controller in this process directly, and any other over one connection, which is closed when the active controller changes. Responses arrive in request order, so requests that must not wait for each other need separate channels. Owned by the data shard. */
+/**
+ * A channel to the active controller. It calls a controller in this process directly, and any other
+ * over one connection, which is closed when the active controller changes. Responses arrive in
+ * request order, so requests that must not wait for each other need separate channels. Owned by the
+ * data shard.
+ */
 public final class RoutedChannel implements ControllerChannel {
   private final KnownController known;
   private final LocalController local;
@@ -25,14 +30,18 @@ public final class RoutedChannel implements ControllerChannel {
   private boolean closed;
 
   /**
- * Creates a channel that connects on first use.
- *
- * @param here the controller in this process, active or not
- * @param dialer the data shard's dialer
- */
+   * Creates a channel that connects on first use.
+   *
+   * @param localController the controller in this process, active or not
+   * @param dialer the data shard's dialer
+   */
   public RoutedChannel(
-      KnownController known, ControllerCalls here, Dialer dialer, Shard data, String clientId) {
-    this(known, new LocalController(here), dialer, data, clientId);
+      KnownController known,
+      ControllerCalls localController,
+      Dialer dialer,
+      Shard data,
+      String clientId) {
+    this(known, new LocalController(localController), dialer, data, clientId);
   }
 
   private RoutedChannel(
@@ -53,24 +62,29 @@ public final class RoutedChannel implements ControllerChannel {
     return sibling;
   }
 
-  /** Sets the action for when the connection closes, or is dropped because the active controller has changed. */
+  /**
+   * Sets the action for when the connection closes, or is dropped because the active controller has
+   * changed.
+   */
   void whenLost(Runnable action) {
     whenLost = action;
   }
 
   private void onChange() {
-    ActiveController now = known.now();
+    ActiveController active = known.current();
     // Stay connected during an election: closing would revoke the lease when no controller can
     // renew it.
-    QuorumAddress address = now.address();
-    if (peer != null && (now.isHere() || (address != null && !address.equals(peerAddress)))) {
-      hangUp();
+    QuorumAddress address = active.address();
+    if (peer != null && (active.isLocal() || (address != null && !address.equals(peerAddress)))) {
+      disconnect();
       whenLost.run();
     }
   }
 
-  /** Fails the requests in flight, which would otherwise never complete, and closes the connection. */
-  private void hangUp() {
+  /**
+   * Fails the requests in flight, which would otherwise never complete, and closes the connection.
+   */
+  private void disconnect() {
     PeerConnection old = peer;
     peer = null;
     peerAddress = null;
@@ -80,17 +94,18 @@ public final class RoutedChannel implements ControllerChannel {
   }
 
   @Override
-  public void send(ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.Answer answer) {
-    ActiveController now = known.now();
-    QuorumAddress address = now.address();
-    if (closed || (!now.isHere() && address == null)) {
-      data.execute(() -> answer.onFailed(PeerConnection.Failure.UNREACHABLE));
-    } else if (now.isHere() && api != ApiKeys.ENVELOPE) {
-      local.call(api, request, answer);
+  public void send(
+      ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.ResponseHandler callback) {
+    ActiveController active = known.current();
+    QuorumAddress address = active.address();
+    if (closed || (!active.isLocal() && address == null)) {
+      data.execute(() -> callback.onFailed(PeerConnection.Failure.UNREACHABLE));
+    } else if (active.isLocal() && api != ApiKeys.ENVELOPE) {
+      local.call(api, request, callback);
     } else if (address == null) {
-      data.execute(() -> answer.onFailed(PeerConnection.Failure.UNREACHABLE));
+      data.execute(() -> callback.onFailed(PeerConnection.Failure.UNREACHABLE));
     } else {
-      peer(address).send(api, SentVersions.of(api), request, timeoutMs, answer);
+      peer(address).send(api, SentVersions.of(api), request, timeoutMs, callback);
     }
   }
 
@@ -108,7 +123,7 @@ public final class RoutedChannel implements ControllerChannel {
   /** Closes the connection. Later requests fail. */
   public void close() {
     closed = true;
-    hangUp();
+    disconnect();
     List.copyOf(siblings).forEach(RoutedChannel::close);
   }
 }

@@ -2,7 +2,10 @@ package dev.tidemark.membership;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The version of each request that a broker sends to the controller. Nodes may run different releases, so a version is raised only in the release after the first one that supports it. */
+/**
+ * The version of each request that a broker sends to the controller. Nodes may run different
+ * releases, so a version is raised only in the release after the first one that supports it.
+ */
 final class SentVersions {
   private SentVersions() {}
 

@@ -27,7 +27,11 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Every broker config of Kafka 4.4, with its type, range, default and documentation. Loaded only when a file has an unsupported key, or when configs are described or altered. The definitions are merged here because Kafka's merged definition needs a library that validates internet addresses. */
+/**
+ * Every broker config of Kafka 4.4, with its type, range, default and documentation. Loaded only
+ * when a file has an unsupported key, or when configs are described or altered. The definitions are
+ * merged here because Kafka's merged definition needs a library that validates internet addresses.
+ */
 public final class BrokerKeys {
   private static final Map<String, ConfigKey> KEYS = merge();
 

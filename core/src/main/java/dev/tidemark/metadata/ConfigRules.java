@@ -22,7 +22,9 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Validates which configs and values may be set on a resource. Throws {@link Refusal}. */
+/**
+ * Validates which configs and values may be set on a resource. Throws {@link RejectedException}.
+ */
 public final class ConfigRules {
   private final Map<String, String> properties;
 
@@ -43,19 +45,19 @@ public final class ConfigRules {
       Map<String, String> current,
       Map<String, @Nullable String> proposed) {
     switch (resource.type()) {
-      case TOPIC -> checkTopic(image, resource.name(), plain(proposed));
-      case BROKER -> checkBroker(image, resource.name(), current, plain(proposed));
-      case GROUP -> checkGroup(resource.name(), plain(proposed));
-      case CLIENT_METRICS -> checkClientMetrics(resource.name(), plain(proposed));
+      case TOPIC -> checkTopic(image, resource.name(), withoutNulls(proposed));
+      case BROKER -> checkBroker(image, resource.name(), current, withoutNulls(proposed));
+      case GROUP -> checkGroup(resource.name(), withoutNulls(proposed));
+      case CLIENT_METRICS -> checkClientMetrics(resource.name(), withoutNulls(proposed));
       default ->
-          throw new Refusal(
+          throw new RejectedException(
               Errors.INVALID_REQUEST,
               "Configs of %s cannot be altered here: only those of topics, brokers, groups and client metrics."
                   .formatted(resource.type()));
     }
   }
 
-  private static Map<String, String> plain(Map<String, @Nullable String> proposed) {
+  private static Map<String, String> withoutNulls(Map<String, @Nullable String> proposed) {
     Map<String, String> values = new TreeMap<>();
     proposed.forEach(
         (key, value) -> {
@@ -68,14 +70,15 @@ public final class ConfigRules {
 
   private static void checkTopic(MetadataImage image, String topic, Map<String, String> proposed) {
     if (topic.isEmpty()) {
-      throw new Refusal(Errors.INVALID_REQUEST, "Default topic resources are not allowed.");
+      throw new RejectedException(
+          Errors.INVALID_REQUEST, "Default topic resources are not allowed.");
     }
     if (!Topic.isValid(topic)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_TOPIC_EXCEPTION, "'" + topic + "' is not a valid topic name.");
     }
     if (image.topics().getTopic(topic) == null) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic with the name '" + topic + "'.");
     }
     checkTopicValues(image, proposed);
@@ -89,10 +92,10 @@ public final class ConfigRules {
     try {
       LogConfig.validate(kafkaConfigs);
     } catch (ConfigException | InvalidConfigurationException e) {
-      throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     }
     if (Boolean.parseBoolean(proposed.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG
               + " cannot be enabled: tiered storage is not supported.");
@@ -102,19 +105,18 @@ public final class ConfigRules {
   private static void checkBroker(
       MetadataImage image, String name, Map<String, String> current, Map<String, String> proposed) {
     if (!name.isEmpty() && !isRegistered(image, name)) {
-      throw new Refusal(
-          Errors.INVALID_REQUEST,
-          "There is no broker " + name + "; specify a broker by its id.");
+      throw new RejectedException(
+          Errors.INVALID_REQUEST, "There is no broker " + name + "; specify a broker by its id.");
     }
     String minIsr = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
     if (!name.isEmpty() && proposed.containsKey(minIsr)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           minIsr
               + " cannot be set on one broker: set it on the cluster (entity-default) or a topic.");
     }
     if (name.isEmpty() && current.containsKey(minIsr) && !proposed.containsKey(minIsr)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           minIsr + " cannot be removed from the cluster: set another value instead.");
     }
@@ -131,7 +133,7 @@ public final class ConfigRules {
   /** Unknown keys are accepted, as in Kafka, where plugins may define them. They have no effect. */
   private static void checkBrokerKey(String key, String value) {
     if (TidemarkTopicKeys.DEFINITIONS.names().contains(key)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG, key + " has no broker or cluster default: set it on a topic.");
     }
     ConfigKey dynamicOnly = DynamicOnlyKeys.find(key);
@@ -141,13 +143,13 @@ public final class ConfigRules {
             ? DynamicKeys.isOfListenerOrSecurity(key)
             : dynamicOnly == null && !DynamicKeys.contains(key);
     if (fixed && DynamicKeys.isOfUnsupportedFeature(key)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           key
               + " cannot be set: tiered storage and plugins are not supported, and security keys belong in server.properties. Key stores and trust stores are reloaded when their files change.");
     }
     if (fixed) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           "%s cannot be changed while the broker runs: set it in server.properties and restart."
               .formatted(key));
@@ -158,11 +160,11 @@ public final class ConfigRules {
     try {
       Object parsed = BrokerKeys.parse(definition, value);
       if (key.equals(CleanerConfig.LOG_CLEANER_THREADS_PROP) && Integer.valueOf(0).equals(parsed)) {
-        throw new Refusal(
+        throw new RejectedException(
             Errors.INVALID_REQUEST, key + " must be at least 1 while the broker runs.");
       }
     } catch (IllegalArgumentException e) {
-      throw new Refusal(Errors.INVALID_REQUEST, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
   }
 
@@ -176,13 +178,14 @@ public final class ConfigRules {
 
   private void checkGroup(String group, Map<String, String> proposed) {
     if (group.isEmpty()) {
-      throw new Refusal(Errors.INVALID_REQUEST, "Default group resources are not allowed.");
+      throw new RejectedException(
+          Errors.INVALID_REQUEST, "Default group resources are not allowed.");
     }
     try {
       GroupConfigs configs = GroupConfigs.of(properties);
       GroupConfig.validate(proposed, configs.coordinator(), configs.share());
     } catch (ConfigException | ApiException e) {
-      throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     }
   }
 
@@ -193,9 +196,9 @@ public final class ConfigRules {
     try {
       ClientMetricsConfigs.validate(name, properties);
     } catch (ConfigException | InvalidConfigurationException e) {
-      throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     } catch (InvalidRequestException e) {
-      throw new Refusal(Errors.INVALID_REQUEST, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
   }
 

@@ -20,7 +20,7 @@ public final class CordonedBrokers {
   /** Checks a value for a broker, or for the cluster if the name is empty. */
   static void check(String resourceName, String value) {
     if (resourceName.isEmpty() || !(value.isEmpty() || value.equals(ALL))) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_REQUEST,
           KEY + " can only cordon one whole broker: set it to * on that broker, or remove it.");
     }

@@ -5,7 +5,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 
-/** The broker configs that can be changed at runtime: Kafka's dynamic configs, except those for listeners, security and plugins. Configs without an effect in Tidemark are still stored and described, like those in server.properties. */
+/**
+ * The broker configs that can be changed at runtime: Kafka's dynamic configs, except those for
+ * listeners, security and plugins. Configs without an effect in Tidemark are still stored and
+ * described, like those in server.properties.
+ */
 final class DynamicKeys {
   private static final Set<String> FIXED_PREFIXES =
       Set.of("ssl.", "sasl.", "listener", "remote.", "principal.builder", "config.providers");
@@ -23,7 +27,9 @@ final class DynamicKeys {
     return ALL.contains(key);
   }
 
-  /** Whether this is a listener, security or plugin config, which only Kafka can change at runtime. */
+  /**
+   * Whether this is a listener, security or plugin config, which only Kafka can change at runtime.
+   */
   static boolean isOfListenerOrSecurity(String key) {
     return FIXED.contains(key) || FIXED_PREFIXES.stream().anyMatch(key::startsWith);
   }

@@ -6,7 +6,10 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.jspecify.annotations.Nullable;
 
-/** The broker configs that can only be set dynamically. They have no effect in server.properties, and are described only when set. */
+/**
+ * The broker configs that can only be set dynamically. They have no effect in server.properties,
+ * and are described only when set.
+ */
 public final class DynamicOnlyKeys {
   private static final Map<String, ConfigKey> KEYS =
       new TreeMap<>(QuotaConfig.brokerQuotaConfigs().configKeys());
@@ -23,7 +26,10 @@ public final class DynamicOnlyKeys {
     return KEYS.get(name);
   }
 
-  /** Parses the value of a numeric config; throws {@link IllegalArgumentException} with one line that names key, value and range. */
+  /**
+   * Parses the value of a numeric config; throws {@link IllegalArgumentException} with one line
+   * that names key, value and range.
+   */
   public static long parseLong(String name, String text) {
     ConfigKey key = KEYS.get(name);
     if (key != null && BrokerKeys.parse(key, text) instanceof Long value) {

@@ -12,7 +12,11 @@ import org.apache.kafka.server.config.ConfigSynonym;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves a config's effective value. In order of precedence: the topic's override, the broker's dynamic config, the cluster's dynamic default, server.properties, and Kafka's default (which is not looked up here). */
+/**
+ * Resolves a config's effective value. In order of precedence: the topic's override, the broker's
+ * dynamic config, the cluster's dynamic default, server.properties, and Kafka's default (which is
+ * not looked up here).
+ */
 public final class EffectiveConfigs {
   private final String brokerName;
   private final Map<String, String> properties;
@@ -24,19 +28,22 @@ public final class EffectiveConfigs {
   }
 
   /**
- * A value from one config source.
- *
- * @param name the key under which it is set, which may be a synonym
- * @param value trimmed, and converted to the unit of the requested key
- * @param text the value as it is set, in the unit of {@code name}
- */
+   * A value from one config source.
+   *
+   * @param name the key under which it is set, which may be a synonym
+   * @param value trimmed, and converted to the unit of the requested key
+   * @param text the value as it is set, in the unit of {@code name}
+   */
   public record Level(String name, String value, String text, ConfigSource source) {
     public Level(String name, String value, ConfigSource source) {
       this(name, value.trim(), value, source);
     }
   }
 
-  /** All values of a topic config, the effective one first. A null {@code topic} skips topic overrides. */
+  /**
+   * All values of a topic config, the effective one first. A null {@code topic} skips topic
+   * overrides.
+   */
   public List<Level> ofTopic(MetadataImage image, @Nullable String topic, String key) {
     List<Level> levels = new ArrayList<>();
     if (topic != null) {

@@ -32,10 +32,10 @@ public final class InterBrokerListener {
   }
 
   /**
- * The listener's address; null if the listener cannot be identified.
- *
- * @param configuredName this node's own config, used for 0.1.0 brokers, which register no name
- */
+   * The listener's address; null if the listener cannot be identified.
+   *
+   * @param configuredName this node's own config, used for 0.1.0 brokers, which register no name
+   */
   public static @Nullable Node of(BrokerRegistration broker, String configuredName) {
     Set<String> names = broker.listeners().keySet();
     String name =

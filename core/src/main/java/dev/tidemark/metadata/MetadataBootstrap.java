@@ -46,7 +46,7 @@ public final class MetadataBootstrap {
   }
 
   /** Whether this is one of Kafka's features in {@link #supportedFeatures}. */
-  public static boolean isKafkas(String feature) {
+  public static boolean isKafkaFeature(String feature) {
     return FEATURES.stream().anyMatch(one -> one.featureName().equals(feature));
   }
 
@@ -84,17 +84,18 @@ public final class MetadataBootstrap {
 
   /** The bootstrap records, followed by the extra records given to {@code format}. */
   public static List<ApiMessageAndVersion> records(
-      Map<String, String> properties, List<ApiMessageAndVersion> given) {
+      Map<String, String> properties, List<ApiMessageAndVersion> extra) {
     List<ApiMessageAndVersion> records = records(properties);
-    records.addAll(given);
+    records.addAll(extra);
     return records;
   }
 
   /**
- * The bootstrap records. metadata.version is first, because it determines how the others are read.
- *
- * @param properties server.properties, which seeds the cluster's min ISR
- */
+   * The bootstrap records. metadata.version is first, because it determines how the others are
+   * read.
+   *
+   * @param properties server.properties, which seeds the cluster's min ISR
+   */
   public static List<ApiMessageAndVersion> records(Map<String, String> properties) {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(

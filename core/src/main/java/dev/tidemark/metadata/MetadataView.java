@@ -11,7 +11,10 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** The data shard's view of cluster metadata: an immutable image, replaced with each commit. A change is visible here before the response to the request that caused it is sent. */
+/**
+ * The data shard's view of cluster metadata: an immutable image, replaced with each commit. A
+ * change is visible here before the response to the request that caused it is sent.
+ */
 public final class MetadataView {
   private final List<MetadataListener> listeners = new ArrayList<>();
   private MetadataImage image;
@@ -37,24 +40,34 @@ public final class MetadataView {
     return topic == null ? null : topic.partitions().get(partition);
   }
 
-  /** Whether the topic's deletion was in the metadata log replayed at startup, or arrived while deletions were {@linkplain #keepDeletions kept}. Deletions before the last snapshot are unknown. */
+  /**
+   * Whether the topic's deletion was in the metadata log replayed at startup, or arrived while
+   * deletions were {@linkplain #keepDeletions kept}. Deletions before the last snapshot are
+   * unknown.
+   */
   public boolean wasDeletedBefore(Uuid topicId) {
     return deletedBefore.contains(topicId);
   }
 
-  /** Sets the deletions from the startup replay, before logs are opened. The caller must not modify the set afterwards. */
-  public void noteDeletedBefore(Set<Uuid> topicIds) {
+  /**
+   * Sets the deletions from the startup replay, before logs are opened. The caller must not modify
+   * the set afterwards.
+   */
+  public void setDeletedBefore(Set<Uuid> topicIds) {
     deletedBefore = topicIds;
   }
 
-  /** Also records later deletions, so that the node learns of those it missed while down before it opens its logs. */
+  /**
+   * Also records later deletions, so that the node learns of those it missed while down before it
+   * opens its logs.
+   */
   public void keepDeletions() {
     deletedBefore = new HashSet<>(deletedBefore);
     keepsDeletions = true;
   }
 
   /** Returns the recorded deletions and stops recording; listeners handle later ones. */
-  public Set<Uuid> forgetDeletions() {
+  public Set<Uuid> takeDeletions() {
     Set<Uuid> kept = deletedBefore;
     deletedBefore = Set.of();
     keepsDeletions = false;
@@ -67,10 +80,10 @@ public final class MetadataView {
   }
 
   /**
- * Publishes a change that the control shard has committed. Runs on the data shard.
- *
- * @throws MetadataNotApplied if a listener fails
- */
+   * Publishes a change that the control shard has committed. Runs on the data shard.
+   *
+   * @throws MetadataApplyException if a listener fails
+   */
   public void publish(MetadataDelta delta, MetadataImage newImage) {
     image = newImage;
     if (keepsDeletions && delta.topicsDelta() != null) {
@@ -80,7 +93,7 @@ public final class MetadataView {
       try {
         listener.onMetadataUpdate(delta, newImage);
       } catch (RuntimeException e) {
-        throw new MetadataNotApplied(listener, newImage.provenance().lastContainedOffset(), e);
+        throw new MetadataApplyException(listener, newImage.provenance().lastContainedOffset(), e);
       }
     }
   }

@@ -7,7 +7,10 @@ import org.apache.kafka.common.Uuid;
 public final class RandomIds {
   private RandomIds() {}
 
-  /** A version 4 UUID that Kafka does not reserve. It does not start with a dash, which tools would parse as an option. */
+  /**
+   * A version 4 UUID that Kafka does not reserve. It does not start with a dash, which tools would
+   * parse as an option.
+   */
   public static Uuid next(Randomness randomness) {
     while (true) {
       long high = (randomness.nextLong() & 0xFFFFFFFFFFFF0FFFL) | 0x4000L;

@@ -36,15 +36,15 @@ public final class ReadConfigs {
   }
 
   private void derive(ConfigResource resource, ConfigurationImage configs) {
-    TopicSettings settings = TopicSettings.defaults();
+    EffectiveTopicConfig config = EffectiveTopicConfig.defaults();
     for (String key : List.of(ReadConfig.MAX_STALENESS_MS, ReadConfig.CONFIRM)) {
       String value = configs.data().get(key);
       if (value != null && resource.type() == ConfigResource.Type.TOPIC) {
-        settings = settings.with(key, value);
+        config = config.with(key, value);
       }
     }
-    if (!settings.reads().equals(ReadConfig.DEFAULT)) {
-      nonDefault.put(resource.name(), settings.reads());
+    if (!config.reads().equals(ReadConfig.DEFAULT)) {
+      nonDefault.put(resource.name(), config.reads());
     }
   }
 }

@@ -5,7 +5,8 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A broker's report of a replica that is offline or has no leader. The log cannot change before the next leader epoch, so the report is valid for as long as {@code leaderEpoch} is current.
+ * A broker's report of a replica that is offline or has no leader. The log cannot change before the
+ * next leader epoch, so the report is valid for as long as {@code leaderEpoch} is current.
  *
  * @param highWatermark for a lost replica, the last checkpointed value
  * @param epochs the last leader epochs that have records, ascending

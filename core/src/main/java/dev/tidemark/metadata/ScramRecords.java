@@ -12,23 +12,23 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 public final class ScramRecords {
   private ScramRecords() {}
 
-  /** The mechanism of a user's credential; throws {@link Refusal}. */
+  /** The mechanism of a user's credential; throws {@link RejectedException}. */
   public static ScramMechanism mechanism(String user, byte type) {
     if (user.isEmpty()) {
-      throw new Refusal(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+      throw new RejectedException(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
     }
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       if (mechanism.type() == type) {
         return mechanism;
       }
     }
-    throw new Refusal(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
+    throw new RejectedException(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
   }
 
-  /** Throws {@link Refusal} for a count that Kafka does not accept. */
+  /** Throws {@link RejectedException} for a count that Kafka does not accept. */
   public static void checkIterations(ScramMechanism mechanism, int iterations) {
     if (iterations < mechanism.minIterations() || iterations > mechanism.maxIterations()) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.UNACCEPTABLE_CREDENTIAL,
           "Too %s iterations: use %d to %d"
               .formatted(
@@ -43,14 +43,15 @@ public final class ScramRecords {
       String user, ScramMechanism mechanism, byte[] salt, byte[] saltedPassword, int iterations) {
     checkIterations(mechanism, iterations);
     if (salt.length == 0 || saltedPassword.length == 0) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.UNACCEPTABLE_CREDENTIAL, "The salt and the salted password must not be empty");
     }
     ScramCredential keys;
     try {
       keys = new ScramFormatter(mechanism).generateCredential(salt, saltedPassword, iterations);
     } catch (GeneralSecurityException e) {
-      throw new Refusal(Errors.UNSUPPORTED_SASL_MECHANISM, "This JVM lacks " + e.getMessage());
+      throw new RejectedException(
+          Errors.UNSUPPORTED_SASL_MECHANISM, "This JVM lacks " + e.getMessage());
     }
     return new ApiMessageAndVersion(
         new UserScramCredentialRecord()

@@ -44,7 +44,7 @@ public final class TidemarkTopicKeys {
     return key.startsWith(PREFIX);
   }
 
-  /** Validates Tidemark's keys among a topic's configs. Throws {@link Refusal}. */
+  /** Validates Tidemark's keys among a topic's configs. Throws {@link RejectedException}. */
   static void check(MetadataImage image, Map<String, String> configs) {
     for (String key : configs.keySet()) {
       if (hasPrefix(key)) {
@@ -54,7 +54,7 @@ public final class TidemarkTopicKeys {
     try {
       DEFINITIONS.parse(configs);
     } catch (ConfigException e) {
-      throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
+      throw new RejectedException(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     }
   }
 
@@ -65,13 +65,13 @@ public final class TidemarkTopicKeys {
               .filter(one -> !one.internalConfig)
               .map(one -> one.name)
               .toList();
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           "Unknown topic config name: %s. Tidemark's topic configs are %s."
               .formatted(key, String.join(", ", known)));
     }
     if (!ClusterFeatures.hasReadContracts(image)) {
-      throw new Refusal(
+      throw new RejectedException(
           Errors.INVALID_CONFIG,
           "%s needs level %d of tidemark.version. Upgrade all nodes, then run 'tidemark feature upgrade'."
               .formatted(key, ClusterFeatures.READ_CONTRACTS_LEVEL));

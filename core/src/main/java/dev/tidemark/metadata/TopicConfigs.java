@@ -11,13 +11,17 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/** Derives each topic's effective config from cluster metadata and server.properties. Owned by the data shard. Topics without overrides share one object, so that thousands of topics need no extra memory. */
+/**
+ * Derives each topic's effective config from cluster metadata and server.properties. Owned by the
+ * data shard. Topics without overrides share one object, so that thousands of topics need no extra
+ * memory.
+ */
 public final class TopicConfigs {
   private static final String PRODUCER_ID_EXPIRATION_MS = "producer.id.expiration.ms";
 
   private final EffectiveConfigs configs;
   private final int producerIdExpirationMs;
-  private @Nullable TopicSettings shared;
+  private @Nullable EffectiveTopicConfig shared;
 
   /** {@code properties} is the content of server.properties. */
   public TopicConfigs(int nodeId, Map<String, String> properties, int producerIdExpirationMs) {
@@ -26,23 +30,26 @@ public final class TopicConfigs {
   }
 
   /** The effective config of a topic under {@code image}. */
-  public TopicSettings of(MetadataImage image, String topic) {
-    TopicSettings settings = shared;
-    if (settings == null) {
-      settings = deriveShared(image);
-      shared = settings;
+  public EffectiveTopicConfig of(MetadataImage image, String topic) {
+    EffectiveTopicConfig effective = shared;
+    if (effective == null) {
+      effective = deriveShared(image);
+      shared = effective;
     }
     ConfigurationImage own =
         image.configs().resourceData().get(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     if (own != null) {
       for (Map.Entry<String, String> config : own.data().entrySet()) {
-        settings = settings.with(config.getKey(), config.getValue());
+        effective = effective.with(config.getKey(), config.getValue());
       }
     }
-    return settings;
+    return effective;
   }
 
-  /** Returns the topics whose config must be derived again. Call before {@link #of} is used with the new image. */
+  /**
+   * Returns the topics whose config must be derived again. Call before {@link #of} is used with the
+   * new image.
+   */
   public Changed onMetadataUpdate(MetadataDelta delta) {
     ConfigurationsDelta changes = delta.configsDelta();
     if (changes == null) {
@@ -64,26 +71,27 @@ public final class TopicConfigs {
   }
 
   /**
- * The topics whose config may have changed.
- *
- * @param all whether every topic is affected
- * @param topics the affected topics, sorted; some may be deleted
- */
+   * The topics whose config may have changed.
+   *
+   * @param all whether every topic is affected
+   * @param topics the affected topics, sorted; some may be deleted
+   */
   public record Changed(boolean all, Set<String> topics) {
     static final Changed NOTHING = new Changed(false, Set.of());
   }
 
-  private TopicSettings deriveShared(MetadataImage image) {
-    TopicSettings settings = TopicSettings.defaults();
-    settings =
-        settings.withLog(settings.log().withProducerIdExpirationMs(producerIdExpirationMs(image)));
-    for (String key : TopicSettings.keys()) {
+  private EffectiveTopicConfig deriveShared(MetadataImage image) {
+    EffectiveTopicConfig effective = EffectiveTopicConfig.defaults();
+    effective =
+        effective.withLog(
+            effective.log().withProducerIdExpirationMs(producerIdExpirationMs(image)));
+    for (String key : EffectiveTopicConfig.keys()) {
       List<EffectiveConfigs.Level> levels = configs.ofTopic(image, null, key);
       if (!levels.isEmpty()) {
-        settings = settings.with(key, levels.get(0).value());
+        effective = effective.with(key, levels.get(0).value());
       }
     }
-    return settings;
+    return effective;
   }
 
   private int producerIdExpirationMs(MetadataImage image) {

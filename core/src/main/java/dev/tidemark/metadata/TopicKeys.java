@@ -7,7 +7,9 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** Every topic config of Kafka 4.4 and Tidemark, with its type, range, default and documentation. */
+/**
+ * Every topic config of Kafka 4.4 and Tidemark, with its type, range, default and documentation.
+ */
 public final class TopicKeys {
   private static final Map<String, ConfigKey> KEYS = new TreeMap<>(LogConfig.configKeys());
 

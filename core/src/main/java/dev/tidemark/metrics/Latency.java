@@ -4,7 +4,11 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.IntCountsHistogram;
 
-/** A distribution of durations: count and sum since startup, and quantiles over the last one to two minutes with an error of at most 1%. It allocates nothing per value, and old values expire without a timer. Owned by one shard. */
+/**
+ * A distribution of durations: count and sum since startup, and quantiles over the last one to two
+ * minutes with an error of at most 1%. It allocates nothing per value, and old values expire
+ * without a timer. Owned by one shard.
+ */
 public final class Latency {
   private static final long WINDOW_NS = TimeUnit.MINUTES.toNanos(1);
   private static final int DIGITS = 2;
@@ -19,11 +23,11 @@ public final class Latency {
     windowStartNs = nowNs;
   }
 
-  public void add(long tookNs, long nowNs) {
+  public void add(long durationNs, long nowNs) {
     rotate(nowNs);
-    current.recordValue(tookNs / 1000);
+    current.recordValue(durationNs / 1000);
     count++;
-    sumNs += tookNs;
+    sumNs += durationNs;
   }
 
   private void rotate(long nowNs) {

@@ -3,7 +3,10 @@ package dev.tidemark.metrics;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 
-/** Receives metrics one at a time, on the data shard. Names follow Kafka's JMX exporter rules. Labels alternate between name and value. */
+/**
+ * Receives metrics one at a time, on the data shard. Names follow Kafka's JMX exporter rules.
+ * Labels alternate between name and value.
+ */
 public interface MetricVisitor {
   /** A value that can increase and decrease. */
   void gauge(String name, List<String> labels, long value);

@@ -8,7 +8,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 
-/** Counts and times the requests of each API, from the arrival of the whole frame to the response. That includes any wait for data or acknowledgements. Owned by the data shard. */
+/**
+ * Counts and times the requests of each API, from the arrival of the whole frame to the response.
+ * That includes any wait for data or acknowledgements. Owned by the data shard.
+ */
 public final class RequestMetrics {
   private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
 
@@ -23,12 +26,12 @@ public final class RequestMetrics {
     this.consumerFetches = new Latency(clock.monotonicNs());
   }
 
-  /** A request's start time, for {@link #onAnswered}. */
+  /** A request's start time, for {@link #onResponse}. */
   public long nowNs() {
     return clock.monotonicNs();
   }
 
-  public void onAnswered(AbstractRequest request, long startedNs) {
+  public void onResponse(AbstractRequest request, long startedNs) {
     ApiKeys api = request.apiKey();
     long nowNs = clock.monotonicNs();
     Latency latency = byApi.get(api);

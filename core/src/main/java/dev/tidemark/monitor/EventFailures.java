@@ -14,7 +14,9 @@ public final class EventFailures {
   private long unrecovered;
   private @Nullable String first;
 
-  /** Describes an exception's type and origin. It omits the message, which may quote users' data. */
+  /**
+   * Describes an exception's type and origin. It omits the message, which may quote users' data.
+   */
   public static String describe(Throwable failure) {
     String where =
         Arrays.stream(failure.getStackTrace())

@@ -62,7 +62,7 @@ public record LeaderSummary(
         worstMs = Math.max(worstMs, one.lagMs());
       }
       if (worstMs > LAGGING_MS && lagging.size() < MAX_LAGGING) {
-        lagging.add(leader.log().id().folderName());
+        lagging.add(leader.log().id().dirName());
       }
     }
 

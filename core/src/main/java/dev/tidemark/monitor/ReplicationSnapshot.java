@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One broker's view of replication. The component names, including those of the nested records, are part of the wire format.
+ * One broker's view of replication. The component names, including those of the nested records, are
+ * part of the wire format.
  *
  * @param timestampMs the broker's wall clock
  * @param serving whether it holds its lease; without it, others may already lead its partitions

@@ -53,7 +53,7 @@ public final class ShardMonitor {
     this.brokerId = brokerId;
     this.partitions = partitions;
     this.history = new ReplicationHistory(brokerId, shard, share);
-    partitions.traffic().reportTo(history);
+    partitions.stats().reportTo(history);
   }
 
   /**

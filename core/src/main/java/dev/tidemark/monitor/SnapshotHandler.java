@@ -27,7 +27,7 @@ public final class SnapshotHandler implements RequestHandler {
       next.handle(request);
       return;
     }
-    request.takesLonger(); // one page in memory per connection, however many requests it pipelines
+    request.suspend(); // one page in memory per connection, however many requests it pipelines
     monitor.snapshot(query, page -> respond(request, page));
   }
 
@@ -39,9 +39,9 @@ public final class SnapshotHandler implements RequestHandler {
           if (response == null) {
             request.fail(Objects.requireNonNull(failure));
           } else {
-            request.answer(response);
+            request.respond(response);
           }
-          request.tookIn();
+          request.endSuspension();
         });
   }
 }

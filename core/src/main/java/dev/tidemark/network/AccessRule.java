@@ -13,12 +13,20 @@ public interface AccessRule {
   /** Admits every caller. For the APIs that a client uses before it has authenticated. */
   AccessRule OPEN = new Open();
 
-  /** Returns whether the handler should run; if not, the rule has already responded. A rule may remove denied resources from the request, and report them through {@link Request#beforeAnswer}. */
+  /**
+   * Returns whether the handler should run; if not, the rule has already responded. A rule may
+   * remove denied resources from the request, and report them through {@link
+   * Request#beforeResponse}.
+   */
   boolean admit(Request request, Permissions caller);
 
   /** A rule that may have to check too many topics for a single event. */
   interface OnManyTopics extends AccessRule {
-    /** Returns the topics on which the rule may check {@code Describe}, if slicing does not bound their number. A large collection is checked in advance in {@link Steps}, which makes the rule faster but does not change its result. */
+    /**
+     * Returns the topics on which the rule may check {@code Describe}, if slicing does not bound
+     * their number. A large collection is checked in advance in {@link Steps}, which makes the rule
+     * faster but does not change its result.
+     */
     Collection<String> topicsToDescribe(Request request, Permissions caller);
   }
 

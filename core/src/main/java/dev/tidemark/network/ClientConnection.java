@@ -29,9 +29,14 @@ import org.slf4j.LoggerFactory;
 /**
  * A client's connection, which starts its requests and sends their responses in request order.
  *
- * <p>Kafka handles one request of a connection at a time, and clients rely on each request seeing the effect of the previous one. This class does the same, with one exception: a Produce request behind other Produce requests starts at once, because they are appended in order anyway and only their acknowledgements wait.
+ * <p>Kafka handles one request of a connection at a time, and clients rely on each request seeing
+ * the effect of the previous one. This class does the same, with one exception: a Produce request
+ * behind other Produce requests starts at once, because they are appended in order anyway and only
+ * their acknowledgements wait.
  *
- * <p>A producer with acks=0 may close its socket as soon as it has written. Its requests therefore outlive the socket: they are handled in order, and throttled only for a limited time. All other requests end with the socket.
+ * <p>A producer with acks=0 may close its socket as soon as it has written. Its requests therefore
+ * outlive the socket: they are handled in order, and throttled only for a limited time. All other
+ * requests end with the socket.
  */
 public final class ClientConnection implements Connection.Listener, RequestOwner {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -42,16 +47,18 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   /** Reading from the socket pauses once this many frames are queued. */
   private static final int MAX_QUEUED = 8;
 
-  /** A large frame with acks=0 is dropped with its socket if more than this many wait to be parsed. */
+  /**
+   * A large frame with acks=0 is dropped with its socket if more than this many wait to be parsed.
+   */
   private static final int MAX_BACKLOG = 256;
 
-  private record LargeFrame(InboundFrame frame, UnreadFrames.Reading turn) {}
+  private record LargeFrame(InboundFrame frame, LargeFrameQueue.Task task) {}
 
   private final Connection connection;
   private final Shard shard;
   private final HandlerRegistry handlers;
   private final RequestMetrics metrics;
-  private final ClientErrorLogLimiter mistakes;
+  private final ClientErrorLogLimiter errorLog;
   private final ArrayDeque<Request> started = new ArrayDeque<>();
   private final ArrayDeque<InboundFrame> queued = new ArrayDeque<>();
   private final @Nullable SaslSession sasl;
@@ -63,7 +70,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean closed;
   private boolean draining;
   private boolean startScheduled;
-  private boolean takingLonger;
+  private boolean suspended;
   private @Nullable LargeFrame reading; // being parsed in the background
   private Runnable whenEnded = () -> {};
 
@@ -73,7 +80,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       Shard shard,
       HandlerRegistry handlers,
       RequestMetrics metrics,
-      ClientErrorLogLimiter mistakes,
+      ClientErrorLogLimiter errorLog,
       @Nullable SaslListener saslListener,
       @Nullable ClientQuotas quotas) {
     if (saslListener == null && connection.securityProtocol().startsWith("SASL_")) {
@@ -82,7 +89,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     this.quota =
         new ConnectionQuota(
             quotas, connection, shard, handlers, metrics, this::handle, this::onMuteChanged);
-    this.mistakes = mistakes;
+    this.errorLog = errorLog;
     this.connection = connection;
     this.shard = shard;
     this.handlers = handlers;
@@ -128,8 +135,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   @Override
-  public void clientSoftware(ClientInformation told) {
-    client = client.withSoftware(told);
+  public void setClientSoftware(ClientInformation software) {
+    client = client.withSoftware(software);
   }
 
   @Override
@@ -163,7 +170,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private boolean mayStart(InboundFrame frame) {
-    if (reading != null || takingLonger || quota.isMuted()) {
+    if (reading != null || suspended || quota.isMuted()) {
       return false;
     }
     if (started.isEmpty()) {
@@ -198,12 +205,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private void readInBackground(InboundFrame frame) {
     ByteBuffer bytes = frame.buffer().duplicate();
-    UnreadFrames.Reading turn =
+    LargeFrameQueue.Task task =
         handlers
             .queueFor(client, LargeRequests.clientIdOf(bytes))
             .add(
                 bytes, shard.background(), (received, failure) -> onRead(frame, received, failure));
-    reading = new LargeFrame(frame, turn);
+    reading = new LargeFrame(frame, task);
   }
 
   private void onRead(
@@ -221,7 +228,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void cancelReading() {
-    if (reading != null && reading.turn().cancel()) {
+    if (reading != null && reading.task().cancel()) {
       reading.frame().release();
       reading = null;
     }
@@ -231,19 +238,19 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void reject(Throwable cause) {
     OutboundFrame response = cause instanceof RequestLimitException limit ? limit.response() : null;
     if (response != null && started.isEmpty() && isAuthenticated() && !closed && !peerClosed) {
-      mistakes.logFailure("A request from " + client.connectionId(), cause);
+      errorLog.logFailure("A request from " + client.connectionId(), cause);
       connection.send(response);
     } else if (cause instanceof InvalidRequestException
         || cause instanceof UnsupportedVersionException) {
       closeFor(String.valueOf(cause.getMessage()));
     } else {
-      mistakes.logFailure("A request from " + client.connectionId(), cause);
+      errorLog.logFailure("A request from " + client.connectionId(), cause);
       closeFor("the request could not be started");
     }
   }
 
   private void start(InboundFrame frame, ReceivedRequest received, long startedNs) {
-    boolean kept = false;
+    boolean adopted = false;
     try {
       Request request = new Request(received, this, startedNs);
       started.add(request);
@@ -251,12 +258,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
         startedOthers++;
       }
       quota.start(request, isAuthenticated());
-      kept = request.keep(frame::release);
-      takingLonger |= request.isTakingLonger();
+      adopted = request.adoptFrame(frame::release);
+      suspended |= request.isSuspended();
     } catch (RuntimeException | StackOverflowError e) {
       reject(e);
     } finally {
-      if (!kept) {
+      if (!adopted) {
         frame.release();
       }
     }
@@ -264,9 +271,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   /** Resumes this connection's queued requests after a suspension. */
   @Override
-  public void onTookIn() {
+  public void onSuspensionEnded() {
     shard.requireCurrent();
-    takingLonger = false;
+    suspended = false;
     drainOnce(true);
   }
 
@@ -290,17 +297,17 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private void dispatch(Request request) {
     RequestHandler handler = handlers.handler(request.api());
-    if (handler == null || !handlers.answers(request.api(), answeredVersion(request))) {
+    if (handler == null || !handlers.supports(request.api(), responseVersion(request))) {
       request.fail(
           new UnsupportedVersionException(
               "this broker does not support version %d of %s"
                   .formatted(request.version(), request.api().name)));
     } else if (sasl == null || !sasl.handle(request)) {
-      handlers.pass(request, handler, shard);
+      handlers.dispatch(request, handler, shard);
     }
   }
 
-  private static short answeredVersion(Request request) {
+  private static short responseVersion(Request request) {
     return request.unsupportedVersion() ? 0 : request.version();
   }
 
@@ -317,7 +324,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   @Override
   public void logFailure(Request request, Throwable cause) {
-    mistakes.logFailure(
+    errorLog.logFailure(
         "%s version %d from %s"
             .formatted(request.api().name, request.version(), client.connectionId()),
         cause);
@@ -328,9 +335,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
    * be a leader that is advancing its high watermark, and a request could append to that leader.
    */
   @Override
-  public void onAnswered(Request request) {
+  public void onCompleted(Request request) {
     shard.requireCurrent();
-    metrics.onAnswered(request.body(), request.startedNs());
+    metrics.onResponse(request.body(), request.startedNs());
     if (closed || request.isAbandoned()) {
       request.abandon();
     }
@@ -364,9 +371,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void drain(boolean startQueued) {
     while (!closed) {
       Request oldest = started.peek();
-      if (oldest != null && peerClosed && (oldest.isAnswered() || !oldest.hasNoAcks())) {
+      if (oldest != null && peerClosed && (oldest.isCompleted() || !oldest.hasNoAcks())) {
         removeOldest().abandon();
-      } else if (oldest != null && oldest.isAnswered()) {
+      } else if (oldest != null && oldest.isCompleted()) {
         sendOldest();
       } else if (startQueued && mayStartQueued()) {
         start(queued.removeFirst());
@@ -395,7 +402,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void sendOldest() {
     Request request = removeOldest();
     OutboundFrame frame = request.frame();
-    if (frame != null && request.mayLeave()) {
+    if (frame != null && request.canSend()) {
       connection.send(frame);
     } else if (frame != null) {
       Probe.ANSWER_WITHOUT_LEASE.reached();
@@ -406,28 +413,28 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   /** Closes the connection and logs the reason. */
   @Override
-  public void closeFor(String why) {
+  public void closeFor(String reason) {
     if (!closed) {
-      if (mistakes.mayTell(ClientErrorLogLimiter.Kind.BAD_REQUEST)) {
+      if (errorLog.shouldLog(ClientErrorLogLimiter.Kind.BAD_REQUEST)) {
         LOG.info(
             "Closing connection {} from {}: {}",
             client.connectionId(),
             client.address(),
-            ErrorText.shorten(why));
+            ErrorText.shorten(reason));
       }
       end();
     }
   }
 
   /** Closes the connection after a failed or abandoned authentication, and logs the reason. */
-  void closeUnauthenticated(String why) {
+  void closeUnauthenticated(String reason) {
     if (!closed) {
-      if (mistakes.mayTell(ClientErrorLogLimiter.Kind.AUTHENTICATION_FAILED)) {
+      if (errorLog.shouldLog(ClientErrorLogLimiter.Kind.AUTHENTICATION_FAILED)) {
         LOG.info(
             "Failed authentication with {} on connection {}: {}",
             client.address(),
             client.connectionId(),
-            why);
+            reason);
       }
       end();
     }
@@ -453,7 +460,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     quota.onPeerClosed();
     if (reading != null && !outlivesPeer(reading.frame())) {
       cancelReading();
-    } else if (reading != null && reading.turn().backlog() > MAX_BACKLOG) {
+    } else if (reading != null && reading.task().backlog() > MAX_BACKLOG) {
       closeFor(
           "the client disconnected while its Produce with acks=0 was queued behind more than %d large requests; use acks=1"
               .formatted(MAX_BACKLOG));

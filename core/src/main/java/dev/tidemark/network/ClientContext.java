@@ -23,8 +23,8 @@ public record ClientContext(
   }
 
   /** Returns a copy with the client's software name and version (KIP-511). */
-  public ClientContext withSoftware(ClientInformation told) {
+  public ClientContext withSoftware(ClientInformation newSoftware) {
     return new ClientContext(
-        connectionId, address, port, principal, listenerName, securityProtocol, told);
+        connectionId, address, port, principal, listenerName, securityProtocol, newSoftware);
   }
 }

@@ -10,7 +10,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Applies client quotas to one connection's requests. The {@link Throttle} is created only when a request arrives while quotas are configured, so clusters without quotas pay nothing. */
+/**
+ * Applies client quotas to one connection's requests. The {@link Throttle} is created only when a
+ * request arrives while quotas are configured, so clusters without quotas pay nothing.
+ */
 final class ConnectionQuota {
   private static final Pattern BROKER_CLIENT_ID =
       Pattern.compile("broker-\\d+-(fetcher|transactions)");
@@ -58,11 +61,11 @@ final class ConnectionQuota {
     if (throttle == null) {
       handler.handle(request);
     } else {
-      handleWithin(throttle, request);
+      handleThrottled(throttle, request);
     }
   }
 
-  private void handleWithin(Throttle quota, Request request) {
+  private void handleThrottled(Throttle quota, Request request) {
     Runnable handling =
         () -> {
           quota.onStart(request);
@@ -70,7 +73,7 @@ final class ConnectionQuota {
         };
     long holdMs = quota.holdMs(request);
     if (holdMs > 0) {
-      request.takesLonger();
+      request.suspend();
       var unused =
           shard
               .timers()
@@ -87,7 +90,7 @@ final class ConnectionQuota {
     } else {
       // Every client that expects a response retries after a disconnect, but not after an error.
       request.closeConnection(debt);
-      request.answerNothing();
+      request.completeWithoutResponse();
     }
   }
 

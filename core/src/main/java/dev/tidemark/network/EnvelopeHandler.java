@@ -31,7 +31,7 @@ public final class EnvelopeHandler implements RequestHandler {
     ByteBuffer frame = data.requestData().duplicate();
     if (LargeRequests.isLarge(frame)) {
       // Copy the bytes, since the slices outlive the envelope's frame.
-      envelope.takesLonger();
+      envelope.suspend();
       shard
           .background()
           .run(
@@ -52,7 +52,7 @@ public final class EnvelopeHandler implements RequestHandler {
   /** {@code received} is null if the enclosed request is malformed or exceeds a limit. */
   private void start(Request envelope, @Nullable ReceivedRequest received) {
     if (received == null) {
-      refuse(envelope, Errors.INVALID_REQUEST);
+      reject(envelope, Errors.INVALID_REQUEST);
       return;
     }
     EnvelopeRequestData data = envelope.data(EnvelopeRequestData.class);
@@ -60,20 +60,20 @@ public final class EnvelopeHandler implements RequestHandler {
     try {
       client = OwnRequestField.isIn(data) ? envelope.client() : client(envelope.client(), data);
     } catch (InvalidRequestException | UnsupportedVersionException | UnknownHostException e) {
-      refuse(envelope, Errors.INVALID_REQUEST);
+      reject(envelope, Errors.INVALID_REQUEST);
       return;
     }
     RequestHandler handler = handlers.handler(received.header().apiKey());
-    boolean isAnswered =
+    boolean isSupported =
         received.header().apiKey().forwardable
-            && handlers.answers(received.header().apiKey(), received.header().apiVersion());
-    if (handler == null || !isAnswered) {
-      refuse(envelope, Errors.INVALID_REQUEST);
+            && handlers.supports(received.header().apiKey(), received.header().apiVersion());
+    if (handler == null || !isSupported) {
+      reject(envelope, Errors.INVALID_REQUEST);
       return;
     }
     EnvelopedRequest owner = new EnvelopedRequest(envelope, client);
     Request request = new Request(received, owner, envelope.startedNs());
-    request.goOn(() -> handlers.pass(request, handler, shard));
+    request.runContinuation(() -> handlers.dispatch(request, handler, shard));
   }
 
   private static ClientContext client(ClientContext broker, EnvelopeRequestData data)
@@ -88,7 +88,7 @@ public final class EnvelopeHandler implements RequestHandler {
         broker.software());
   }
 
-  private static void refuse(Request envelope, Errors error) {
-    envelope.answer(new EnvelopeResponseData().setErrorCode(error.code()).setResponseData(null));
+  private static void reject(Request envelope, Errors error) {
+    envelope.respond(new EnvelopeResponseData().setErrorCode(error.code()).setResponseData(null));
   }
 }

@@ -27,15 +27,15 @@ final class EnvelopedRequest implements RequestOwner {
   }
 
   @Override
-  public void clientSoftware(ClientInformation told) {
+  public void setClientSoftware(ClientInformation software) {
     // Only the client's own connection records it.
   }
 
   @Override
-  public void onAnswered(Request request) {
+  public void onCompleted(Request request) {
     OutboundFrame frame = request.frame();
-    if (!envelope.isAnswered() && frame != null) {
-      envelope.answer(
+    if (!envelope.isCompleted() && frame != null) {
+      envelope.respond(
           new EnvelopeResponseData().setResponseData(copy(frame).position(LENGTH_BYTES).slice()));
     }
   }
@@ -45,33 +45,38 @@ final class EnvelopedRequest implements RequestOwner {
     ByteBuffer all = ByteBuffer.allocate(frame.length());
     for (OutboundFrame.Part part : frame.parts()) {
       if (!(part instanceof OutboundFrame.Bytes bytes)) {
-        throw new IllegalStateException("The response to a forwarded request contains file records");
+        throw new IllegalStateException(
+            "The response to a forwarded request contains file records");
       }
       all.put(bytes.buffer().duplicate());
     }
     return all.flip();
   }
 
-  /** Fails the envelope with NOT_CONTROLLER, so that the broker retries with the active controller; nothing was changed here. A controller that is still loading its ACLs has just restarted, and the broker wrongly considers it still active. */
+  /**
+   * Fails the envelope with NOT_CONTROLLER, so that the broker retries with the active controller;
+   * nothing was changed here. A controller that is still loading its ACLs has just restarted, and
+   * the broker wrongly considers it still active.
+   */
   @Override
-  public boolean takesFailure(Request request, Throwable cause) {
+  public boolean interceptFailure(Request request, Throwable cause) {
     if (cause instanceof NotControllerException || cause instanceof AuthorizerNotReadyException) {
-      refuse(Errors.NOT_CONTROLLER);
+      reject(Errors.NOT_CONTROLLER);
       return true;
     }
     return false;
   }
 
-  private void refuse(Errors error) {
-    if (!envelope.isAnswered()) {
-      envelope.answer(new EnvelopeResponseData().setErrorCode(error.code()).setResponseData(null));
+  private void reject(Errors error) {
+    if (!envelope.isCompleted()) {
+      envelope.respond(new EnvelopeResponseData().setErrorCode(error.code()).setResponseData(null));
     }
   }
 
   @Override
-  public void closeFor(String why) {
-    envelope.logFailure(envelope, new InvalidRequestException(why));
-    refuse(Errors.INVALID_REQUEST);
+  public void closeFor(String reason) {
+    envelope.logFailure(envelope, new InvalidRequestException(reason));
+    reject(Errors.INVALID_REQUEST);
   }
 
   @Override
@@ -90,7 +95,7 @@ final class EnvelopedRequest implements RequestOwner {
   }
 
   @Override
-  public void onTookIn() {
+  public void onSuspensionEnded() {
     // The frame belongs to the envelope.
   }
 }

@@ -25,8 +25,8 @@ public final class HandlerRegistry {
   private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
   private final Map<ApiKeys, Short> maxVersions = new EnumMap<>(ApiKeys.class);
   private final SlicedRequest.HeldResponses held = new SlicedRequest.HeldResponses();
-  private final UnreadFrames ofClients = new UnreadFrames(LargeRequests.QUEUE);
-  private final UnreadFrames ofNodes = new UnreadFrames(LargeRequests.QUEUE_OF_NODES);
+  private final LargeFrameQueue clientQueue = new LargeFrameQueue(LargeRequests.QUEUE);
+  private final LargeFrameQueue nodeQueue = new LargeFrameQueue(LargeRequests.NODE_QUEUE);
   private final @Nullable Authorization authorization;
 
   /** {@code authorization} is null on a node without an authorizer, which evaluates no rule. */
@@ -50,11 +50,12 @@ public final class HandlerRegistry {
   }
 
   /**
- * Delegates the APIs that have no handler here to {@code primary}, which applies their access rules and must not change afterwards.
- *
- * @param origin the shard of this registry
- * @param target the shard of {@code primary}
- */
+   * Delegates the APIs that have no handler here to {@code primary}, which applies their access
+   * rules and must not change afterwards.
+   *
+   * @param origin the shard of this registry
+   * @param target the shard of {@code primary}
+   */
   public void handOffOthers(HandlerRegistry primary, Shard origin, Shard target) {
     primary.handlers.forEach(
         (api, handler) ->
@@ -96,7 +97,7 @@ public final class HandlerRegistry {
         topic -> caller.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
         () -> {
           if (rule.admit(request, caller)) {
-            request.goOnWith(topics.size(), () -> handler.handle(request));
+            request.runOrDefer(topics.size(), () -> handler.handle(request));
           }
         });
   }
@@ -122,34 +123,37 @@ public final class HandlerRegistry {
   }
 
   /** Passes a request to its handler on {@code shard}, one slice at a time if it is large. */
-  void pass(Request request, RequestHandler handler, Shard shard) {
+  void dispatch(Request request, RequestHandler handler, Shard shard) {
     RequestSlices slices = request.slices();
     if (slices == null) {
       handler.handle(request);
     } else {
       String queue = queueFor(request.client(), request.header().clientId()).queue();
-      new SlicedRequest(request, slices, handler, shard, queue, held).begin();
+      new SlicedRequest(request, slices, handler, shard, queue, held).dispatch();
     }
   }
 
-  /** Returns the queue for a client's large requests. Other nodes have their own, which requires a node's client id and, with an authorizer, the ClusterAction permission. */
-  UnreadFrames queueFor(ClientContext client, @Nullable String clientId) {
+  /**
+   * Returns the queue for a client's large requests. Other nodes have their own, which requires a
+   * node's client id and, with an authorizer, the ClusterAction permission.
+   */
+  LargeFrameQueue queueFor(ClientContext client, @Nullable String clientId) {
     if (clientId == null || !NODE_CLIENT_ID.matcher(clientId).matches()) {
-      return ofClients;
+      return clientQueue;
     }
     try {
       return authorization == null
               || authorization
                   .of(client.principal(), client.address(), clientId)
                   .hasOnCluster(AclOperation.CLUSTER_ACTION)
-          ? ofNodes
-          : ofClients;
+          ? nodeQueue
+          : clientQueue;
     } catch (AuthorizerNotReadyException e) {
-      return ofClients; // the request's access rule reports it
+      return clientQueue; // the request's access rule reports it
     }
   }
 
-  public boolean answers(ApiKeys api, short version) {
+  public boolean supports(ApiKeys api, short version) {
     Short max = maxVersions.get(api);
     return max != null && version >= api.oldestVersion() && version <= max;
   }

@@ -6,7 +6,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Rejects the delegation token APIs as a Kafka broker without a token secret does. They are advertised because franz-go mistakes a broker without them for Kafka 1.0. */
+/**
+ * Rejects the delegation token APIs as a Kafka broker without a token secret does. They are
+ * advertised because franz-go mistakes a broker without them for Kafka 1.0.
+ */
 public final class NoDelegationTokensHandler implements RequestHandler {
   private static final long NO_EXPIRY = -1;
 
@@ -21,12 +24,12 @@ public final class NoDelegationTokensHandler implements RequestHandler {
             : Errors.DELEGATION_TOKEN_AUTH_DISABLED;
     switch (request.api()) {
       case RENEW_DELEGATION_TOKEN ->
-          request.answer(
+          request.respond(
               new RenewDelegationTokenResponseData()
                   .setErrorCode(error.code())
                   .setExpiryTimestampMs(NO_EXPIRY));
       case EXPIRE_DELEGATION_TOKEN ->
-          request.answer(
+          request.respond(
               new ExpireDelegationTokenResponseData()
                   .setErrorCode(error.code())
                   .setExpiryTimestampMs(NO_EXPIRY));

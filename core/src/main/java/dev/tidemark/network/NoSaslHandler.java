@@ -2,7 +2,10 @@ package dev.tidemark.network;
 
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 
-/** Rejects SaslHandshake and SaslAuthenticate outside an authentication. During one, the connection's {@link SaslSession} handles them instead. */
+/**
+ * Rejects SaslHandshake and SaslAuthenticate outside an authentication. During one, the
+ * connection's {@link SaslSession} handles them instead.
+ */
 public final class NoSaslHandler implements RequestHandler {
   @Override
   public void handle(Request request) {

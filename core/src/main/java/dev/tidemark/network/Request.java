@@ -28,9 +28,14 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** A client's request and its slot in the connection's response order. It is completed exactly once, on the data shard. */
+/**
+ * A client's request and its slot in the connection's response order. It is completed exactly once,
+ * on the data shard.
+ */
 public final class Request {
-  /** Bounds an error response, which may repeat its message for each one-byte entry of the request. */
+  /**
+   * Bounds an error response, which may repeat its message for each one-byte entry of the request.
+   */
   private static final int MAX_ERROR_CHARS = 8 << 20;
 
   private static final int MIN_MESSAGE_CHARS = 200;
@@ -39,32 +44,31 @@ public final class Request {
   private static final String TOO_LONG = "too long to be serialized";
 
   private final ReceivedRequest received;
-  private final RequestOwner connection;
+  private final RequestOwner owner;
   private final long startedNs;
   private final AtomicLong spent;
   private @Nullable OutboundFrame frame;
   private @Nullable Runnable onAbandoned;
-  private @Nullable Runnable releaseKeptFrame;
-  private BooleanSupplier mayLeave = () -> true;
-  private Consumer<ApiMessage> beforeAnswer = response -> {};
-  private Function<ApiMessage, List<Runnable>> checksAhead = response -> List.of();
+  private @Nullable Runnable frameReleaser;
+  private BooleanSupplier sendCondition = () -> true;
+  private Consumer<ApiMessage> beforeResponse = response -> {};
+  private Function<ApiMessage, List<Runnable>> prechecks = response -> List.of();
   private int frameUsers;
-  private boolean takesLonger;
+  private boolean suspended;
   private boolean blocksConnection;
   private boolean abandoned;
-  private boolean answered;
+  private boolean completed;
   private boolean failing;
   private boolean aborted;
 
-  Request(ReceivedRequest received, RequestOwner connection, long startedNs) {
-    this(received, connection, startedNs, new AtomicLong());
+  Request(ReceivedRequest received, RequestOwner owner, long startedNs) {
+    this(received, owner, startedNs, new AtomicLong());
   }
 
-  private Request(
-      ReceivedRequest received, RequestOwner connection, long startedNs, AtomicLong spent) {
+  private Request(ReceivedRequest received, RequestOwner owner, long startedNs, AtomicLong spent) {
     this.spent = spent;
     this.received = received;
-    this.connection = connection;
+    this.owner = owner;
     this.startedNs = startedNs;
   }
 
@@ -82,14 +86,17 @@ public final class Request {
   }
 
   RequestOwner owner() {
-    return connection;
+    return owner;
   }
 
   boolean hasNoAcks() {
     return body().data() instanceof ProduceRequestData produce && produce.acks() == 0;
   }
 
-  /** Adds {@code amount} to the counter for a handler's per-request limit, and returns the previous total. All slices of a request share the counter. */
+  /**
+   * Adds {@code amount} to the counter for a handler's per-request limit, and returns the previous
+   * total. All slices of a request share the counter.
+   */
   public long spend(long amount) {
     return spent.getAndAdd(amount);
   }
@@ -121,7 +128,7 @@ public final class Request {
   }
 
   public ClientContext client() {
-    return connection.client();
+    return owner.client();
   }
 
   /** Returns the context in the form that Kafka's group coordinator and authorizers take. */
@@ -140,55 +147,55 @@ public final class Request {
   }
 
   /** Records the client's software name and version for the connection's later requests. */
-  public void clientSoftware(ClientInformation told) {
-    connection.clientSoftware(told);
+  public void setClientSoftware(ClientInformation software) {
+    owner.setClientSoftware(software);
   }
 
   /** Lets the access rule amend the response, including an error response, before it is encoded. */
-  public void beforeAnswer(Consumer<ApiMessage> amendment) {
-    beforeAnswer = amendment;
+  public void beforeResponse(Consumer<ApiMessage> amendment) {
+    beforeResponse = amendment;
   }
 
-  /** Registers the ACL checks that {@link Steps#answer} runs before the response is amended. */
-  public void checksAhead(Function<ApiMessage, List<Runnable>> ofResponse) {
-    checksAhead = ofResponse;
+  /** Registers the ACL checks that {@link Steps#respond} runs before the response is amended. */
+  public void setPrechecks(Function<ApiMessage, List<Runnable>> ofResponse) {
+    prechecks = ofResponse;
   }
 
-  List<Runnable> checksAheadOf(ApiMessage response) {
-    return checksAhead.apply(response);
+  List<Runnable> prechecksFor(ApiMessage response) {
+    return prechecks.apply(response);
   }
 
   /** Completes the request with a response, which the caller must not modify afterwards. */
-  public void answer(ApiMessage response) {
-    if (answered) {
+  public void respond(ApiMessage response) {
+    if (completed) {
       FileRecords.releaseAll(response);
       requireAborted();
       return;
     }
     OutboundFrame encoded;
     try {
-      beforeAnswer.accept(response);
-      if (connection.takesResponse(this, response)) {
-        answered = true;
+      beforeResponse.accept(response);
+      if (owner.interceptResponse(this, response)) {
+        completed = true;
         onAbandoned = null;
         return;
       }
-      encoded = encode(connection.throttled(this, response));
+      encoded = encode(owner.throttled(this, response));
     } catch (RuntimeException | StackOverflowError e) {
       FileRecords.releaseAll(response);
-      onUnwritable(e);
+      onEncodingFailure(e);
       return;
     }
-    answerFrame(encoded);
+    respondWithFrame(encoded);
   }
 
   /** Completes the request anyway, since a missing response would block all later ones. */
-  private void onUnwritable(Throwable cause) {
+  private void onEncodingFailure(Throwable cause) {
     boolean quotesRequest =
         sizeInBytes() > ErrorText.MAX_CHARS
             && String.valueOf(cause.getMessage()).contains(TOO_LONG);
     if (quotesRequest && !failing) {
-      beforeAnswer = response -> {};
+      beforeResponse = response -> {};
       fail(
           new InvalidRequestException(
               "A message that quotes the request exceeds %d bytes. Use shorter names and values."
@@ -196,10 +203,10 @@ public final class Request {
       return;
     }
     if (!quotesRequest) {
-      connection.logFailure(this, cause);
+      owner.logFailure(this, cause);
     }
-    connection.closeFor("the %s response could not be serialized".formatted(api().name));
-    answerNothing();
+    owner.closeFor("the %s response could not be serialized".formatted(api().name));
+    completeWithoutResponse();
   }
 
   /** A second completion is legal only after a handler failure, whose work may still finish. */
@@ -222,35 +229,36 @@ public final class Request {
   }
 
   /** Responds with a SASL token without a response header, as SaslHandshake version 0 requires. */
-  void answerBare(byte[] token) {
+  void respondWithToken(byte[] token) {
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + token.length);
     bytes.putInt(token.length).put(token).flip();
-    answerFrame(OutboundFrame.of(List.of(new OutboundFrame.Bytes(bytes))));
+    respondWithFrame(OutboundFrame.of(List.of(new OutboundFrame.Bytes(bytes))));
   }
 
   /** Completes a request that gets no response, such as Produce with acks=0. */
-  public void answerNothing() {
-    answerFrame(null);
+  public void completeWithoutResponse() {
+    respondWithFrame(null);
   }
 
   /** Sends the API's error response, or closes the connection if there is none. */
   public void fail(Throwable cause) {
     failing = true;
-    if (connection.takesFailure(this, cause)) {
+    if (owner.interceptFailure(this, cause)) {
       return;
     }
     ApiMessage response =
         cause instanceof RequestLimitException limit
-            ? limit.asOneError(header())
+            ? limit.asTopLevelError(header())
             : errorResponse(cause);
     if (response == null) {
-      connection.closeFor("%s failed and has no error response: %s".formatted(api().name, cause.getMessage()));
-      answerNothing();
+      owner.closeFor(
+          "%s failed and has no error response: %s".formatted(api().name, cause.getMessage()));
+      completeWithoutResponse();
     } else {
       if (cause instanceof RequestLimitException) {
-        connection.logFailure(this, cause); // few responses have a field for the message
+        owner.logFailure(this, cause); // few responses have a field for the message
       }
-      answer(response);
+      respond(response);
     }
   }
 
@@ -278,15 +286,15 @@ public final class Request {
   boolean checkLimits() {
     ApiException excess = received.excess();
     if (excess != null) {
-      connection.logFailure(this, excess);
+      owner.logFailure(this, excess);
       fail(excess);
     }
     return excess == null;
   }
 
   /** Closes the client's connection, to signal an error for a request that gets no response. */
-  public void closeConnection(String why) {
-    connection.closeFor(why);
+  public void closeConnection(String reason) {
+    owner.closeFor(reason);
   }
 
   /** The size of the whole frame. */
@@ -294,17 +302,23 @@ public final class Request {
     return received.sizeInBytes();
   }
 
-  /** Declares that the handler keeps using the request's frame after it returns. The connection starts no other request until {@link #tookIn}, so that requests take effect in order. */
-  public void takesLonger() {
-    takesLonger = true;
+  /**
+   * Declares that the handler keeps using the request's frame after it returns. The connection
+   * starts no other request until {@link #endSuspension}, so that requests take effect in order.
+   */
+  public void suspend() {
+    suspended = true;
   }
 
-  /** True from {@link #takesLonger} until {@link #tookIn}. */
-  public boolean isTakingLonger() {
-    return takesLonger;
+  /** True from {@link #suspended} until {@link #endSuspension}. */
+  public boolean isSuspended() {
+    return suspended;
   }
 
-  /** Retains the request's frame until {@link #releaseFrame}. Unlike {@link #takesLonger}, this lets the connection's next request start. */
+  /**
+   * Retains the request's frame until {@link #releaseFrame}. Unlike {@link #suspended}, this lets
+   * the connection's next request start.
+   */
   public void retainFrame() {
     frameUsers++;
   }
@@ -315,81 +329,91 @@ public final class Request {
   }
 
   /** Takes ownership of the frame and returns true if the handler still uses it. */
-  boolean keep(Runnable release) {
-    blockIfTakingLonger();
-    releaseKeptFrame = takesLonger || frameUsers > 0 ? release : null;
-    return releaseKeptFrame != null;
+  boolean adoptFrame(Runnable release) {
+    blockIfSuspended();
+    frameReleaser = suspended || frameUsers > 0 ? release : null;
+    return frameReleaser != null;
   }
 
-  /** Called after the handler returns, so that {@link #tookIn} notifies the owner of a suspension. */
-  void blockIfTakingLonger() {
-    blocksConnection = takesLonger;
+  /**
+   * Called after the handler returns, so that {@link #endSuspension} notifies the owner of a
+   * suspension.
+   */
+  void blockIfSuspended() {
+    blocksConnection = suspended;
   }
 
   /** Ends the suspension: releases the frame unless it is retained, and unblocks the connection. */
-  public void tookIn() {
-    takesLonger = false;
+  public void endSuspension() {
+    suspended = false;
     releaseFrameIfUnused();
     if (blocksConnection) {
       blocksConnection = false;
-      connection.onTookIn();
+      owner.onSuspensionEnded();
     }
   }
 
   private void releaseFrameIfUnused() {
-    Runnable release = releaseKeptFrame;
-    if (release != null && !takesLonger && frameUsers == 0) {
-      releaseKeptFrame = null;
+    Runnable release = frameReleaser;
+    if (release != null && !suspended && frameUsers == 0) {
+      frameReleaser = null;
       release.run();
     }
   }
 
-  /** Runs {@code handling} for a suspended request, and then ends the suspension unless {@code handling} suspends the request again. */
+  /**
+   * Runs {@code handling} for a suspended request, and then ends the suspension unless {@code
+   * handling} suspends the request again.
+   */
   public void resume(Runnable handling) {
-    goOn(
+    runContinuation(
         () -> {
-          takesLonger = false;
+          suspended = false;
           try {
             handling.run();
           } finally {
-            if (!takesLonger) {
-              tookIn();
+            if (!suspended) {
+              endSuspension();
             }
           }
         });
   }
 
   /** Closes the connection instead of sending the response if the condition is false by then. */
-  public void leavesOnlyWhile(BooleanSupplier condition) {
-    mayLeave = condition;
+  public void sendOnlyIf(BooleanSupplier condition) {
+    sendCondition = condition;
   }
 
   BooleanSupplier sendCondition() {
-    return mayLeave;
+    return sendCondition;
   }
 
   /** Charges work on another shard to the client's request quota. */
   public void chargeTime(long ns) {
-    connection.chargeTime(this, ns);
+    owner.chargeTime(this, ns);
   }
 
-  boolean mayLeave() {
-    return mayLeave.getAsBoolean();
+  boolean canSend() {
+    return sendCondition.getAsBoolean();
   }
 
   /** Runs a step of this request, possibly in a later event. An exception fails the request. */
-  public void goOn(Runnable step) {
+  public void runContinuation(Runnable step) {
     try {
-      connection.run(this, step);
+      owner.run(this, step);
     } catch (RuntimeException | StackOverflowError e) {
       onHandlerFailure(e);
     }
   }
 
-  /** Runs a step that visits {@code entries} partitions or similar items. If there are many, it runs through {@link #goOn} in a separate event, so that no event runs several large steps. */
-  public void goOnWith(int entries, Runnable step) {
+  /**
+   * Runs a step that visits {@code entries} partitions or similar items. If there are many, it runs
+   * through {@link #runContinuation} in a separate event, so that no event runs several large
+   * steps.
+   */
+  public void runOrDefer(int entries, Runnable step) {
     if (entries > RequestSlices.MAX_ENTRIES) {
-      connection.execute(() -> goOn(step));
+      owner.execute(() -> runContinuation(step));
     } else {
       step.run();
     }
@@ -399,14 +423,14 @@ public final class Request {
   public void onHandlerFailure(Throwable cause) {
     aborted = true;
     if (!(cause instanceof ApiException)) {
-      connection.logFailure(this, cause);
+      owner.logFailure(this, cause);
     }
     Runnable cancel = onAbandoned;
-    if (!answered) {
+    if (!completed) {
       fail(cause);
     }
-    if (takesLonger) {
-      tookIn();
+    if (suspended) {
+      endSuspension();
     }
     if (cancel != null) {
       cancel.run();
@@ -414,7 +438,7 @@ public final class Request {
   }
 
   void logFailure(Request inner, Throwable cause) {
-    connection.logFailure(inner, cause);
+    owner.logFailure(inner, cause);
   }
 
   /** True once the client has disconnected. */
@@ -429,18 +453,18 @@ public final class Request {
 
   /** Sets the action to run once when the connection ends, replacing any previous one. */
   public void whenConnectionEnds(Runnable action) {
-    connection.whenEnded(action);
+    owner.whenEnded(action);
   }
 
-  void answerFrame(@Nullable OutboundFrame answer) {
-    if (answered) {
+  void respondWithFrame(@Nullable OutboundFrame response) {
+    if (completed) {
       requireAborted();
       return;
     }
-    answered = true;
+    completed = true;
     onAbandoned = null;
-    frame = answer;
-    connection.onAnswered(this);
+    frame = response;
+    owner.onCompleted(this);
   }
 
   /** When the frame was fully received, on the monotonic clock. */
@@ -448,8 +472,8 @@ public final class Request {
     return startedNs;
   }
 
-  boolean isAnswered() {
-    return answered;
+  boolean isCompleted() {
+    return completed;
   }
 
   @Nullable OutboundFrame frame() {

@@ -8,7 +8,7 @@ interface RequestOwner {
   ClientContext client();
 
   /** Records the client's software name and version. */
-  void clientSoftware(ClientInformation told);
+  void setClientSoftware(ClientInformation software);
 
   /** Charges a response to the client's quotas, and returns it with its throttle time. */
   default ApiMessage throttled(Request request, ApiMessage response) {
@@ -18,21 +18,24 @@ interface RequestOwner {
   /** Charges time that another shard has spent on the request to the client's quota. */
   default void chargeTime(Request request, long ns) {}
 
-  /** Returns true if the owner takes the response unencoded; {@link #onAnswered} is then not called. */
-  default boolean takesResponse(Request request, ApiMessage response) {
+  /**
+   * Returns true if the owner takes the response unencoded; {@link #onCompleted} is then not
+   * called.
+   */
+  default boolean interceptResponse(Request request, ApiMessage response) {
     return false;
   }
 
   /** Called when the request has its response frame, or has completed without a response. */
-  void onAnswered(Request request);
+  void onCompleted(Request request);
 
   /** Returns true if the owner handles the failure in place of the API's error response. */
-  default boolean takesFailure(Request request, Throwable cause) {
+  default boolean interceptFailure(Request request, Throwable cause) {
     return false;
   }
 
   /** Closes the connection and logs the reason. */
-  void closeFor(String why);
+  void closeFor(String reason);
 
   /** Runs a step of a request and charges its time. */
   default void run(Request request, Runnable step) {
@@ -49,5 +52,5 @@ interface RequestOwner {
   void whenEnded(Runnable action);
 
   /** Called when a request's suspension ends. */
-  void onTookIn();
+  void onSuspensionEnded();
 }

@@ -17,11 +17,11 @@ final class SaslExchange {
   private volatile boolean cancelled;
 
   /**
- * The result of evaluating one token.
- *
- * @param user null until the exchange is complete
- * @param expiresAtMs when the credential expires, on the wall clock; null if it does not
- */
+   * The result of evaluating one token.
+   *
+   * @param user null until the exchange is complete
+   * @param expiresAtMs when the credential expires, on the wall clock; null if it does not
+   */
   @SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
   record Step(byte[] challenge, @Nullable String user, @Nullable Long expiresAtMs) {}
 

@@ -9,7 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The state that the connections of one SASL listener share: its mechanisms, and the limits for unauthenticated clients. Owned by the listener's shard. */
+/**
+ * The state that the connections of one SASL listener share: its mechanisms, and the limits for
+ * unauthenticated clients. Owned by the listener's shard.
+ */
 public final class SaslListener {
   private final SaslMechanisms mechanisms;
   private final Limits limits;
@@ -18,13 +21,13 @@ public final class SaslListener {
   private int pendingCount;
 
   /**
- * The limits for clients that have not authenticated.
- *
- * @param maxFrameBytes the largest frame before authentication
- * @param timeoutMs the time allowed for an authentication or re-authentication
- * @param maxPending the limit on unauthenticated connections, at least 1
- * @param failureDelayMs the delay before a failure is reported to the client
- */
+   * The limits for clients that have not authenticated.
+   *
+   * @param maxFrameBytes the largest frame before authentication
+   * @param timeoutMs the time allowed for an authentication or re-authentication
+   * @param maxPending the limit on unauthenticated connections, at least 1
+   * @param failureDelayMs the delay before a failure is reported to the client
+   */
   public record Limits(int maxFrameBytes, long timeoutMs, int maxPending, long failureDelayMs) {}
 
   /** {@code background} runs the mechanisms; it must not wait behind disk work. */
@@ -46,7 +49,10 @@ public final class SaslListener {
     return background;
   }
 
-  /** Adds an unauthenticated connection. At the limit, this evicts the oldest connection of the address that has the most: rejecting the new one would let one idle host lock out all others. */
+  /**
+   * Adds an unauthenticated connection. At the limit, this evicts the oldest connection of the
+   * address that has the most: rejecting the new one would let one idle host lock out all others.
+   */
   void addPending(InetAddress address, SaslSession session) {
     if (pendingCount >= limits.maxPending()) {
       Collections.max(pending.values(), Comparator.comparingInt(Set::size))

@@ -4,7 +4,10 @@ import java.util.List;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/** The SASL mechanisms of one listener. This is a port because mechanisms read files, call identity providers and generate nonces. Thread-safe. */
+/**
+ * The SASL mechanisms of one listener. This is a port because mechanisms read files, call identity
+ * providers and generate nonces. Thread-safe.
+ */
 public interface SaslMechanisms {
   /** {@code sasl.enabled.mechanisms}, in its order. */
   List<String> enabled();
@@ -12,6 +15,9 @@ public interface SaslMechanisms {
   /** {@code connections.max.reauth.ms} of an enabled mechanism; 0 or less sets no limit. */
   long maxSessionMs(String mechanism);
 
-  /** Starts an exchange with an enabled mechanism. This method and the server's methods may block. The message of any server exception other than SaslAuthenticationException may contain secrets. */
+  /**
+   * Starts an exchange with an enabled mechanism. This method and the server's methods may block.
+   * The message of any server exception other than SaslAuthenticationException may contain secrets.
+   */
   SaslServer newServer(String mechanism) throws SaslException;
 }

@@ -21,8 +21,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication of one connection (KIP-43, KIP-152) and its re-authentications (KIP-368). Every frame
- * passes {@link #admit}, which admits only what the state allows:
+ * The authentication of one connection (KIP-43, KIP-152) and its re-authentications (KIP-368).
+ * Every frame passes {@link #admit}, which admits only what the state allows:
  *
  * <pre>
  * HANDSHAKE      ApiVersions; SaslHandshake leads to TOKENS, in version 0 to BARE_TOKENS
@@ -74,7 +74,11 @@ final class SaslSession {
     return user != null;
   }
 
-  /** Throws {@link InvalidRequestException} for a frame that the current state does not allow. Returns a SaslAuthenticate request for a bare token, and null for a frame that the caller must parse. */
+  /**
+   * Throws {@link InvalidRequestException} for a frame that the current state does not allow.
+   * Returns a SaslAuthenticate request for a bare token, and null for a frame that the caller must
+   * parse.
+   */
   @Nullable ReceivedRequest admit(ByteBuffer frame) {
     if (state == State.BARE_TOKENS) {
       return asAuthenticateRequest(frame);
@@ -86,7 +90,7 @@ final class SaslSession {
         throw new InvalidRequestException(
             "its SASL session has expired without a re-authentication (connections.max.reauth.ms, or the token's lifetime)");
       }
-    } else if (!(state == State.HANDSHAKE ? isHandshake || mayAskVersions(api) : isToken(api))) {
+    } else if (!(state == State.HANDSHAKE ? isHandshake || allowsApiVersions(api) : isToken(api))) {
       throw new InvalidRequestException(
           "it sent %s without completing the SASL handshake; set its security.protocol to %s"
               .formatted(
@@ -96,7 +100,7 @@ final class SaslSession {
     return null;
   }
 
-  private boolean mayAskVersions(short api) {
+  private boolean allowsApiVersions(short api) {
     return api == ApiKeys.API_VERSIONS.id && ++apiVersionsRequests <= MAX_API_VERSIONS_REQUESTS;
   }
 
@@ -117,8 +121,9 @@ final class SaslSession {
 
   /** Handles the request and returns true if it is part of an authentication. */
   boolean handle(Request request) {
-    boolean mayRenew = expiresAtMs != NEVER && request.version() > 0;
-    if (request.api() == ApiKeys.SASL_HANDSHAKE && (state == State.HANDSHAKE || mayRenew)) {
+    boolean mayReauthenticate = expiresAtMs != NEVER && request.version() > 0;
+    if (request.api() == ApiKeys.SASL_HANDSHAKE
+        && (state == State.HANDSHAKE || mayReauthenticate)) {
       onHandshake(request);
       return true;
     }
@@ -151,7 +156,7 @@ final class SaslSession {
     String first = exchange == null ? mechanism : exchange.mechanism();
     exchange = first.equals(mechanism) ? new SaslExchange(listener.mechanisms(), mechanism) : null;
     state = request.version() == 0 ? State.BARE_TOKENS : State.TOKENS;
-    request.answer(response);
+    request.respond(response);
   }
 
   private void onToken(Request request) {
@@ -168,7 +173,8 @@ final class SaslSession {
           .run(
               current.mechanism(),
               () -> current.evaluate(token),
-              (step, failure) -> request.goOn(() -> onEvaluated(request, step, failure)));
+              (step, failure) ->
+                  request.runContinuation(() -> onEvaluated(request, step, failure)));
     }
   }
 
@@ -195,9 +201,9 @@ final class SaslSession {
     boolean isBare = state == State.BARE_TOKENS;
     long lifetimeMs = name == null ? 0 : transitionToAuthenticated(name, step.expiresAtMs());
     if (isBare) {
-      request.answerBare(step.challenge());
+      request.respondWithToken(step.challenge());
     } else {
-      request.answer(
+      request.respond(
           new SaslAuthenticateResponseData()
               .setAuthBytes(step.challenge())
               .setSessionLifetimeMs(lifetimeMs));
@@ -231,7 +237,7 @@ final class SaslSession {
   }
 
   /** The delay slows down password guessing. The connection still counts as pending meanwhile. */
-  private void fail(Request request, @Nullable ApiMessage response, String why) {
+  private void fail(Request request, @Nullable ApiMessage response, String reason) {
     state = State.ENDED;
     cancelDeadline();
     deadline =
@@ -241,9 +247,9 @@ final class SaslSession {
                 listener.limits().failureDelayMs(),
                 () -> {
                   if (response != null) {
-                    request.answer(response);
+                    request.respond(response);
                   }
-                  connection.closeUnauthenticated(why);
+                  connection.closeUnauthenticated(reason);
                 });
   }
 

@@ -6,7 +6,8 @@ import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Hands a request to a shard other than its connection's. The handler gets a copy of the request, and the response returns to the connection's shard to be throttled and encoded.
+ * Hands a request to a shard other than its connection's. The handler gets a copy of the request,
+ * and the response returns to the connection's shard to be throttled and encoded.
  *
  * <p>The request must not refer to its frame, which rules out Produce.
  */
@@ -31,7 +32,7 @@ final class ShardHandoff implements RequestOwner {
   static void start(Request original, Shard origin, Shard target, RequestHandler handler) {
     Request copy = original.copyFor(new ShardHandoff(original, origin, target));
     original.whenAbandoned(() -> target.execute(copy::abandon));
-    target.execute(() -> copy.goOn(() -> handler.handle(copy)));
+    target.execute(() -> copy.runContinuation(() -> handler.handle(copy)));
   }
 
   @Override
@@ -63,7 +64,7 @@ final class ShardHandoff implements RequestOwner {
 
   @Override
   public void logFailure(Request request, Throwable cause) {
-    onOrigin(asked -> asked.logFailure(asked, cause));
+    onOrigin(source -> source.logFailure(source, cause));
   }
 
   private long workedSoFarNs() {
@@ -73,31 +74,31 @@ final class ShardHandoff implements RequestOwner {
   }
 
   @Override
-  public boolean takesResponse(Request request, ApiMessage response) {
+  public boolean interceptResponse(Request request, ApiMessage response) {
     long tookNs = workedSoFarNs();
     var condition = request.sendCondition();
     onOrigin(
-        asked -> {
-          asked.leavesOnlyWhile(condition);
-          asked.chargeTime(tookNs);
-          asked.answer(response);
+        source -> {
+          source.sendOnlyIf(condition);
+          source.chargeTime(tookNs);
+          source.respond(response);
         });
     return true;
   }
 
   @Override
-  public void onAnswered(Request request) {
-    onOrigin(Request::answerNothing);
+  public void onCompleted(Request request) {
+    onOrigin(Request::completeWithoutResponse);
   }
 
   @Override
-  public void closeFor(String why) {
-    onOrigin(asked -> asked.closeConnection(why));
+  public void closeFor(String reason) {
+    onOrigin(source -> source.closeConnection(reason));
   }
 
   @Override
-  public void clientSoftware(ClientInformation told) {
-    onOrigin(asked -> asked.clientSoftware(told));
+  public void setClientSoftware(ClientInformation software) {
+    onOrigin(source -> source.setClientSoftware(software));
   }
 
   @Override
@@ -106,7 +107,7 @@ final class ShardHandoff implements RequestOwner {
   }
 
   @Override
-  public void onTookIn() {
+  public void onSuspensionEnded() {
     // The copy holds no frame, and the connection waits for the response anyway.
   }
 

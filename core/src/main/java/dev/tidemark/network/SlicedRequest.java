@@ -26,9 +26,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles a large request's slices in order, each in a separate event, and responds with their joined responses. See {@link LargeRequests}.
+ * Handles a large request's slices in order, each in a separate event, and responds with their
+ * joined responses. See {@link LargeRequests}.
  *
- * <p>A slice starts once the previous one has its response. Produce and DeleteRecords slices do not wait for that, so that a partition with a slow follower delays no other.
+ * <p>A slice starts once the previous one has its response. Produce and DeleteRecords slices do not
+ * wait for that, so that a partition with a slow follower delays no other.
  */
 final class SlicedRequest implements RequestOwner {
   private final Request whole;
@@ -37,13 +39,13 @@ final class SlicedRequest implements RequestOwner {
   private final Shard shard;
   private final String queue;
   private final HeldResponses held;
-  private final Map<Request, Integer> unanswered = new LinkedHashMap<>();
+  private final Map<Request, Integer> inFlight = new LinkedHashMap<>();
   private final Map<Integer, ByteBuffer> responses = new TreeMap<>();
   private final List<BooleanSupplier> sendConditions = new ArrayList<>();
   private @Nullable Request current; // the slice that the next one waits for
-  private @Nullable String whyClosed;
+  private @Nullable String closeReason;
   private int started;
-  private int answered;
+  private int completed;
   private long heldBytes;
   private boolean ended;
 
@@ -85,8 +87,8 @@ final class SlicedRequest implements RequestOwner {
     this.held = held;
   }
 
-  void begin() {
-    whole.takesLonger();
+  void dispatch() {
+    whole.suspend();
     whole.whenAbandoned(() -> end(() -> {}));
     readNext();
   }
@@ -94,7 +96,7 @@ final class SlicedRequest implements RequestOwner {
   private void readNext() {
     int index = started;
     whole.retainFrame();
-    inBackground(() -> slices.read(index), this::start, whole::releaseFrame);
+    inBackground(() -> slices.read(index), this::startSlice, whole::releaseFrame);
   }
 
   private <T> void inBackground(Background.Work<T> work, Consumer<T> then, Runnable otherwise) {
@@ -124,14 +126,14 @@ final class SlicedRequest implements RequestOwner {
       whole.logFailure(whole, failure);
       whole.closeConnection("its %s cannot be handled in slices".formatted(whole.api().name));
     }
-    whole.answerNothing();
+    whole.completeWithoutResponse();
   }
 
-  private void start(ReceivedRequest received) {
+  private void startSlice(ReceivedRequest received) {
     Request slice = whole.slice(received, this);
-    unanswered.put(slice, started++);
-    slice.goOn(() -> handler.handle(slice));
-    if (!slice.keep(whole::releaseFrame)) {
+    inFlight.put(slice, started++);
+    slice.runContinuation(() -> handler.handle(slice));
+    if (!slice.adoptFrame(whole::releaseFrame)) {
       whole.releaseFrame();
     }
     if (ended) {
@@ -145,20 +147,20 @@ final class SlicedRequest implements RequestOwner {
   private void continueIfDone() {
     Request slice = current;
     boolean overlaps = whole.api() == ApiKeys.PRODUCE || whole.api() == ApiKeys.DELETE_RECORDS;
-    if (slice == null || slice.isTakingLonger() || !(overlaps || slice.isAnswered())) {
+    if (slice == null || slice.isSuspended() || !(overlaps || slice.isCompleted())) {
       return;
     }
     current = null;
     if (started < slices.count()) {
       readNext();
     } else {
-      whole.tookIn();
+      whole.endSuspension();
     }
   }
 
   @Override
-  public void onAnswered(Request slice) {
-    Integer index = unanswered.remove(slice);
+  public void onCompleted(Request slice) {
+    Integer index = inFlight.remove(slice);
     if (index == null) {
       return; // the request has ended
     }
@@ -168,41 +170,41 @@ final class SlicedRequest implements RequestOwner {
       sendConditions.add(slice.sendCondition());
       held.add(this, frame.length());
     }
-    if (++answered == slices.count() && frame != null && !ended) {
+    if (++completed == slices.count() && frame != null && !ended) {
       respond();
-    } else if (frame == null && (answered == slices.count() || !whole.hasNoAcks())) {
-      end(whole::answerNothing);
+    } else if (frame == null && (completed == slices.count() || !whole.hasNoAcks())) {
+      end(whole::completeWithoutResponse);
     }
     continueIfDone();
   }
 
   private void respond() {
-    whole.leavesOnlyWhile(() -> sendConditions.stream().allMatch(BooleanSupplier::getAsBoolean));
+    whole.sendOnlyIf(() -> sendConditions.stream().allMatch(BooleanSupplier::getAsBoolean));
     List<ByteBuffer> all = List.copyOf(responses.values());
     inBackground(
         () -> JoinedResponse.of(whole.header(), all),
-        joined -> end(() -> whole.answerFrame(joined)),
+        joined -> end(() -> whole.respondWithFrame(joined)),
         () -> {});
   }
 
   private void reject() {
-    String why =
+    String reason =
         "the responses to large requests exceed %d bytes; send several requests"
             .formatted(HeldResponses.MAX_BYTES);
-    end(() -> whole.fail(new RequestLimitException(why)));
+    end(() -> whole.fail(new RequestLimitException(reason)));
   }
 
   /** While only the first slice has started, a forwarded request fails as an unsliced one would. */
   @Override
-  public boolean takesFailure(Request slice, Throwable cause) {
-    boolean taken = started == 1 && whole.owner().takesFailure(whole, cause);
+  public boolean interceptFailure(Request slice, Throwable cause) {
+    boolean taken = started == 1 && whole.owner().interceptFailure(whole, cause);
     if (taken) {
       end(() -> {});
     }
     return taken;
   }
 
-  private void end(Runnable answer) {
+  private void end(Runnable completion) {
     if (ended) {
       return;
     }
@@ -210,29 +212,31 @@ final class SlicedRequest implements RequestOwner {
     current = null;
     held.remove(this);
     responses.clear();
-    List<Request> unwanted = List.copyOf(unanswered.keySet());
-    unanswered.clear();
+    List<Request> cancelled = List.copyOf(inFlight.keySet());
+    inFlight.clear();
     // Defer: the caller may be a leader, which the connection's next request must not re-enter.
     shard.execute(
         () -> {
-          if (whyClosed != null) {
-            whole.closeConnection(whyClosed);
+          if (closeReason != null) {
+            whole.closeConnection(closeReason);
           }
-          answer.run();
-          whole.tookIn();
+          completion.run();
+          whole.endSuspension();
         });
-    unwanted.forEach(Request::abandon);
+    cancelled.forEach(Request::abandon);
   }
 
   @Override
-  public void onTookIn() {
+  public void onSuspensionEnded() {
     continueIfDone();
   }
 
-  /** Defers the close: with acks=0, an error in one slice must not drop the next slice's records. */
+  /**
+   * Defers the close: with acks=0, an error in one slice must not drop the next slice's records.
+   */
   @Override
-  public void closeFor(String why) {
-    whyClosed = why;
+  public void closeFor(String reason) {
+    closeReason = reason;
   }
 
   @Override
@@ -241,8 +245,8 @@ final class SlicedRequest implements RequestOwner {
   }
 
   @Override
-  public void clientSoftware(ClientInformation told) {
-    whole.clientSoftware(told);
+  public void setClientSoftware(ClientInformation software) {
+    whole.setClientSoftware(software);
   }
 
   @Override

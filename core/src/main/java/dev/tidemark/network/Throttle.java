@@ -23,7 +23,10 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 
-/** Charges one connection's requests to their quotas. As in KIP-219, a response is sent at once with the throttle time, and the connection is muted for that long whether or not the client backs off. */
+/**
+ * Charges one connection's requests to their quotas. As in KIP-219, a response is sent at once with
+ * the throttle time, and the connection is muted for that long whether or not the client backs off.
+ */
 final class Throttle {
   private static final long NOT_WORKING = Long.MIN_VALUE;
 
@@ -31,10 +34,10 @@ final class Throttle {
   private final Shard shard;
   private final Predicate<Request> isFromBroker;
   private final Runnable onMuteChanged;
-  private final Map<QuotaType, Quota> found = new EnumMap<>(QuotaType.class);
+  private final Map<QuotaType, Quota> cachedQuotas = new EnumMap<>(QuotaType.class);
   private final Set<QuotaType> charged = EnumSet.noneOf(QuotaType.class);
-  private @Nullable ClientQuotasImage foundIn;
-  private String foundFor = "";
+  private @Nullable ClientQuotasImage cachedImage;
+  private String cachedClientId = "";
   private long workingSinceNs = NOT_WORKING;
   private long mutedUntilMs;
   private Timers.@Nullable Timer unmute;
@@ -54,7 +57,10 @@ final class Throttle {
     return unmute != null;
   }
 
-  /** Returns how long to delay a request. Only a connection's first Produce and first Fetch wait for their quota group's debt; otherwise a client could evade its quota by reconnecting. */
+  /**
+   * Returns how long to delay a request. Only a connection's first Produce and first Fetch wait for
+   * their quota group's debt; otherwise a client could evade its quota by reconnecting.
+   */
   long holdMs(Request request) {
     Quota quota = byteQuota(request);
     if (quota == null) {
@@ -70,7 +76,11 @@ final class Throttle {
     return 0;
   }
 
-  /** Returns why a delayed request must be rejected, or null if it may start. Without this check, each new connection could add debt that no client waits for. A producer with acks=0 does not notice that its records are dropped, so one of its connections is exempt. */
+  /**
+   * Returns why a delayed request must be rejected, or null if it may start. Without this check,
+   * each new connection could add debt that no client waits for. A producer with acks=0 does not
+   * notice that its records are dropped, so one of its connections is exempt.
+   */
   @Nullable String excessiveDebt(Request request) {
     Quota quota = byteQuota(request);
     int debtMs = quota == null ? 0 : quotas.charge(quota, 0);
@@ -168,18 +178,18 @@ final class Throttle {
   @SuppressWarnings("ReferenceEquality") // every change makes a new image
   private @Nullable Quota quota(QuotaType type, Request request) {
     String clientId = request.header().clientId() == null ? "" : request.header().clientId();
-    if (foundIn != quotas.image() || !foundFor.equals(clientId)) {
-      foundIn = quotas.image();
-      foundFor = clientId;
-      found.clear();
+    if (cachedImage != quotas.image() || !cachedClientId.equals(clientId)) {
+      cachedImage = quotas.image();
+      cachedClientId = clientId;
+      cachedQuotas.clear();
       for (QuotaType each : QuotaType.values()) {
         Quota quota = quotas.find(each, request.client().principal().getName(), clientId);
         if (quota != null) {
-          found.put(each, quota);
+          cachedQuotas.put(each, quota);
         }
       }
     }
-    return found.get(type);
+    return cachedQuotas.get(type);
   }
 
   private void mute(int ms) {
@@ -201,7 +211,10 @@ final class Throttle {
     onMuteChanged.run();
   }
 
-  /** Limits how long the remaining requests are throttled. They occupy request memory that other clients need, and closing the connection cannot free it. They are still charged. */
+  /**
+   * Limits how long the remaining requests are throttled. They occupy request memory that other
+   * clients need, and closing the connection cannot free it. They are still charged.
+   */
   void onPeerClosed() {
     if (!closed) {
       deadline = shard.timers().schedule(quotas.maxHoldMs(), this::onDeadline);

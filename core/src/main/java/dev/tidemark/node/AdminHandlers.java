@@ -24,58 +24,61 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
-/** Registers the admin APIs that the controller decides, on client listeners and on the controller listener. */
+/**
+ * Registers the admin APIs that the controller decides, on client listeners and on the controller
+ * listener.
+ */
 final class AdminHandlers {
   private AdminHandlers() {}
 
   /**
- * Registers all of them except IncrementalAlterConfigs, which the broker handles in part itself.
- *
- * @param deciding wraps a handler so that its requests go to the active controller
- */
+   * Registers all of them except IncrementalAlterConfigs, which the broker handles in part itself.
+   *
+   * @param forwarding wraps a handler so that its requests go to the active controller
+   */
   static void register(
       HandlerRegistry registry,
       ControllerCalls controller,
-      SpaceForPartitions room,
+      SpaceForPartitions freeSpace,
       OfflinePartitions partitions,
       Supplier<MetadataImage> metadata,
-      UnaryOperator<RequestHandler> deciding) {
+      UnaryOperator<RequestHandler> forwarding) {
     AclHandler acls = new AclHandler(controller, metadata, registry.authorization() != null);
     registry
         .add(ApiKeys.DESCRIBE_ACLS, AccessRule.cluster(DESCRIBE), acls)
-        .add(ApiKeys.CREATE_ACLS, AccessRule.cluster(ALTER), deciding.apply(acls))
-        .add(ApiKeys.DELETE_ACLS, AccessRule.cluster(ALTER), deciding.apply(acls))
+        .add(ApiKeys.CREATE_ACLS, AccessRule.cluster(ALTER), forwarding.apply(acls))
+        .add(ApiKeys.DELETE_ACLS, AccessRule.cluster(ALTER), forwarding.apply(acls))
         .add(
             ApiKeys.CREATE_TOPICS,
             ApiRule.CREATE_TOPICS,
-            deciding.apply(new CreateTopicsHandler(controller, room, partitions)))
+            forwarding.apply(new CreateTopicsHandler(controller, freeSpace, partitions)))
         .add(
             ApiKeys.DELETE_TOPICS,
             ApiRule.DELETE_TOPICS,
-            deciding.apply(new DeleteTopicsHandler(controller)))
+            forwarding.apply(new DeleteTopicsHandler(controller)))
         .add(
             ApiKeys.CREATE_PARTITIONS,
             ApiRule.CREATE_PARTITIONS,
-            deciding.apply(new CreatePartitionsHandler(controller, room)))
+            forwarding.apply(new CreatePartitionsHandler(controller, freeSpace)))
         .add(
             ApiKeys.ELECT_LEADERS,
             AccessRule.cluster(ALTER),
-            deciding.apply(new ElectLeadersHandler(controller)))
+            forwarding.apply(new ElectLeadersHandler(controller)))
         .add(
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
             AccessRule.cluster(ALTER),
-            deciding.apply(new AlterPartitionReassignmentsHandler(controller)))
+            forwarding.apply(new AlterPartitionReassignmentsHandler(controller)))
         .add(
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
             AccessRule.cluster(DESCRIBE),
-            deciding.apply(new ListPartitionReassignmentsHandler(controller)))
+            forwarding.apply(new ListPartitionReassignmentsHandler(controller)))
         .add(
             ApiKeys.UPDATE_FEATURES,
             AccessRule.cluster(ALTER),
-            deciding.apply(new UpdateFeaturesHandler(controller)))
+            forwarding.apply(new UpdateFeaturesHandler(controller)))
         .add(
             ApiKeys.ALTER_CONFIGS,
             ApiRule.ALTER_CONFIGS,
-            deciding.apply(new AlterConfigsHandler(controller)));
+            forwarding.apply(new AlterConfigsHandler(controller)));
   }
 }

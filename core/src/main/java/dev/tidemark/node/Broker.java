@@ -33,12 +33,15 @@ import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node: the controller and broker on the given shards and log directories. It is started once and stopped once, and must be discarded if either fails.
+ * A node: the controller and broker on the given shards and log directories. It is started once and
+ * stopped once, and must be discarded if either fails.
  *
- * <p>This class orders the startup and shutdown of the {@link ControlSide}, the {@link Membership} and the {@link DataShards}. A standalone node takes the same steps as one in a cluster. "The data shard" below means shard 0.
+ * <p>This class orders the startup and shutdown of the {@link ControlPlane}, the {@link Membership}
+ * and the {@link DataShards}. A standalone node takes the same steps as one in a cluster. "The data
+ * shard" below means shard 0.
  */
 public final class Broker {
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
   private final Shard data;
   private final Shard control;
   private final List<Directory> directories;
@@ -46,7 +49,7 @@ public final class Broker {
   private final String bootId;
   private final DataShards dataShards;
   private final Dialer controllerDialer;
-  private final ControlSide controlSide;
+  private final ControlPlane controlPlane;
   private final Map<String, List<SaslListener>> saslListeners = new HashMap<>();
   private Runnable whenControllerServes = () -> {};
   private @Nullable Membership membership;
@@ -59,18 +62,19 @@ public final class Broker {
   }
 
   /**
- * Creates a node without starting it.
- *
- * @param data the shards for connections and partitions; see {@link #shardCount}
- * @param control the shard of the metadata log, which may block
- * @param directories the formatted log directories; the first holds the metadata log
- * @param fatalErrorHandler called on the data shard, with a one-line reason, when the node must be stopped
- * @param bootId identifies one boot of the machine; empty if unknown
- * @param controls the parts of the process that dynamic configs change
- * @param dialers connect to other nodes
- */
+   * Creates a node without starting it.
+   *
+   * @param data the shards for connections and partitions; see {@link #shardCount}
+   * @param control the shard of the metadata log, which may block
+   * @param directories the formatted log directories; the first holds the metadata log
+   * @param fatalErrorHandler called on the data shard, with a one-line reason, when the node must
+   *     be stopped
+   * @param bootId identifies one boot of the machine; empty if unknown
+   * @param controls the parts of the process that dynamic configs change
+   * @param dialers connect to other nodes
+   */
   public Broker(
-      BrokerConfig settings,
+      BrokerConfig config,
       List<Shard> data,
       Shard control,
       List<Directory> directories,
@@ -78,21 +82,21 @@ public final class Broker {
       String bootId,
       NodeControls controls,
       NodeDialers dialers) {
-    this.settings = settings;
+    this.config = config;
     this.data = data.get(0);
     this.controllerDialer = dialers.controller();
     this.control = control;
     this.directories = List.copyOf(directories);
     this.fatalErrorHandler = fatalErrorHandler;
     this.bootId = bootId;
-    this.dataShards = new DataShards(settings, data, dialers, controls, fatalErrorHandler);
-    this.controlSide = new ControlSide(settings, dataShards.view(), this.data, control, dialers);
+    this.dataShards = new DataShards(config, data, dialers, controls, fatalErrorHandler);
+    this.controlPlane = new ControlPlane(config, dataShards.view(), this.data, control, dialers);
   }
 
   /** Calls back with the metadata quorum's progress if this node leads it; on the control shard. */
   public void describeQuorum(
       Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
-    controlSide.describeQuorum(callback);
+    controlPlane.describeQuorum(callback);
   }
 
   /** Creates topics on first use; on the data shard, once a broker has started. */
@@ -102,22 +106,25 @@ public final class Broker {
 
   /** The metrics of a controller-only node; use on the control shard. */
   public ControllerMetrics controllerMetrics() {
-    return controlSide.controllerMetrics();
+    return controlPlane.controllerMetrics();
   }
 
-  /** A caller's permissions; null without an authorizer. Use on the data shard, or on the control shard of a controller-only node. */
+  /**
+   * A caller's permissions; null without an authorizer. Use on the data shard, or on the control
+   * shard of a controller-only node.
+   */
   public @Nullable Permissions permissions(
       KafkaPrincipal principal, InetAddress address, String request) {
     Authorization authorization =
-        settings.cluster().isBroker()
+        config.cluster().isBroker()
             ? dataShards.all().get(0).registry().authorization()
-            : controlSide.authorization();
+            : controlPlane.authorization();
     return authorization == null ? null : authorization.of(principal, address, request);
   }
 
   /** A read-only view of the node's state, for the simulator's checks. */
   public NodeInsight insight() {
-    return new NodeInsight(dataShards, controlSide::committed, () -> metrics(0));
+    return new NodeInsight(dataShards, controlPlane::committed, () -> metrics(0));
   }
 
   /**
@@ -145,7 +152,7 @@ public final class Broker {
 
   /** The committed SCRAM credentials known to this node; callable on any thread. */
   public ScramImage scramCredentials() {
-    return controlSide.committed().scram();
+    return controlPlane.committed().scram();
   }
 
   /**
@@ -155,7 +162,10 @@ public final class Broker {
     return dataShards.all().get(0).records();
   }
 
-  /** Counts an exception from an event of a data shard. Call on that shard, once the node has started. */
+  /**
+   * Counts an exception from an event of a data shard. Call on that shard, once the node has
+   * started.
+   */
   public void onEventFailed(int shard, Throwable failure) {
     if (shard < dataShards.all().size()) {
       dataShards.all().get(shard).monitor().failures().add(failure);
@@ -167,8 +177,8 @@ public final class Broker {
     ControllerMetrics controller =
         new ControllerMetrics(
             dataShards.view()::image,
-            controlSide.known()::now,
-            controlSide.controller()::uncleanElections);
+            controlPlane.known()::current,
+            controlPlane.controller()::uncleanElections);
     return dataShards.all().get(shard).metrics(shard == 0 ? controller : null);
   }
 
@@ -177,22 +187,29 @@ public final class Broker {
     return dataShards.services().monitor();
   }
 
-  /** The acceptor for new connections to the controller listener, on the control shard. Available once the action of {@link #whenControllerServes} runs. */
+  /**
+   * The acceptor for new connections to the controller listener, on the control shard. Available
+   * once the action of {@link #whenControllerServes} runs.
+   */
   public Connection.Acceptor controllerAcceptor() {
-    return connection -> controlSide.accept(connection, sasl(connection, 0));
+    return connection -> controlPlane.accept(connection, sasl(connection, 0));
   }
 
-  /** Sets an action to run on the control shard once the controller can accept connections. Other nodes must be able to connect before this node's startup completes. Call before {@link #start}. */
+  /**
+   * Sets an action to run on the control shard once the controller can accept connections. Other
+   * nodes must be able to connect before this node's startup completes. Call before {@link #start}.
+   */
   public void whenControllerServes(Runnable action) {
     whenControllerServes = action;
   }
 
   /**
- * Starts the node: checks the log directories, opens the metadata log, registers the broker and opens its logs. The startup is complete when the controller unfences the broker.
- *
- * @param advertised the advertised listeners, with their bound ports
- * @param advertisedController the addresses of this node's controller
- */
+   * Starts the node: checks the log directories, opens the metadata log, registers the broker and
+   * opens its logs. The startup is complete when the controller unfences the broker.
+   *
+   * @param advertised the advertised listeners, with their bound ports
+   * @param advertisedController the addresses of this node's controller
+   */
   public void start(
       List<BrokerIncarnation.Listener> advertised,
       List<BrokerIncarnation.Listener> advertisedController,
@@ -202,18 +219,21 @@ public final class Broker {
           try {
             NodeOutcome reported = new NodeOutcome(outcome, fatalErrorHandler);
             startControl(advertised, advertisedController, reported);
-            controlSide.reportTo(reported);
+            controlPlane.reportTo(reported);
           } catch (IOException | RuntimeException e) {
             data.execute(() -> outcome.onFailed(e));
           }
         });
   }
 
-  /** A controller may start without its metadata log only as an observer: on a new directory, whose id has no vote, and without static voters, which could start an empty cluster. */
+  /**
+   * A controller may start without its metadata log only as an observer: on a new directory, whose
+   * id has no vote, and without static voters, which could start an empty cluster.
+   */
   private boolean canFetchMetadataLog() throws IOException {
-    var cluster = settings.cluster();
+    var cluster = config.cluster();
     return !cluster.isController()
-        || (!cluster.isAlone()
+        || (!cluster.isStandalone()
             && cluster.staticVoters().isEmpty()
             && LogDirectories.isUnused(directories.get(0)));
   }
@@ -223,29 +243,29 @@ public final class Broker {
       List<BrokerIncarnation.Listener> advertisedController,
       Outcome outcome)
       throws IOException {
-    List<LogDirIdentity> identities = LogDirectories.load(directories, settings.nodeId());
+    List<LogDirIdentity> identities = LogDirectories.load(directories, config.nodeId());
     LogDirectories.requireMetadataLog(directories, canFetchMetadataLog());
-    List<LogDirectory> folders = new ArrayList<>();
+    List<LogDirectory> logDirs = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
-      folders.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));
+      logDirs.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));
     }
     LogDirIdentity first = identities.get(0);
-    controlSide.open(directories.get(0), first, advertisedController);
+    controlPlane.open(directories.get(0), first, advertisedController);
     whenControllerServes.run();
-    if (!settings.cluster().isBroker()) {
+    if (!config.cluster().isBroker()) {
       data.execute(outcome::onDone);
       return;
     }
     BrokerIncarnation incarnation =
         new BrokerIncarnation(
-            settings.nodeId(),
+            config.nodeId(),
             RandomIds.next(control.randomness()),
             advertised,
-            settings.rack(),
+            config.rack(),
             identities.stream().map(LogDirIdentity::directoryId).toList());
     PreviousIncarnation previous =
         new PreviousIncarnation(
-            folders, controlSide.controller().quorumState().logEndOffset(), settings);
+            logDirs, controlPlane.controller().quorumState().logEndOffset(), config);
     data.execute(() -> join(incarnation, previous, first.clusterId(), outcome));
   }
 
@@ -257,31 +277,31 @@ public final class Broker {
     dataShards.view().keepDeletions();
     Membership joined =
         new Membership(
-            settings,
+            config,
             clusterId,
             incarnation,
-            controlSide,
+            controlPlane,
             dataShards,
             controllerDialer,
-            new Joining(previous.folders(), outcome));
+            new LifecycleListener(previous.logDirs(), outcome));
     membership = joined;
-    joined.life().history(previous);
-    joined.life().start();
+    joined.lifecycle().history(previous);
+    joined.lifecycle().start();
   }
 
   /** Continues the startup as the broker's lifecycle advances. */
-  private final class Joining implements BrokerLifecycle.Owner {
-    private final List<LogDirectory> folders;
+  private final class LifecycleListener implements BrokerLifecycle.Owner {
+    private final List<LogDirectory> logDirs;
     private final Outcome outcome;
 
-    Joining(List<LogDirectory> folders, Outcome outcome) {
-      this.folders = folders;
+    LifecycleListener(List<LogDirectory> logDirs, Outcome outcome) {
+      this.logDirs = logDirs;
       this.outcome = outcome;
     }
 
     @Override
     public void onRegistered() {
-      dataShards.start(requireNonNull(membership), folders, outcome::onFailed);
+      dataShards.start(requireNonNull(membership), logDirs, outcome::onFailed);
     }
 
     @Override
@@ -295,7 +315,10 @@ public final class Broker {
     }
   }
 
-  /** Shuts the node down cleanly: stops serving, syncs and closes the logs, and writes the clean shutdown markers. The caller stops the transport, before or after. */
+  /**
+   * Shuts the node down cleanly: stops serving, syncs and closes the logs, and writes the clean
+   * shutdown markers. The caller stops the transport, before or after.
+   */
   public void stop(Outcome outcome) {
     data.execute(() -> stopData(outcome));
   }
@@ -306,19 +329,22 @@ public final class Broker {
       stopControl(outcome);
       return;
     }
-    joined.life().end();
+    joined.lifecycle().stop();
     dataShards.stop(joined.epochToStore(), () -> stopControl(outcome));
   }
 
-  /** Moves this broker's leaderships to other brokers. Call before {@link #stop}, while clients and brokers can still reach this node. Also succeeds if the handover times out. */
-  public void leave(Outcome outcome) {
+  /**
+   * Moves this broker's leaderships to other brokers. Call before {@link #stop}, while clients and
+   * brokers can still reach this node. Also succeeds if the handover times out.
+   */
+  public void controlledShutdown(Outcome outcome) {
     data.execute(
         () -> {
           Membership joined = membership;
           if (joined == null) {
             outcome.onDone();
           } else {
-            joined.life().leave(outcome::onDone);
+            joined.lifecycle().startControlledShutdown(outcome::onDone);
           }
         });
   }
@@ -330,7 +356,7 @@ public final class Broker {
     }
     control.execute(
         () ->
-            controlSide.close(
+            controlPlane.close(
                 failure ->
                     data.execute(
                         () -> {

@@ -26,7 +26,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/** A broker's channels to the active controller, in this process or in another. Owned by shard 0. */
+/**
+ * A broker's channels to the active controller, in this process or in another. Owned by shard 0.
+ */
 final class ControllerAccess {
   private static final long REQUEST_TIMEOUT_MS = 30_000;
 
@@ -39,20 +41,20 @@ final class ControllerAccess {
   private final RoutedChannel forwarding;
   private final Forwarder forwarder;
   private final ForwardedCreation creation;
-  private final RequestHandler quorumHere;
+  private final RequestHandler localQuorum;
 
   ControllerAccess(
       BrokerConfig config,
-      ControlSide control,
+      ControlPlane control,
       DataShards data,
       Dialer dialer,
       LongSupplier brokerEpoch) {
     this.nodeId = config.nodeId();
-    this.standalone = config.cluster().isAlone();
+    this.standalone = config.cluster().isStandalone();
     this.brokerEpoch = brokerEpoch;
     this.known = control.known();
     this.calls = control.calls(reply -> data.first().execute(() -> data.whenApplied(reply)));
-    this.quorumHere = control.quorumFromData();
+    this.localQuorum = control.localQuorumHandler();
     String name = "broker-" + nodeId;
     Shard shard = data.first();
     this.requests = new RoutedChannel(known, calls, dialer, shard, name + "-requests");
@@ -69,18 +71,24 @@ final class ControllerAccess {
   }
 
   /** The controller in this process, active or not. */
-  ControllerCalls here() {
+  ControllerCalls localCalls() {
     return calls;
   }
 
-  /** Wraps a handler to forward its requests to the active controller. {@code local} handles them if that is in this process. */
-  RequestHandler deciding(RequestHandler local) {
+  /**
+   * Wraps a handler to forward its requests to the active controller. {@code local} handles them if
+   * that is in this process.
+   */
+  RequestHandler forwardToActive(RequestHandler local) {
     return new ForwardingHandler(forwarder, local);
   }
 
-  /** The handler for DescribeQuorum and voter changes. A standalone node uses {@code standaloneHandler}. */
-  RequestHandler quorum(RequestHandler alone) {
-    return standalone ? alone : new ForwardingHandler(forwarder, quorumHere);
+  /**
+   * The handler for DescribeQuorum and voter changes. A standalone node uses {@code
+   * standaloneHandler}.
+   */
+  RequestHandler quorum(RequestHandler standaloneHandler) {
+    return standalone ? standaloneHandler : new ForwardingHandler(forwarder, localQuorum);
   }
 
   TopicCreator topicCreator() {
@@ -89,12 +97,12 @@ final class ControllerAccess {
 
   Alterer configAlterer() {
     Alterer local = Alterer.of(calls);
-    return (request, asked, reply) ->
-        forwarder.ask(
+    return (request, changes, reply) ->
+        forwarder.forward(
             request.header(),
-            new IncrementalAlterConfigsRequest(asked, request.version()),
-            ForwardingHandler.asker(request),
-            () -> request.goOn(() -> local.alter(request, asked, reply)),
+            new IncrementalAlterConfigsRequest(changes, request.version()),
+            ForwardingHandler.callerOf(request),
+            () -> request.runContinuation(() -> local.alter(request, changes, reply)),
             new Reply<>() {
               @Override
               public void succeed(ApiMessage response) {
@@ -120,7 +128,7 @@ final class ControllerAccess {
   }
 
   /** Converts the controller's response to a block. A producer that gets no id retries. */
-  private final class Allocated implements PeerConnection.Answer {
+  private final class Allocated implements PeerConnection.ResponseHandler {
     private final Reply<ProducerIdsBlock> reply;
 
     Allocated(Reply<ProducerIdsBlock> reply) {
@@ -153,7 +161,7 @@ final class ControllerAccess {
 
   /** The active controller's id; -1 while none is known. */
   int activeController() {
-    return known.now().nodeId();
+    return known.current().nodeId();
   }
 
   /** Call after the last request. */

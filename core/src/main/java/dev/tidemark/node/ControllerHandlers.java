@@ -30,7 +30,10 @@ import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.quorum.RaftMetadataLog;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Registers the APIs of the controller listener. Client listeners neither serve nor advertise the APIs that only brokers and controllers use. */
+/**
+ * Registers the APIs of the controller listener. Client listeners neither serve nor advertise the
+ * APIs that only brokers and controllers use.
+ */
 final class ControllerHandlers {
 
   private ControllerHandlers() {}
@@ -40,7 +43,7 @@ final class ControllerHandlers {
       HandlerRegistry registry,
       Controller controller,
       RaftMetadataLog log,
-      BrokerConfig settings,
+      BrokerConfig config,
       LogDirIdentity identity,
       Shard control) {
     ControllerCalls calls = new ControllerCalls(controller, control, control);
@@ -49,9 +52,9 @@ final class ControllerHandlers {
         AccessRule.OPEN,
         new ApiVersionsHandler(
             registry,
-            new AdvertisedFeatures(controller::image)::make,
+            new AdvertisedFeatures(controller::image)::newResponse,
             identity.clusterId(),
-            settings.nodeId()));
+            config.nodeId()));
     QuorumHandler quorum = new QuorumHandler(log);
     RaftMetadataLog.handled().forEach(api -> registry.add(api, quorumRule(api), quorum));
     register(registry, calls);
@@ -68,7 +71,7 @@ final class ControllerHandlers {
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
             ApiRule.INCREMENTAL_ALTER_CONFIGS,
             new IncrementalAlterConfigsHandler(
-                calls, new LoggerConfigs(settings.nodeId(), LogLevels.none())))
+                calls, new LoggerConfigs(config.nodeId(), LogLevels.none())))
         .add(
             ApiKeys.DESCRIBE_CLUSTER,
             ApiRule.DESCRIBE_CONTROLLERS,

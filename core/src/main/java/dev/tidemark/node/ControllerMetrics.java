@@ -11,7 +11,10 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code kafka_controller_*} metrics and a controller's readiness. Use on the shard that owns the sources. */
+/**
+ * The {@code kafka_controller_*} metrics and a controller's readiness. Use on the shard that owns
+ * the sources.
+ */
 public final class ControllerMetrics {
   private final Supplier<MetadataImage> metadata;
   private final Supplier<ActiveController> controller;
@@ -27,7 +30,7 @@ public final class ControllerMetrics {
   }
 
   /** Why this node is not part of a working quorum; null if it is. */
-  public @Nullable String whyNotReady() {
+  public @Nullable String notReadyReason() {
     return controller.get().nodeId() < 0 ? "no active controller is known" : null;
   }
 
@@ -47,7 +50,7 @@ public final class ControllerMetrics {
       fenced += broker.fenced() ? 1 : 0;
     }
     int active = image.cluster().brokers().size() - fenced;
-    gauge(visitor, "activecontrollercount", controller.get().isHere() ? 1 : 0);
+    gauge(visitor, "activecontrollercount", controller.get().isLocal() ? 1 : 0);
     gauge(visitor, "activebrokercount", active);
     gauge(visitor, "fencedbrokercount", fenced);
     int topics = image.topics().topicsByName().size();

@@ -41,7 +41,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one data shard: a view of the metadata, its share of the replicas, their periodic work, and its connections. It is created on shard 0; every method runs on its own shard. */
+/**
+ * The state of one data shard: a view of the metadata, its share of the replicas, their periodic
+ * work, and its connections. It is created on shard 0; every method runs on its own shard.
+ */
 final class DataShard {
   private final Shared node;
   private final BrokerConfig config;
@@ -60,11 +63,11 @@ final class DataShard {
   private @Nullable Wired wired;
 
   /**
- * The state that all shards of a node share.
- *
- * @param services use on shard 0 only
- * @param fatalErrorHandler use on shard 0 only
- */
+   * The state that all shards of a node share.
+   *
+   * @param services use on shard 0 only
+   * @param fatalErrorHandler use on shard 0 only
+   */
   record Shared(
       BrokerConfig config,
       Membership membership,
@@ -74,7 +77,10 @@ final class DataShard {
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
 
-  /** The components that set timers or listen to the view, and so must be created on the shard itself. */
+  /**
+   * The components that set timers or listen to the view, and so must be created on the shard
+   * itself.
+   */
   private record Wired(
       ShardMembership membership,
       Replication replication,
@@ -146,7 +152,7 @@ final class DataShard {
             calls,
             dialer,
             new StorageOwner());
-    if (!config.cluster().isAlone()) {
+    if (!config.cluster().isStandalone()) {
       storage.logs().roles().deferFor(membership.handovers());
     }
     ServingLease lease = new ServingLease(node.membership.lease(), nodeId, shards);
@@ -203,7 +209,7 @@ final class DataShard {
   }
 
   /** Registers its own APIs, and hands the others to the registry of shard 0. */
-  void registerBeside(HandlerRegistry first) {
+  void registerWithHandoff(HandlerRegistry first) {
     register();
     registry.handOffOthers(first, shard, shards.shard(0));
   }
@@ -237,7 +243,7 @@ final class DataShard {
     return new HostedLostTails(
         config.nodeId(),
         partitions,
-        storage().logs()::logDirs,
+        storage().logs()::logDirStatuses,
         storage().logs()::leaving,
         replication().losses());
   }
@@ -293,7 +299,7 @@ final class DataShard {
   private final class StorageOwner implements ShardStorage.Owner {
     @Override
     public void onReportsNeeded() {
-      shard.execute(wired().membership::beatNow);
+      shard.execute(wired().membership::sendHeartbeatNow);
     }
 
     @Override
@@ -304,8 +310,8 @@ final class DataShard {
     }
 
     @Override
-    public void cannotGoOn(String why) {
-      shards.run(0, first -> node.fatalErrorHandler.accept(why));
+    public void onFatalError(String reason) {
+      shards.run(0, first -> node.fatalErrorHandler.accept(reason));
     }
   }
 }

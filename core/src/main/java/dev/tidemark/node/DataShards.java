@@ -23,9 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops a broker's data shards, and forwards metadata to them. Owned by shard 0, except where a method says otherwise.
+ * Starts and stops a broker's data shards, and forwards metadata to them. Owned by shard 0, except
+ * where a method says otherwise.
  *
- * <p>Shard 0 forwards each change before it applies it. So any message from shard 0 reaches another shard after all metadata that shard 0 has seen.
+ * <p>Shard 0 forwards each change before it applies it. So any message from shard 0 reaches another
+ * shard after all metadata that shard 0 has seen.
  */
 final class DataShards {
   private static final Logger LOG = LoggerFactory.getLogger(DataShards.class);
@@ -53,7 +55,7 @@ final class DataShards {
     this.dialers = dialers;
     this.controls = controls;
     this.fatalErrorHandler = fatalErrorHandler;
-    view.addListener(this::passOn);
+    view.addListener(this::forwardMetadata);
   }
 
   Shard first() {
@@ -79,7 +81,8 @@ final class DataShards {
   int count() {
     if (count == 0) {
       // A follower of an earlier release has one fetch session for all partitions.
-      boolean supported = config.cluster().isAlone() || ClusterFeatures.hasDataShards(view.image());
+      boolean supported =
+          config.cluster().isStandalone() || ClusterFeatures.hasDataShards(view.image());
       count = supported ? available.size() : 1;
       if (count < available.size()) {
         LOG.info(
@@ -92,7 +95,7 @@ final class DataShards {
     return count;
   }
 
-  private void passOn(MetadataDelta delta, MetadataImage image) {
+  private void forwardMetadata(MetadataDelta delta, MetadataImage image) {
     for (int i = 1; running != null && i < count; i++) {
       running.shards.run(i, shard -> shard.view().publish(delta, image));
     }
@@ -151,19 +154,19 @@ final class DataShards {
   private void connect(Membership membership, Running node) {
     membership
         .controller()
-        .here()
-        .onStorageFailure(node.shards.local().storage().logs()::suspectMetadataFolder);
+        .localCalls()
+        .onStorageFailure(node.shards.local().storage().logs()::suspectMetadataLogDir);
     membership
-        .life()
+        .lifecycle()
         .shardStatus(
             done ->
                 node.shards.<ShardStatus>gather(
                     (shard, status) -> status.accept(shard.status()), done, ShardCalls::rethrow));
-    if (!config.cluster().isAlone()) { // otherwise no other replica could be elected
-      membership.life().offlineFolders(node.storage::offlineDirectoryIds);
+    if (!config.cluster().isStandalone()) { // otherwise no other replica could be elected
+      membership.lifecycle().offlineLogDirs(node.storage::offlineDirectoryIds);
     }
     DynamicBrokerConfig dynamic = new DynamicBrokerConfig(config, controls.connectionBounds());
-    dynamic.onCleanerSettings(
+    dynamic.onCleanerConfig(
         cleaner -> {
           for (int i = 0; i < count; i++) {
             node.shards.run(i, shard -> shard.storage().onCleanerConfig(cleaner));
@@ -181,7 +184,9 @@ final class DataShards {
         onFailure::accept);
   }
 
-  /** Shard 0 registers first, since the other shards hand off to the APIs that it has registered. */
+  /**
+   * Shard 0 registers first, since the other shards hand off to the APIs that it has registered.
+   */
   private void register(
       Membership membership, ShardCalls<DataShard> shards, Consumer<RuntimeException> onFailure) {
     shards.local().register();
@@ -190,11 +195,11 @@ final class DataShards {
     shards.<Boolean>gather(
         (shard, registered) -> {
           if (shard.registry() != first) {
-            shard.registerBeside(first);
+            shard.registerWithHandoff(first);
           }
           registered.accept(true);
         },
-        registered -> membership.life().onLoaded(),
+        registered -> membership.lifecycle().onLoaded(),
         onFailure);
   }
 

@@ -17,42 +17,46 @@ import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the dynamic broker configs that are not topic defaults: connection limits and the log cleaner. Owned by the data shard. */
+/**
+ * Applies the dynamic broker configs that are not topic defaults: connection limits and the log
+ * cleaner. Owned by the data shard.
+ */
 final class DynamicBrokerConfig implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(DynamicBrokerConfig.class);
 
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
   private final EffectiveConfigs effective;
   private final ConnectionBounds bounds;
   private Consumer<LogCleanerConfig> cleaner = none -> {};
 
-  DynamicBrokerConfig(BrokerConfig settings, ConnectionBounds bounds) {
-    this.settings = settings;
-    this.effective = new EffectiveConfigs(settings.nodeId(), settings.texts());
+  DynamicBrokerConfig(BrokerConfig config, ConnectionBounds bounds) {
+    this.config = config;
+    this.effective = new EffectiveConfigs(config.nodeId(), config.texts());
     this.bounds = bounds;
   }
 
   /** Sets the listener for the log cleaner's config. */
-  void onCleanerSettings(Consumer<LogCleanerConfig> told) {
-    cleaner = told;
+  void onCleanerConfig(Consumer<LogCleanerConfig> listener) {
+    cleaner = listener;
   }
 
   /** Applies the configs in the image, at startup and after each change. */
   void apply(MetadataImage image) {
-    ConfigValues now = new Now(image);
-    bounds.maxConnections(now.get(SupportedConfigs.MAX_CONNECTIONS));
-    bounds.maxConnectionsPerIp(now.get(SupportedConfigs.MAX_CONNECTIONS_PER_IP));
-    bounds.maxConnectionsPerIpOverrides(now.get(SupportedConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES));
-    bounds.maxConnectionCreationRate(now.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
-    cleaner.accept(LogCleanerConfig.of(now).cappedBy(settings.heap()));
-    warnIfMinIsrDiffers(now);
+    ConfigValues values = new ImageValues(image);
+    bounds.maxConnections(values.get(SupportedConfigs.MAX_CONNECTIONS));
+    bounds.maxConnectionsPerIp(values.get(SupportedConfigs.MAX_CONNECTIONS_PER_IP));
+    bounds.maxConnectionsPerIpOverrides(
+        values.get(SupportedConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES));
+    bounds.maxConnectionCreationRate(values.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
+    cleaner.accept(LogCleanerConfig.of(values).cappedBy(config.heap()));
+    warnIfMinIsrDiffers(values);
   }
 
-  private void warnIfMinIsrDiffers(ConfigValues now) {
+  private void warnIfMinIsrDiffers(ConfigValues values) {
     ConfigDefinition<Integer> minIsr = SupportedConfigs.MIN_INSYNC_REPLICAS;
-    int inFile = settings.get(minIsr);
-    int inCluster = now.get(minIsr);
-    if (settings.texts().containsKey(minIsr.name()) && inFile != inCluster) {
+    int inFile = config.get(minIsr);
+    int inCluster = values.get(minIsr);
+    if (config.texts().containsKey(minIsr.name()) && inFile != inCluster) {
       LOG.warn(
           "min.insync.replicas is {} in server.properties, but the cluster's value {} applies."
               + " Change it with 'tidemark config set --cluster min.insync.replicas={}'.",
@@ -64,34 +68,34 @@ final class DynamicBrokerConfig implements MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
-    boolean concerned =
+    boolean isAffected =
         delta.configsDelta() != null
             && delta.configsDelta().changes().keySet().stream()
                 .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
-    if (concerned) {
+    if (isAffected) {
       apply(image);
     }
   }
 
   /** The effective values under one image. */
-  private final class Now implements ConfigValues {
+  private final class ImageValues implements ConfigValues {
     private final MetadataImage image;
 
-    Now(MetadataImage image) {
+    ImageValues(MetadataImage image) {
       this.image = image;
     }
 
     @Override
-    public <T> T get(ConfigDefinition<T> setting) {
-      List<EffectiveConfigs.Level> levels = effective.ofBroker(image, setting.name());
+    public <T> T get(ConfigDefinition<T> definition) {
+      List<EffectiveConfigs.Level> levels = effective.ofBroker(image, definition.name());
       try {
         if (!levels.isEmpty()) {
-          return setting.parse(levels.get(0).value());
+          return definition.parse(levels.get(0).value());
         }
       } catch (InvalidConfigException e) {
         LOG.warn("{}; using the value from server.properties", e.getMessage());
       }
-      return settings.get(setting);
+      return config.get(definition);
     }
   }
 }

@@ -73,9 +73,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** The services that a broker has once, on shard 0: the coordinators, and the handlers that do not route to a partition's shard. */
+/**
+ * The services that a broker has once, on shard 0: the coordinators, and the handlers that do not
+ * route to a partition's shard.
+ */
 final class Handlers {
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
   private final ShardCalls<DataShard> shards;
   private final Shard data;
   private final MetadataView view;
@@ -87,11 +90,11 @@ final class Handlers {
   private @Nullable AutoTopicCreation creation;
   private @Nullable Transactions transactions;
 
-  Handlers(BrokerConfig settings, List<DataShard> all, LogLevels logLevels) {
+  Handlers(BrokerConfig config, List<DataShard> all, LogLevels logLevels) {
     DataShard first = all.get(0);
     Authorization authorization = first.registry().authorization();
-    this.loggers = new LoggerConfigs(settings.nodeId(), logLevels);
-    this.settings = settings;
+    this.loggers = new LoggerConfigs(config.nodeId(), logLevels);
+    this.config = config;
     this.shards = first.shards();
     this.data = first.shard();
     this.view = first.view();
@@ -103,13 +106,12 @@ final class Handlers {
             new HostedOffsetsPartitions(partitions, data, () -> transactions().verifier()),
             view,
             data.inApplicationTime(),
-            settings.nodeId(),
-            settings.texts(),
+            config.nodeId(),
+            config.texts(),
             this::maxMessageBytes,
-            settings.heap().groupBytes(),
+            config.heap().groupBytes(),
             authorization == null ? Optional.empty() : Optional.of(authorization.plugin()));
-    this.monitor =
-        new ReplicationMonitor(settings.nodeId(), shards.map(DataShard::monitor), groups);
+    this.monitor = new ReplicationMonitor(config.nodeId(), shards.map(DataShard::monitor), groups);
   }
 
   AutoTopicCreation topicCreation() {
@@ -127,8 +129,8 @@ final class Handlers {
   private int maxMessageBytes(String topic) {
     PartitionReplica partition = partitions.role(topic, 0);
     return partition == null
-        ? settings.messageMaxBytes()
-        : partition.log().settings().maxMessageBytes();
+        ? config.messageMaxBytes()
+        : partition.log().config().maxMessageBytes();
   }
 
   void register(Membership membership) {
@@ -136,33 +138,34 @@ final class Handlers {
     HandlerRegistry registry = first.registry();
     ControllerAccess controller = membership.controller();
     HostedLogs logs = first.storage().logs();
-    SpaceForPartitions room =
-        new FreeSpaceCheck(settings.nodeId(), logs::logDirs, logs::suspectFolders);
+    SpaceForPartitions freeSpace =
+        new FreeSpaceCheck(config.nodeId(), logs::logDirStatuses, logs::suspectLogDirs);
     ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
     producerIds.prefetch(); // so that the first producer need not wait for a sync
     InterBroker peers =
         new InterBroker(
-            settings.nodeId(),
+            config.nodeId(),
             membership::brokerEpoch,
             data,
             view,
             first.dialer(),
-            settings.cluster().interBrokerListener());
+            config.cluster().interBrokerListener());
     transactions =
         new Transactions(
-            settings, peers, partitions, producerIds, new MarkerWriter(first.router(), groups));
+            config, peers, partitions, producerIds, new MarkerWriter(first.router(), groups));
     transactions.register(registry, first.lease());
-    registerFolders(registry, first.router(), logs::logDirs);
-    registerMetadata(registry, controller, membership.clusterId(), room);
-    registerTopics(registry, controller, room);
+    registerLogDirs(registry, first.router(), logs::logDirStatuses);
+    registerMetadata(registry, controller, membership.clusterId(), freeSpace);
+    registerTopics(registry, controller, freeSpace);
     registerConfigs(registry, controller);
-    SecurityHandlers.register(registry, view::image, controller.here(), controller::deciding);
+    SecurityHandlers.register(
+        registry, view::image, controller.localCalls(), controller::forwardToActive);
     SecurityHandlers.registerDelegationTokens(registry);
     registerGroups(registry, first.lease());
   }
 
   /** Registers the APIs for log directories and lost tails. */
-  private void registerFolders(
+  private void registerLogDirs(
       HandlerRegistry registry, PartitionRouter router, Supplier<List<LogDirStatus>> dirs) {
     LostTailAccess tails = new BrokerLostTails(shards.map(DataShard::lostTails));
     ShardCalls<LogDirMoveAccess> moves = shards.map(shard -> shard.storage().logs().moves());
@@ -192,25 +195,26 @@ final class Handlers {
       HandlerRegistry registry,
       ControllerAccess controller,
       String clusterId,
-      SpaceForPartitions room) {
+      SpaceForPartitions freeSpace) {
     ClusterNodes nodes =
-        new ClusterNodes(view, clusterId, settings.nodeId(), offline, controller::activeController);
-    creation = new AutoTopicCreation(controller.topicCreator(), room, view, settings.texts());
+        new ClusterNodes(view, clusterId, config.nodeId(), offline, controller::activeController);
+    creation = new AutoTopicCreation(controller.topicCreator(), freeSpace, view, config.texts());
     registry
         .add(
             ApiKeys.METADATA,
             ApiRule.METADATA,
             new MetadataHandler(
-                nodes, creation, settings.autoCreateTopicsEnable(), registry::permissionsOf))
+                nodes, creation, config.autoCreateTopicsEnable(), registry::permissionsOf))
         .add(ApiKeys.DESCRIBE_CLUSTER, ApiRule.DESCRIBE_BROKERS, new DescribeClusterHandler(nodes))
         .add(
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
             ApiRule.DESCRIBE_TOPIC_PARTITIONS,
-            new DescribeTopicPartitionsHandler(nodes, settings.maxRequestPartitionSizeLimit()))
+            new DescribeTopicPartitionsHandler(nodes, config.maxRequestPartitionSizeLimit()))
         .add(
             ApiKeys.DESCRIBE_QUORUM,
             AccessRule.cluster(DESCRIBE),
-            controller.quorum(new DescribeQuorumHandler(controller.here(), nodes, data.clock())))
+            controller.quorum(
+                new DescribeQuorumHandler(controller.localCalls(), nodes, data.clock())))
         .add(
             ApiKeys.ADD_RAFT_VOTER,
             AccessRule.cluster(ALTER),
@@ -226,13 +230,18 @@ final class Handlers {
   }
 
   private void registerTopics(
-      HandlerRegistry registry, ControllerAccess controller, SpaceForPartitions room) {
+      HandlerRegistry registry, ControllerAccess controller, SpaceForPartitions freeSpace) {
     AdminHandlers.register(
-        registry, controller.here(), room, offline, view::image, controller::deciding);
+        registry,
+        controller.localCalls(),
+        freeSpace,
+        offline,
+        view::image,
+        controller::forwardToActive);
     registry.add(
         ApiKeys.UNREGISTER_BROKER,
         AccessRule.cluster(ALTER),
-        controller.deciding(new UnregisterBrokerHandler(controller.here())));
+        controller.forwardToActive(new UnregisterBrokerHandler(controller.localCalls())));
   }
 
   private void registerConfigs(HandlerRegistry registry, ControllerAccess controller) {
@@ -248,7 +257,7 @@ final class Handlers {
         .add(
             ApiKeys.DESCRIBE_CONFIGS,
             ApiRule.DESCRIBE_CONFIGS,
-            new DescribeConfigsHandler(new ConfigDescriptions(settings, view, loggers)));
+            new DescribeConfigsHandler(new ConfigDescriptions(config, view, loggers)));
   }
 
   /** Registers the group APIs, and subscribes the coordinator to the metadata. */
@@ -256,32 +265,31 @@ final class Handlers {
     view.addListener(groups);
     LeasedRegistry registry = new LeasedRegistry(all, lease);
     registry
-        .coordinatorTells(ApiKeys.JOIN_GROUP, ApiRule.GROUP_MEMBER, new JoinGroupHandler(groups))
-        .coordinatorTells(ApiKeys.SYNC_GROUP, ApiRule.GROUP_MEMBER, new SyncGroupHandler(groups))
-        .coordinatorTells(ApiKeys.HEARTBEAT, ApiRule.GROUP_MEMBER, new HeartbeatHandler(groups))
-        .coordinatorCommits(
-            ApiKeys.LEAVE_GROUP, ApiRule.GROUP_MEMBER, new LeaveGroupHandler(groups))
-        .coordinatorCommits(
+        .coordinatorRead(ApiKeys.JOIN_GROUP, ApiRule.GROUP_MEMBER, new JoinGroupHandler(groups))
+        .coordinatorRead(ApiKeys.SYNC_GROUP, ApiRule.GROUP_MEMBER, new SyncGroupHandler(groups))
+        .coordinatorRead(ApiKeys.HEARTBEAT, ApiRule.GROUP_MEMBER, new HeartbeatHandler(groups))
+        .coordinatorWrite(ApiKeys.LEAVE_GROUP, ApiRule.GROUP_MEMBER, new LeaveGroupHandler(groups))
+        .coordinatorWrite(
             ApiKeys.OFFSET_COMMIT, ApiRule.OFFSET_COMMIT, new OffsetCommitHandler(groups, view))
-        .coordinatorCommits(
+        .coordinatorWrite(
             ApiKeys.TXN_OFFSET_COMMIT,
             ApiRule.TXN_OFFSET_COMMIT,
             new TxnOffsetCommitHandler(groups, view))
-        .coordinatorTells(
+        .coordinatorRead(
             ApiKeys.OFFSET_FETCH, ApiRule.OFFSET_FETCH, new OffsetFetchHandler(groups, view))
-        .coordinatorCommits(
+        .coordinatorWrite(
             ApiKeys.OFFSET_DELETE, ApiRule.OFFSET_DELETE, new OffsetDeleteHandler(groups, view))
-        .coordinatorTells(ApiKeys.LIST_GROUPS, ApiRule.LIST_GROUPS, new ListGroupsHandler(groups))
-        .coordinatorTells(
+        .coordinatorRead(ApiKeys.LIST_GROUPS, ApiRule.LIST_GROUPS, new ListGroupsHandler(groups))
+        .coordinatorRead(
             ApiKeys.DESCRIBE_GROUPS, ApiRule.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
-        .coordinatorCommits(
+        .coordinatorWrite(
             ApiKeys.DELETE_GROUPS, ApiRule.DELETE_GROUPS, new DeleteGroupsHandler(groups))
-        .coordinatorTells(
+        .coordinatorRead(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             ApiRule.CONSUMER_GROUP_HEARTBEAT,
             new ConsumerGroupHeartbeatHandler(
                 groups, view, data.randomness().fork("group-members")))
-        .coordinatorTells(
+        .coordinatorRead(
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
             ApiRule.CONSUMER_GROUP_DESCRIBE,
             new ConsumerGroupDescribeHandler(groups, view));

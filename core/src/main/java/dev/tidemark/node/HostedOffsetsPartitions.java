@@ -4,10 +4,10 @@ import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.Shard;
 import dev.tidemark.group.OffsetsPartitions;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.partition.Partitions;
@@ -30,7 +30,10 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the group coordinator access to the offsets partitions that this broker leads. Owned by the data shard. */
+/**
+ * Gives the group coordinator access to the offsets partitions that this broker leads. Owned by the
+ * data shard.
+ */
 final class HostedOffsetsPartitions implements OffsetsPartitions {
   private final Partitions partitions;
   private final Shard shard;
@@ -64,7 +67,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
       }
       leader.append(records, AppendOrigin.COORDINATOR);
       return leader.log().logEndOffset();
-    } catch (RefusedAppend e) {
+    } catch (AppendRejectedException e) {
       throw e.error().exception(e.getMessage());
     } catch (IOException e) {
       throw new KafkaStorageException("the append to " + partition + " failed", e);
@@ -117,7 +120,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
       } finally {
         slice.release();
       }
-    } catch (OffsetOutOfRange e) {
+    } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
@@ -158,26 +161,26 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
       known.add(listener);
       return;
     }
-    List<HighWatermarkListener> told = new ArrayList<>();
-    told.add(listener);
-    listeners.put(partition, told);
+    List<HighWatermarkListener> registered = new ArrayList<>();
+    registered.add(listener);
+    listeners.put(partition, registered);
     PartitionLeader leader = find(partition);
     if (leader != null) {
-      leader.addListener(moved -> onHighWatermark(partition, told, moved));
+      leader.addListener(replica -> onHighWatermark(partition, registered, replica));
     }
   }
 
   private boolean onHighWatermark(
-      TopicPartition partition, List<HighWatermarkListener> told, PartitionReplica moved) {
-    if (told.isEmpty() || moved.isStopped()) {
+      TopicPartition partition, List<HighWatermarkListener> registered, PartitionReplica replica) {
+    if (registered.isEmpty() || replica.isStopped()) {
       return false;
     }
     // Notify in a later event: the coordinator has not yet seen the result of the append that moved
     // the high watermark.
     shard.execute(
         () ->
-            List.copyOf(told)
-                .forEach(one -> one.onHighWatermark(partition, moved.highWatermark())));
+            List.copyOf(registered)
+                .forEach(one -> one.onHighWatermark(partition, replica.highWatermark())));
     return true;
   }
 

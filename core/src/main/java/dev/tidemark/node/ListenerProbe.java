@@ -27,16 +27,16 @@ final class ListenerProbe implements BrokerProbe {
     if (node == null) {
       whenDone.accept(Outcome.UNCLEAR);
     } else {
-      dialer.connect(node.host(), node.port(), TIMEOUT_MS, new Asked(whenDone));
+      dialer.connect(node.host(), node.port(), TIMEOUT_MS, new ProbeAttempt(whenDone));
     }
   }
 
-  private record Asked(Consumer<Outcome> whenDone) implements Dialer.Attempt {
+  private record ProbeAttempt(Consumer<Outcome> whenDone) implements Dialer.Attempt {
     @Override
     public Connection.Listener onConnected(Connection connection) {
       connection.close();
       whenDone.accept(Outcome.UNCLEAR);
-      return Connection.Listener.DEAF;
+      return Connection.Listener.DISCARDING;
     }
 
     @Override
@@ -45,7 +45,7 @@ final class ListenerProbe implements BrokerProbe {
     }
 
     @Override
-    public void onUnreachable(String why) {
+    public void onUnreachable(String reason) {
       whenDone.accept(Outcome.UNCLEAR);
     }
   }

@@ -17,19 +17,19 @@ final class Membership {
   private final boolean standalone;
   private final ControllerAccess controller;
   private final LeaderLease lease;
-  private final BrokerLifecycle life;
+  private final BrokerLifecycle lifecycle;
 
   Membership(
       BrokerConfig config,
       String clusterId,
       BrokerIncarnation incarnation,
-      ControlSide control,
+      ControlPlane control,
       DataShards shards,
       Dialer dialer,
       BrokerLifecycle.Owner owner) {
     ClusterConfig cluster = config.cluster();
     this.clusterId = clusterId;
-    this.standalone = cluster.isAlone();
+    this.standalone = cluster.isStandalone();
     MetadataView view = shards.view();
     Shard data = shards.first();
 
@@ -41,11 +41,11 @@ final class Membership {
     RoutedChannel heartbeats =
         new RoutedChannel(
             control.known(),
-            controller.here(),
+            controller.localCalls(),
             dialer,
             data,
             "broker-" + config.nodeId() + "-heartbeats");
-    this.life =
+    this.lifecycle =
         new BrokerLifecycle(
             incarnation,
             cluster.lifecycle(clusterId),
@@ -55,7 +55,7 @@ final class Membership {
             view,
             data,
             owner);
-    life.shardCount(shards::count);
+    lifecycle.shardCount(shards::count);
   }
 
   String clusterId() {
@@ -68,7 +68,7 @@ final class Membership {
 
   /** The epoch of the registration; -1 before it. */
   long brokerEpoch() {
-    return life.brokerEpoch();
+    return lifecycle.brokerEpoch();
   }
 
   /** The epoch for the clean shutdown marker; a standalone broker stores none. */
@@ -76,8 +76,8 @@ final class Membership {
     return standalone ? BrokerEpochFiles.NO_EPOCH : brokerEpoch();
   }
 
-  BrokerLifecycle life() {
-    return life;
+  BrokerLifecycle lifecycle() {
+    return lifecycle;
   }
 
   LeaderLease lease() {

@@ -5,7 +5,8 @@ import dev.tidemark.env.Shard;
 import java.util.List;
 
 /**
- * The dialers with which a node connects to other nodes. Each uses TLS if its target listener requires it.
+ * The dialers with which a node connects to other nodes. Each uses TLS if its target listener
+ * requires it.
  *
  * @param brokers one for each data shard, to the inter-broker listener
  * @param controller on shard 0, to the controller listener
@@ -20,10 +21,11 @@ public record NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum
 
   /** For a standalone node, which connects to no other node. */
   public static NodeDialers none(List<Shard> data, Shard control) {
-    return new NodeDialers(data.stream().map(NodeDialers::nobody).toList(), nobody(control));
+    return new NodeDialers(
+        data.stream().map(NodeDialers::unreachable).toList(), unreachable(control));
   }
 
-  private static Dialer nobody(Shard shard) {
+  private static Dialer unreachable(Shard shard) {
     return (host, port, timeoutMs, attempt) ->
         shard.execute(() -> attempt.onUnreachable("this node has no network"));
   }

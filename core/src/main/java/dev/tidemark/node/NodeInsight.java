@@ -12,7 +12,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only view of a node's state, for checks that inspect several nodes at one moment. Use it only while no shard of the node runs an event, which only a simulator can ensure. As exceptions, shard 0 may call {@link #applied()} and, if it is the only data shard, every method but {@link #committed}. */
+/**
+ * A read-only view of a node's state, for checks that inspect several nodes at one moment. Use it
+ * only while no shard of the node runs an event, which only a simulator can ensure. As exceptions,
+ * shard 0 may call {@link #applied()} and, if it is the only data shard, every method but {@link
+ * #committed}.
+ */
 public final class NodeInsight {
   private final DataShards data;
   private final Supplier<MetadataImage> committed;
@@ -27,7 +32,7 @@ public final class NodeInsight {
   /** Visits all replicas with open logs, ordered by shard, topic name and partition. */
   public void forEachReplica(Consumer<HostedReplica> action) {
     for (DataShard shard : data.all()) {
-      shard.partitions().lookAtEachReplica(action);
+      shard.partitions().visitReplicas(action);
     }
   }
 
@@ -35,7 +40,7 @@ public final class NodeInsight {
   public void forEachReplicaOfCurrentShard(Consumer<HostedReplica> action) {
     data.all().stream()
         .filter(shard -> shard.shard().isCurrent())
-        .forEach(shard -> shard.partitions().lookAtEachReplica(action));
+        .forEach(shard -> shard.partitions().visitReplicas(action));
   }
 
   /** The node's role in a partition; null if it has none. */

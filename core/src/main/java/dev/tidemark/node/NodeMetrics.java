@@ -10,15 +10,19 @@ import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replica.Traffic;
+import dev.tidemark.replica.TopicStats;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a node's metrics under the names of Apache Kafka's JMX exporter, so that existing dashboards work. Values are computed on demand. An instance covers one data shard and is used on that shard; the node's values are the totals over all shards. */
+/**
+ * Reports a node's metrics under the names of Apache Kafka's JMX exporter, so that existing
+ * dashboards work. Values are computed on demand. An instance covers one data shard and is used on
+ * that shard; the node's values are the totals over all shards.
+ */
 public final class NodeMetrics {
   /** The partitions to report before yielding to the shard's other events. */
-  private static final int PARTITIONS_AT_A_TIME = 500;
+  private static final int PARTITIONS_PER_PAGE = 500;
 
   /** Kafka's BrokerState value for a running broker. */
   private static final int RUNNING = 3;
@@ -50,7 +54,7 @@ public final class NodeMetrics {
   }
 
   /** Why the running node does not serve clients; null if it does. */
-  public @Nullable String whyNotServing() {
+  public @Nullable String notServingReason() {
     return partitions.mayServe()
         ? null
         : "the broker's lease has expired: no active controller has acknowledged its heartbeats";
@@ -60,12 +64,12 @@ public final class NodeMetrics {
   public void visitNode(MetricVisitor visitor) {
     if (controller != null) {
       visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
-      int offlineDirs = logs.folders().size() - logs.onlineFolders().size();
+      int offlineDirs = logs.logDirs().size() - logs.onlineLogDirs().size();
       gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
       controller.visit(visitor);
     }
     visitReplicas(visitor);
-    visitTraffic(visitor, NO_LABELS, partitions.traffic());
+    visitTopicStats(visitor, NO_LABELS, partitions.stats());
     requests.visit(visitor);
     replication.visit(visitor);
   }
@@ -85,8 +89,8 @@ public final class NodeMetrics {
         leaders++;
         lateTransactions += leader.log().producers().hasTransactionIdleSince(lateBeforeMs) ? 1 : 0;
         underReplicated += leader.isUnderReplicated() ? 1 : 0;
-        underMinIsr += leader.isBelowMinimum() ? 1 : 0;
-        atMinIsr += leader.isAtMinimum() ? 1 : 0;
+        underMinIsr += leader.isUnderMinIsr() ? 1 : 0;
+        atMinIsr += leader.isAtMinIsr() ? 1 : 0;
       }
     }
   }
@@ -109,39 +113,39 @@ public final class NodeMetrics {
     visitor.counter(
         "tidemark_replica_truncations_below_high_watermark_total",
         NO_LABELS,
-        partitions.traffic().truncationsBelowHighWatermark());
+        partitions.stats().truncationsBelowHighWatermark());
   }
 
   private static void gauge(MetricVisitor visitor, String name, long value) {
     visitor.gauge(name, NO_LABELS, value);
   }
 
-  private static void visitTraffic(MetricVisitor visitor, List<String> labels, Traffic traffic) {
+  private static void visitTopicStats(
+      MetricVisitor visitor, List<String> labels, TopicStats stats) {
     String prefix = "kafka_server_brokertopicmetrics_";
-    visitor.counter(prefix + "messagesin_total", labels, traffic.messagesIn());
-    visitor.counter(prefix + "bytesin_total", labels, traffic.bytesIn());
-    visitor.counter(prefix + "bytesout_total", labels, traffic.bytesOut());
-    visitor.counter(prefix + "totalproducerequests_total", labels, traffic.produceRequests());
-    visitor.counter(prefix + "totalfetchrequests_total", labels, traffic.fetchRequests());
-    visitor.counter(
-        prefix + "failedproducerequests_total", labels, traffic.failedProduceRequests());
-    visitor.counter(prefix + "failedfetchrequests_total", labels, traffic.failedFetchRequests());
+    visitor.counter(prefix + "messagesin_total", labels, stats.messagesIn());
+    visitor.counter(prefix + "bytesin_total", labels, stats.bytesIn());
+    visitor.counter(prefix + "bytesout_total", labels, stats.bytesOut());
+    visitor.counter(prefix + "totalproducerequests_total", labels, stats.produceRequests());
+    visitor.counter(prefix + "totalfetchrequests_total", labels, stats.fetchRequests());
+    visitor.counter(prefix + "failedproducerequests_total", labels, stats.failedProduceRequests());
+    visitor.counter(prefix + "failedfetchrequests_total", labels, stats.failedFetchRequests());
   }
 
   /**
- * Reports the next page of hosted topics and their partitions.
- *
- * @param after the last topic of the previous page; null for the first page
- * @return the last topic of this page, or null at the end
- */
+   * Reports the next page of hosted topics and their partitions.
+   *
+   * @param after the last topic of the previous page; null for the first page
+   * @return the last topic of this page, or null at the end
+   */
   public @Nullable String visitTopics(MetricVisitor visitor, @Nullable String after) {
-    int told = 0;
+    int reported = 0;
     for (HostedTopic topic : partitions.topicsAfter(after)) {
       List<HostedReplica> hosted = topic.hosted();
-      visitTraffic(visitor, List.of("topic", topic.name()), topic.traffic());
+      visitTopicStats(visitor, List.of("topic", topic.name()), topic.stats());
       hosted.forEach(partition -> visitLog(visitor, partition.log()));
-      told += hosted.size();
-      if (told >= PARTITIONS_AT_A_TIME) {
+      reported += hosted.size();
+      if (reported >= PARTITIONS_PER_PAGE) {
         return topic.name();
       }
     }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Routes a quorum failure to the startup callback or, after the startup, to the fatal error handler. Owned by the data shard. */
+/**
+ * Routes a quorum failure to the startup callback or, after the startup, to the fatal error
+ * handler. Owned by the data shard.
+ */
 final class NodeOutcome implements Broker.Outcome {
   private final Broker.Outcome start;
   private final Consumer<String> fatalErrorHandler;
@@ -21,11 +24,11 @@ final class NodeOutcome implements Broker.Outcome {
     explanation = likelyCause;
   }
 
-  void onFatalError(String why) {
+  void onFatalError(String reason) {
     if (startEnded) {
-      fatalErrorHandler.accept(why);
+      fatalErrorHandler.accept(reason);
     } else {
-      onFailed(new IOException(why));
+      onFailed(new IOException(reason));
     }
   }
 

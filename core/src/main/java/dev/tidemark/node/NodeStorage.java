@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.logdir.LogDirWork;
@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The storage state that all data shards of a node share. The order of calls is: {@link #prepare}, open each {@link ShardStorage}, stop each, {@link #markClean}. Owned by shard 0, except where a method says otherwise. */
+/**
+ * The storage state that all data shards of a node share. The order of calls is: {@link #prepare},
+ * open each {@link ShardStorage}, stop each, {@link #markClean}. Owned by shard 0, except where a
+ * method says otherwise.
+ */
 final class NodeStorage {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
@@ -43,11 +47,12 @@ final class NodeStorage {
   private volatile @Nullable Prepared prepared;
 
   /**
- * The result of {@link #prepare}.
- *
- * @param image the image that the directories were checked against; every shard opens its logs from it
- * @param deleted directories of deleted topics, which shard 0 removes later
- */
+   * The result of {@link #prepare}.
+   *
+   * @param image the image that the directories were checked against; every shard opens its logs
+   *     from it
+   * @param deleted directories of deleted topics, which shard 0 removes later
+   */
   record Prepared(MetadataImage image, List<StrayDirectories.Renamed> deleted) {}
 
   NodeStorage(
@@ -65,18 +70,18 @@ final class NodeStorage {
   }
 
   /**
- * Stores the new broker epoch and sets stray directories aside, in the background.
- *
- * @param view shard 0's view, which holds this incarnation's registration
- */
+   * Stores the new broker epoch and sets stray directories aside, in the background.
+   *
+   * @param view shard 0's view, which holds this incarnation's registration
+   */
   void prepare(MetadataView view, Runnable done, Consumer<Throwable> onFailure) {
     first.requireCurrent();
-    if (!config.cluster().isAlone()) {
+    if (!config.cluster().isStandalone()) {
       epochWriter.onRegistered(directories.all());
     }
     MetadataImage image = view.image();
-    StrayDirectories strays = new StrayDirectories(directories, view.forgetDeletions());
-    LogSettings unused = LogSettings.defaults();
+    StrayDirectories strays = new StrayDirectories(directories, view.takeDeletions());
+    LogConfig unused = LogConfig.defaults();
     first
         .background()
         .run(
@@ -100,7 +105,7 @@ final class NodeStorage {
    */
   List<Uuid> offlineDirectoryIds() {
     return directories.all().stream()
-        .filter(folder -> onAllShards(storage -> storage.logs().isOffline(folder)))
+        .filter(logDir -> onAllShards(storage -> storage.logs().isOffline(logDir)))
         .map(LogDirectory::directoryId)
         .toList();
   }
@@ -110,25 +115,25 @@ final class NodeStorage {
     first.requireCurrent();
     List<LogDirectory> clean =
         directories.all().stream()
-            .filter(folder -> onAllShards(storage -> storage.hasClosedCleanly(folder)))
+            .filter(logDir -> onAllShards(storage -> storage.hasClosedCleanly(logDir)))
             .toList();
-    int[] left = {clean.size()};
+    int[] remaining = {clean.size()};
     if (clean.isEmpty()) {
       done.run();
     }
-    for (LogDirectory folder : clean) {
-      new SharedQueues(first, first, folder.directory())
+    for (LogDirectory logDir : clean) {
+      new SharedQueues(first, first, logDir.directory())
           .run(
               LogDirWork.CHECKPOINTS,
               () -> {
-                BrokerEpochFiles.writeCleanMarker(folder.directory(), brokerEpoch);
-                return folder;
+                BrokerEpochFiles.writeCleanMarker(logDir.directory(), brokerEpoch);
+                return logDir;
               },
               (marked, failure) -> {
                 if (failure != null) {
                   LOG.error("Failed to write the clean shutdown marker: {}", failure.getMessage());
                 }
-                if (--left[0] == 0) {
+                if (--remaining[0] == 0) {
                   done.run();
                 }
               });
@@ -143,7 +148,7 @@ final class NodeStorage {
 
   private List<LogDirectory> writable() {
     ShardStorage own = storages.get(0);
-    return own != null && own.logs().isOpen() ? own.logs().onlineFolders() : List.of();
+    return own != null && own.logs().isOpen() ? own.logs().onlineLogDirs() : List.of();
   }
 
   // --- for ShardStorage, on any shard ---
@@ -181,11 +186,11 @@ final class NodeStorage {
   }
 
   /** Notifies the other shards that shard {@code index} has detected a log directory failure. */
-  void onDirectoryFailed(int index, LogDirectory folder, String why) {
+  void onDirectoryFailed(int index, LogDirectory logDir, String reason) {
     for (int other = 0; other < shards.size(); other++) {
       ShardStorage storage = storages.get(other);
       if (other != index && storage != null) {
-        shards.get(other).execute(() -> storage.logs().onFailedElsewhere(folder, why));
+        shards.get(other).execute(() -> storage.logs().onFailedElsewhere(logDir, reason));
       }
     }
   }

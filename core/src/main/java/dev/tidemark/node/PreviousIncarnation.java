@@ -16,48 +16,49 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
- * Determines how much of the previous incarnation's data the log directories still hold. The controller uses this to decide which replicas stay eligible (KIP-966).
+ * Determines how much of the previous incarnation's data the log directories still hold. The
+ * controller uses this to decide which replicas stay eligible (KIP-966).
  *
- * @param metadataEndOffset the end offset of the local metadata log before this node fetched anything
+ * @param metadataEndOffset the end offset of the local metadata log before this node fetched
+ *     anything
  */
-record PreviousIncarnation(
-    List<LogDirectory> folders, long metadataEndOffset, BrokerConfig settings)
+record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, BrokerConfig config)
     implements BrokerLifecycle.History {
   @Override
   public void describe(
       BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request) {
-    if (settings.cluster().isAlone()) {
+    if (config.cluster().isStandalone()) {
       // A standalone broker stores no epoch, and starts new leader epochs after every crash.
-      if (folders.stream().allMatch(LogDirectory::cleanStop)) {
+      if (logDirs.stream().allMatch(LogDirectory::cleanShutdown)) {
         request.setPreviousBrokerEpoch(previous.epoch());
       }
       return;
     }
     List<LogDirectory> used =
-        folders.stream()
-            .filter(folder -> previous.directories().contains(folder.directoryId()))
+        logDirs.stream()
+            .filter(logDir -> previous.directories().contains(logDir.directoryId()))
             .toList();
     if (used.size() < previous.directories().size()
-        || !used.stream().allMatch(folder -> wasLastUsedBy(folder, previous))) {
+        || !used.stream().allMatch(logDir -> wasLastUsedBy(logDir, previous))) {
       return;
     }
     List<LogDirectory> lostPageCache =
-        used.stream().filter(folder -> !folder.cleanStop() && !folder.isSameBoot()).toList();
+        used.stream().filter(logDir -> !logDir.cleanShutdown() && !logDir.isSameBoot()).toList();
     if (lostPageCache.isEmpty()) {
       request.setPreviousBrokerEpoch(previous.epoch());
     } else {
       Set<Uuid> synced = new HashSet<>(lostPageCache.get(0).storedEpoch().syncedTopics());
-      lostPageCache.forEach(folder -> synced.retainAll(folder.storedEpoch().syncedTopics()));
+      lostPageCache.forEach(logDir -> synced.retainAll(logDir.storedEpoch().syncedTopics()));
       // The file is written in the background and may have missed the last config change.
       TopicConfigs configs =
-          new TopicConfigs(settings.nodeId(), settings.texts(), settings.producerIdExpirationMs());
+          new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
       synced.removeIf(id -> !syncs(configs, image, id));
       SyncedTopicsField.put(request, synced);
     }
   }
 
-  private boolean wasLastUsedBy(LogDirectory folder, BrokerRegistration previous) {
-    long stored = folder.storedEpoch().brokerEpoch();
+  private boolean wasLastUsedBy(LogDirectory logDir, BrokerRegistration previous) {
+    long stored = logDir.storedEpoch().brokerEpoch();
     // A broker epoch is the offset of its registration, which an older backup does not contain.
     return stored == BrokerEpochFiles.NO_EPOCH
         ? previous.epoch() < metadataEndOffset

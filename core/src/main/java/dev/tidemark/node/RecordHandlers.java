@@ -35,7 +35,7 @@ final class RecordHandlers {
             AccessRule.OPEN,
             new ApiVersionsHandler(
                 registry,
-                new AdvertisedFeatures(data.view()::image)::make,
+                new AdvertisedFeatures(data.view()::image)::newResponse,
                 clusterId,
                 config.nodeId()))
         .add(
@@ -58,13 +58,13 @@ final class RecordHandlers {
                 data.replication()::servesFollowersOn,
                 leaders,
                 registry::permissionsOf))
-        .leaderTells(
+        .leaderRead(
             ApiKeys.LIST_OFFSETS, ApiRule.LIST_OFFSETS, new ListOffsetsHandler(router, shard))
-        .leaderTells(
+        .leaderRead(
             ApiKeys.OFFSET_FOR_LEADER_EPOCH,
             ApiRule.OFFSET_FOR_LEADER_EPOCH,
             new OffsetForLeaderEpochHandler(router))
-        .leaderCommits(
+        .leaderWrite(
             ApiKeys.DELETE_RECORDS, ApiRule.DELETE_RECORDS, new DeleteRecordsHandler(router));
   }
 }

@@ -22,7 +22,10 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
-/** Registers the APIs for SASL, SCRAM users and client quotas, on client listeners and on the controller listener. */
+/**
+ * Registers the APIs for SASL, SCRAM users and client quotas, on client listeners and on the
+ * controller listener.
+ */
 final class SecurityHandlers {
   private SecurityHandlers() {}
 
@@ -31,7 +34,7 @@ final class SecurityHandlers {
       HandlerRegistry registry,
       Supplier<MetadataImage> image,
       ControllerCalls controller,
-      UnaryOperator<RequestHandler> deciding) {
+      UnaryOperator<RequestHandler> forwarding) {
     registry
         .add(ApiKeys.SASL_HANDSHAKE, AccessRule.OPEN, new NoSaslHandler())
         .add(ApiKeys.SASL_AUTHENTICATE, AccessRule.OPEN, new NoSaslHandler())
@@ -42,7 +45,7 @@ final class SecurityHandlers {
         .add(
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
             AccessRule.cluster(AclOperation.ALTER),
-            deciding.apply(request -> alterUsers(request, controller)))
+            forwarding.apply(request -> alterUsers(request, controller)))
         .add(
             ApiKeys.DESCRIBE_CLIENT_QUOTAS,
             AccessRule.cluster(AclOperation.DESCRIBE_CONFIGS),
@@ -50,7 +53,7 @@ final class SecurityHandlers {
         .add(
             ApiKeys.ALTER_CLIENT_QUOTAS,
             AccessRule.cluster(AclOperation.ALTER_CONFIGS),
-            deciding.apply(request -> alterQuotas(request, controller)));
+            forwarding.apply(request -> alterQuotas(request, controller)));
   }
 
   /** For client listeners only. */
@@ -64,14 +67,14 @@ final class SecurityHandlers {
   }
 
   private static void describeQuotas(Request request, MetadataImage image) {
-    request.answer(
+    request.respond(
         image.clientQuotas().describe(request.data(DescribeClientQuotasRequestData.class)));
   }
 
   private static void alterQuotas(Request request, ControllerCalls controller) {
     var data = request.data(AlterClientQuotasRequestData.class);
     controller.call(
-        (decider, reply) -> decider.alterClientQuotas(data, reply),
+        (target, reply) -> target.alterClientQuotas(data, reply),
         new ControllerResponder<AlterClientQuotasResponseData>(request));
   }
 
@@ -84,14 +87,14 @@ final class SecurityHandlers {
   }
 
   private static void describeUsers(Request request, MetadataImage image) {
-    request.answer(
+    request.respond(
         image.scram().describe(request.data(DescribeUserScramCredentialsRequestData.class)));
   }
 
   private static void alterUsers(Request request, ControllerCalls controller) {
     var data = request.data(AlterUserScramCredentialsRequestData.class);
     controller.call(
-        (decider, reply) -> decider.alterUserScramCredentials(data, reply),
+        (target, reply) -> target.alterUserScramCredentials(data, reply),
         new ControllerResponder<AlterUserScramCredentialsResponseData>(request));
   }
 }

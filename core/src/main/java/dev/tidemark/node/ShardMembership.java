@@ -24,7 +24,7 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
   ShardMembership(BrokerConfig config, Membership node, ShardCalls<?> shards, MetadataView view) {
     this.membership = shards.with(any -> node);
     this.shard = shards.shard(shards.here());
-    this.proof = node.life().leadershipProof();
+    this.proof = node.lifecycle().leadershipProof();
     this.view = view;
     this.handovers =
         new PlannedHandovers(
@@ -32,7 +32,7 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
             view,
             shard.timers(),
             config.cluster().maxSessionTimeoutMs(),
-            this::beatNow);
+            this::sendHeartbeatNow);
     view.addListener(handovers);
   }
 
@@ -45,26 +45,28 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
     return Math.min(view.image().offset(), handovers.maxAcknowledgedOffset());
   }
 
-  void beatNow() {
-    membership.run(0, node -> node.life().beatNow());
+  void sendHeartbeatNow() {
+    membership.run(0, node -> node.lifecycle().sendHeartbeatNow());
   }
 
   @Override
-  public void send(ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.Answer answer) {
-    PeerConnection.Answer onCaller = membership.here() == 0 ? answer : new OnShard(shard, answer);
+  public void send(
+      ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.ResponseHandler callback) {
+    PeerConnection.ResponseHandler onCaller =
+        membership.here() == 0 ? callback : new OnShard(shard, callback);
     membership.run(0, node -> node.controller().requests().send(api, request, timeoutMs, onCaller));
   }
 
-  private record OnShard(Shard shard, PeerConnection.Answer answer)
-      implements PeerConnection.Answer {
+  private record OnShard(Shard shard, PeerConnection.ResponseHandler callback)
+      implements PeerConnection.ResponseHandler {
     @Override
     public void onResponse(ApiMessage response) {
-      shard.execute(() -> answer.onResponse(response));
+      shard.execute(() -> callback.onResponse(response));
     }
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      shard.execute(() -> answer.onFailed(failure));
+      shard.execute(() -> callback.onFailed(failure));
     }
   }
 
@@ -74,8 +76,8 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
   }
 
   @Override
-  public boolean needsRound(boolean asked) {
-    return proof.needsRound(asked);
+  public boolean needsRound(boolean requested) {
+    return proof.needsRound(requested);
   }
 
   /** Shard 0 has already forwarded the round's metadata, so it arrives before the callback. */

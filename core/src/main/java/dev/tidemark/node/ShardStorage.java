@@ -60,18 +60,18 @@ final class ShardStorage {
     void wentOffline(LogId id);
 
     /** The node must be stopped; {@code reason} is one line. */
-    void cannotGoOn(String why);
+    void onFatalError(String reason);
 
     /** The controller waits for {@link #replicaReports}; send a heartbeat in a later event. */
     void onReportsNeeded();
   }
 
   /**
- * Adds the listener that applies roles to {@code view}.
- *
- * @param partitions this shard's partitions; their share gives the shard index
- * @param dialer connects to other brokers from this shard
- */
+   * Adds the listener that applies roles to {@code view}.
+   *
+   * @param partitions this shard's partitions; their share gives the shard index
+   * @param dialer connects to other brokers from this shard
+   */
   ShardStorage(
       NodeStorage node,
       MetadataView view,
@@ -143,7 +143,7 @@ final class ShardStorage {
   }
 
   void onCleanerConfig(LogCleanerConfig changed) {
-    cleaner.onSettings(changed);
+    cleaner.onConfigChanged(changed);
   }
 
   /** This shard's part of a heartbeat; empty until the logs are open. */
@@ -157,10 +157,11 @@ final class ShardStorage {
   }
 
   /**
- * Opens this shard's logs in the background and starts their periodic work. Call after {@link NodeStorage#prepare}. Neither callback runs after {@link #stop}.
- *
- * @param onFailure also gets any exception from {@code done}
- */
+   * Opens this shard's logs in the background and starts their periodic work. Call after {@link
+   * NodeStorage#prepare}. Neither callback runs after {@link #stop}.
+   *
+   * @param onFailure also gets any exception from {@code done}
+   */
   void open(Runnable done, Consumer<Throwable> onFailure) {
     shard.requireCurrent();
     Runnable onOpened =
@@ -179,7 +180,7 @@ final class ShardStorage {
           }
         };
     if (index == 0) {
-      node.prepared().deleted().forEach(one -> logs.deleteLater(one.folder(), one.name()));
+      node.prepared().deleted().forEach(one -> logs.deleteLater(one.logDir(), one.name()));
     }
     openIfCaughtUp();
   }
@@ -198,7 +199,7 @@ final class ShardStorage {
     maintenance.limitProducers(config.heap());
     cleaner.start();
     scrubber.start();
-    if (config.cluster().isAlone()) {
+    if (config.cluster().isStandalone()) {
       return; // no other replica could be elected
     }
     comparer.start();
@@ -214,11 +215,12 @@ final class ShardStorage {
   }
 
   /**
- * Stops the replicas, syncs and closes their logs, and writes this shard's last checkpoint. Shard 0 must keep running events until every shard is done.
- *
- * @param beforeRolesEnd runs after metadata updates have stopped, and before the replicas stop
- * @param done runs on this shard, even if a log could not be closed
- */
+   * Stops the replicas, syncs and closes their logs, and writes this shard's last checkpoint. Shard
+   * 0 must keep running events until every shard is done.
+   *
+   * @param beforeRolesEnd runs after metadata updates have stopped, and before the replicas stop
+   * @param done runs on this shard, even if a log could not be closed
+   */
   void stop(Runnable beforeRolesEnd, Runnable done) {
     shard.requireCurrent();
     boolean wasOpen = logs.isOpen();
@@ -257,8 +259,8 @@ final class ShardStorage {
   }
 
   /** Callable from any thread. */
-  boolean hasClosedCleanly(LogDirectory folder) {
-    return closedCleanly.contains(folder);
+  boolean hasClosedCleanly(LogDirectory logDir) {
+    return closedCleanly.contains(logDir);
   }
 
   private final class DiskOwner implements HostedLogs.Owner {
@@ -268,13 +270,13 @@ final class ShardStorage {
     }
 
     @Override
-    public void folderFailed(LogDirectory folder, String why) {
-      node.onDirectoryFailed(index, folder, why);
+    public void onLogDirFailed(LogDirectory logDir, String reason) {
+      node.onDirectoryFailed(index, logDir, reason);
     }
 
     @Override
-    public void cannotGoOn(String why) {
-      owner.cannotGoOn(why);
+    public void onFatalError(String reason) {
+      owner.onFatalError(reason);
     }
   }
 }

@@ -93,24 +93,24 @@ final class Transactions {
         ApiRule.INIT_PRODUCER_ID,
         new InitProducerIdHandler(producerIds, coordinator));
     new LeasedRegistry(registry, lease)
-        .coordinatorCommits(
+        .coordinatorWrite(
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             ApiRule.ADD_PARTITIONS_TO_TXN,
             new AddPartitionsToTxnHandler(coordinator))
-        .coordinatorCommits(
+        .coordinatorWrite(
             ApiKeys.ADD_OFFSETS_TO_TXN,
             ApiRule.ADD_OFFSETS_TO_TXN,
             new AddOffsetsToTxnHandler(coordinator, peers.view(), offsetsPartitions))
-        .coordinatorCommits(ApiKeys.END_TXN, ApiRule.END_TXN, new EndTxnHandler(coordinator))
-        .coordinatorTells(
+        .coordinatorWrite(ApiKeys.END_TXN, ApiRule.END_TXN, new EndTxnHandler(coordinator))
+        .coordinatorRead(
             ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiRule.DESCRIBE_TRANSACTIONS,
             new DescribeTransactionsHandler(coordinator))
-        .coordinatorTells(
+        .coordinatorRead(
             ApiKeys.LIST_TRANSACTIONS,
             ApiRule.LIST_TRANSACTIONS,
             new ListTransactionsHandler(coordinator, peers.shard().background()))
-        .leaderCommits(
+        .leaderWrite(
             ApiKeys.WRITE_TXN_MARKERS,
             ApiRule.WRITE_TXN_MARKERS,
             new WriteTxnMarkersHandler(markerWriter, peers.view(), peers.shard().timers()));

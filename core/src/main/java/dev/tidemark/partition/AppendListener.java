@@ -13,13 +13,18 @@ public interface AppendListener {
    */
   void onResult(PartitionProduceResponse result, boolean awaitsAck);
 
-  /** The batch is as durable as {@code acks} requires ({@code NONE}), or that cannot be guaranteed. */
+  /**
+   * The batch is as durable as {@code acks} requires ({@code NONE}), or that cannot be guaranteed.
+   */
   void onAcknowledged(Errors error);
 
   /** Replaces {@link #onResult} if the append throws after the router's method has returned. */
   void onFailure(RuntimeException cause);
 
-  /** The batch may be in the log, whatever error follows. Called before {@link #onResult}, and only for a caller on the partition's own shard. */
+  /**
+   * The batch may be in the log, whatever error follows. Called before {@link #onResult}, and only
+   * for a caller on the partition's own shard.
+   */
   default void onMayBeWritten() {}
 
   /** Reports the time that another shard spent on the batch. Called before {@link #onResult}. */

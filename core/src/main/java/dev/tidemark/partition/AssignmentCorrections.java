@@ -12,46 +12,53 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Corrects the directory assignment in the metadata for partitions that were found in a different log directory. Otherwise a later startup without that disk would recreate them empty in the assigned directory. Corrections are sent one at a time, so that thousands of them delay nothing else. Owned by the data shard. */
+/**
+ * Corrects the directory assignment in the metadata for partitions that were found in a different
+ * log directory. Otherwise a later startup without that disk would recreate them empty in the
+ * assigned directory. Corrections are sent one at a time, so that thousands of them delay nothing
+ * else. Owned by the data shard.
+ */
 final class AssignmentCorrections {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentCorrections.class);
 
   /** The backoff after a failure. It doubles with each further failure, up to the maximum. */
-  static final long FIRST_PAUSE_MS = 500;
+  static final long INITIAL_BACKOFF_MS = 500;
 
-  static final long LONGEST_PAUSE_MS = 30_000;
+  static final long MAX_BACKOFF_MS = 30_000;
 
   private final LedPartitionCalls calls;
-  private final Predicate<LogId> moves;
+  private final Predicate<LogId> isMoving;
   private final Timers timers;
-  private final ArrayDeque<Found> waiting = new ArrayDeque<>(0);
-  private long pauseMs = FIRST_PAUSE_MS;
+  private final ArrayDeque<Correction> waiting = new ArrayDeque<>(0);
+  private long backoffMs = INITIAL_BACKOFF_MS;
   private boolean busy;
   private boolean stopped;
 
-  private record Found(LogId id, LogDirectory folder) {}
+  private record Correction(LogId id, LogDirectory logDir) {}
 
-  /** {@code isMoving} identifies partitions that are being moved, which report their own directory. */
-  AssignmentCorrections(LedPartitionCalls calls, Predicate<LogId> moves, Timers timers) {
+  /**
+   * {@code isMoving} identifies partitions that are being moved, which report their own directory.
+   */
+  AssignmentCorrections(LedPartitionCalls calls, Predicate<LogId> isMoving, Timers timers) {
     this.calls = calls;
-    this.moves = moves;
+    this.isMoving = isMoving;
     this.timers = timers;
   }
 
   /** Queues a correction if the partition is not in the log directory that the metadata names. */
-  void found(AssignedLog assigned, LogDirectory folder) {
-    if (!folder.directoryId().equals(assigned.directoryId())) {
-      waiting.add(new Found(assigned.id(), folder));
+  void onFound(AssignedLog assigned, LogDirectory logDir) {
+    if (!logDir.directoryId().equals(assigned.directoryId())) {
+      waiting.add(new Correction(assigned.id(), logDir));
     }
   }
 
   /** Sends the queued corrections to the controller, without waiting. */
-  void tell() {
+  void maybeSend() {
     if (busy || stopped) {
       return;
     }
-    Found next = waiting.poll();
-    while (next != null && (!next.folder().holds(next.id()) || moves.test(next.id()))) {
+    Correction next = waiting.poll();
+    while (next != null && (!next.logDir().holds(next.id()) || isMoving.test(next.id()))) {
       next = waiting.poll();
     }
     if (next != null) {
@@ -60,29 +67,32 @@ final class AssignmentCorrections {
     }
   }
 
-  private void assign(Found one) {
+  private void assign(Correction correction) {
     calls.assign(
-        one.id(),
-        one.folder().directoryId(),
+        correction.id(),
+        correction.logDir().directoryId(),
         new Reply<>() {
           @Override
           public void succeed(Uuid directoryId) {
-            LOG.info("Assigned {} to log directory {}", one.id(), one.folder().directory().path());
-            pauseMs = FIRST_PAUSE_MS;
-            goOn();
+            LOG.info(
+                "Assigned {} to log directory {}",
+                correction.id(),
+                correction.logDir().directory().path());
+            backoffMs = INITIAL_BACKOFF_MS;
+            sendNext();
           }
 
           @Override
           public void fail(Throwable cause) {
             LOG.warn(
                 "Failed to assign {} to its log directory {}; retrying in {} ms: {}",
-                one.id(),
-                one.folder().directory().path(),
-                pauseMs,
+                correction.id(),
+                correction.logDir().directory().path(),
+                backoffMs,
                 cause.getMessage());
-            waiting.addLast(one);
-            timers.schedule(pauseMs, AssignmentCorrections.this::goOn);
-            pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
+            waiting.addLast(correction);
+            timers.schedule(backoffMs, AssignmentCorrections.this::sendNext);
+            backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
           }
         });
   }
@@ -92,8 +102,8 @@ final class AssignmentCorrections {
     stopped = true;
   }
 
-  private void goOn() {
+  private void sendNext() {
     busy = false;
-    tell();
+    maybeSend();
   }
 }

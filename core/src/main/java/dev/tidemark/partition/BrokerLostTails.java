@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** The lost tails of all data shards. Owned by shard 0. */
 public final class BrokerLostTails implements LostTailAccess {
   /** The limit on entries per response. */
-  private static final int MAX_TOLD = 10_000;
+  private static final int MAX_ENTRIES = 10_000;
 
-  private static final int MAX_UNREAD_TOLD = 100;
+  private static final int MAX_READ_ERRORS = 100;
 
   private final ShardCalls<HostedLostTails> shards;
 
@@ -23,11 +23,11 @@ public final class BrokerLostTails implements LostTailAccess {
   }
 
   @Override
-  public void list(@Nullable String topic, Answer answer) {
+  public void list(@Nullable String topic, Callback callback) {
     shards.<HostedLostTails.Found>gather(
         (tails, done) -> tails.find(topic, done),
-        found -> answer.onDone(lines(found), null),
-        failure -> answer.onDone(null, failure.toString()));
+        found -> callback.onDone(lines(found), null),
+        failure -> callback.onDone(null, failure.toString()));
   }
 
   private static byte[] lines(List<HostedLostTails.Found> found) {
@@ -38,34 +38,35 @@ public final class BrokerLostTails implements LostTailAccess {
             .thenComparingInt(LostTailEntry::partition)
             .thenComparingLong(LostTailEntry::atMs));
     StringBuilder text = new StringBuilder().append(all.size()).append('\n');
-    for (LostTailEntry entry : all.subList(0, Math.min(all.size(), MAX_TOLD))) {
+    for (LostTailEntry entry : all.subList(0, Math.min(all.size(), MAX_ENTRIES))) {
       text.append(entry.toLine()).append('\n');
     }
     List<String> unread =
         found.stream().flatMap(one -> one.unread().stream()).distinct().sorted().toList();
-    for (String one : unread.subList(0, Math.min(unread.size(), MAX_UNREAD_TOLD))) {
+    for (String one : unread.subList(0, Math.min(unread.size(), MAX_READ_ERRORS))) {
       text.append(UNREAD).append(one.replace('\n', ' ')).append('\n');
     }
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
-  public void read(Place place, long position, Answer answer) {
-    onOwner(place, (tails, relay) -> tails.read(place, position, relay), answer);
+  public void read(TailId tailId, long position, Callback callback) {
+    onOwner(tailId, (tails, relay) -> tails.read(tailId, position, relay), callback);
   }
 
   @Override
-  public void drop(Place place, Answer answer) {
-    onOwner(place, (tails, relay) -> tails.drop(place, relay), answer);
+  public void drop(TailId tailId, Callback callback) {
+    onOwner(tailId, (tails, relay) -> tails.drop(tailId, relay), callback);
   }
 
-  private void onOwner(Place place, BiConsumer<HostedLostTails, Answer> call, Answer answer) {
+  private void onOwner(
+      TailId tailId, BiConsumer<HostedLostTails, Callback> call, Callback callback) {
     shards.<Runnable>call(
-        shards.placement().ownerOf(place.topic(), place.partition()),
+        shards.placement().ownerOf(tailId.topic(), tailId.partition()),
         (tails, done) ->
             call.accept(
-                tails, (content, refusal) -> done.accept(() -> answer.onDone(content, refusal))),
+                tails, (content, error) -> done.accept(() -> callback.onDone(content, error))),
         Runnable::run,
-        failure -> answer.onDone(null, failure.toString()));
+        failure -> callback.onDone(null, failure.toString()));
   }
 }

@@ -15,8 +15,10 @@ public final class BrokerOfflinePartitions implements OfflinePartitions {
   }
 
   @Override
-  public @Nullable String whyOffline(String topic, int partition) {
-    return byShard.get(shards.placement().ownerOf(topic, partition)).whyOffline(topic, partition);
+  public @Nullable String offlineReason(String topic, int partition) {
+    return byShard
+        .get(shards.placement().ownerOf(topic, partition))
+        .offlineReason(topic, partition);
   }
 
   @Override

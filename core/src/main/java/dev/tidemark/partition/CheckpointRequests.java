@@ -24,7 +24,10 @@ public final class CheckpointRequests {
     return waiting.size();
   }
 
-  /** Completes the oldest {@code count} callbacks, which were waiting when the checkpoint was collected. */
+  /**
+   * Completes the oldest {@code count} callbacks, which were waiting when the checkpoint was
+   * collected.
+   */
   public void complete(int count) {
     List<Runnable> covered = List.copyOf(waiting.subList(0, count));
     waiting.subList(0, count).clear();

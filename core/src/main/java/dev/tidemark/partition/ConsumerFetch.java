@@ -28,8 +28,9 @@ public record ConsumerFetch(
     this(reader, partitions, minBytes, maxBytes, maxWaitMs, true, false);
   }
 
-  ConsumerFetch part(List<PartitionFetch> some, int itsMinBytes, int itsMaxWaitMs) {
-    return new ConsumerFetch(reader, some, itsMinBytes, maxBytes, itsMaxWaitMs, mayExceed, true);
+  ConsumerFetch part(List<PartitionFetch> subset, int partMinBytes, int partMaxWaitMs) {
+    return new ConsumerFetch(
+        reader, subset, partMinBytes, maxBytes, partMaxWaitMs, mayExceed, true);
   }
 
   /** The partitions from {@code index} on, to be read immediately within the remaining bytes. */

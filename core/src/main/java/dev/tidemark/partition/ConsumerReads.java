@@ -17,7 +17,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Serves consumer fetches from one shard's replicas, immediately or after a {@link DelayedFetch}. */
+/**
+ * Serves consumer fetches from one shard's replicas, immediately or after a {@link DelayedFetch}.
+ */
 final class ConsumerReads {
   private final Shard shard;
   private final Partitions partitions;
@@ -164,7 +166,7 @@ final class ConsumerReads {
   }
 
   private static boolean suffices(FetchAttempt first, ConsumerFetch fetch) {
-    return first.answerNow()
+    return first.respondNow()
         || first.bytes() >= fetch.minBytes()
         || fetch.maxWaitMs() <= 0
         || fetch.partitions().isEmpty();

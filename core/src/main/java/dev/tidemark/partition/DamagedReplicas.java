@@ -19,16 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks damaged or missing replicas until each is copied again from its leader (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
+ * Tracks damaged or missing replicas until each is copied again from its leader
+ * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
- * <p>A replica is recreated only while another broker leads and after {@link ReplicaWithdrawals} has removed it from ISR and ELR. Until then its files may be the best copy.
+ * <p>A replica is recreated only while another broker leads and after {@link ReplicaWithdrawals}
+ * has removed it from ISR and ELR. Until then its files may be the best copy.
  */
 final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
-  private static final long LOOK_MS = 500;
+  private static final long CHECK_INTERVAL_MS = 500;
 
   /** The limit on repairs started per check, since each needs syncs. */
-  private static final int AT_ONCE = 8;
+  private static final int MAX_REPAIRS_PER_CHECK = 8;
 
   private final Timers timers;
   private final HostedLogs logs;
@@ -69,7 +71,7 @@ final class DamagedReplicas {
   private void schedule() {
     if (!isScheduled) {
       timers.schedule(
-          LOOK_MS,
+          CHECK_INTERVAL_MS,
           () -> {
             isScheduled = false;
             repair();
@@ -84,12 +86,14 @@ final class DamagedReplicas {
     damaged.remove(id);
   }
 
-  /** Starts the repairs that the metadata allows, and checks again while damaged replicas remain. */
+  /**
+   * Starts the repairs that the metadata allows, and checks again while damaged replicas remain.
+   */
   void repair() {
     if (!logs.isOpen() || damaged.isEmpty()) {
       return;
     }
-    for (LogId id : damaged.stream().limit(AT_ONCE).toList()) {
+    for (LogId id : damaged.stream().limit(MAX_REPAIRS_PER_CHECK).toList()) {
       damaged.remove(id);
       damaged.add(id); // the others come first next time
       repair(id);
@@ -98,16 +102,16 @@ final class DamagedReplicas {
   }
 
   private void repair(LogId id) {
-    List<LogDirectory> folders =
-        logs.folders().stream().filter(one -> one.holds(id) || one.isKnownAs(id)).toList();
-    if (mayBeginAnew(id)
-        && logs.onlineFolders().containsAll(folders)
-        && settingAside.add(id.folderName())) {
-      setAside(id, folders);
+    List<LogDirectory> logDirs =
+        logs.logDirs().stream().filter(one -> one.holds(id) || one.isCheckpointed(id)).toList();
+    if (canRecreate(id)
+        && logs.onlineLogDirs().containsAll(logDirs)
+        && settingAside.add(id.dirName())) {
+      setAside(id, logDirs);
     }
   }
 
-  private boolean mayBeginAnew(LogId id) {
+  private boolean canRecreate(LogId id) {
     PartitionRegistration state = logs.roles().state(id);
     return logs.isOpen()
         && damaged.contains(id)
@@ -118,68 +122,69 @@ final class DamagedReplicas {
 
   /** True while the directory of this name is being renamed. */
   boolean occupies(LogId id) {
-    return !settingAside.isEmpty() && settingAside.contains(id.folderName());
+    return !settingAside.isEmpty() && settingAside.contains(id.dirName());
   }
 
-  private void setAside(LogId id, List<LogDirectory> left) {
-    if (left.isEmpty() || !mayBeginAnew(id)) {
+  private void setAside(LogId id, List<LogDirectory> remaining) {
+    if (remaining.isEmpty() || !canRecreate(id)) {
       finish(id, null);
       return;
     }
-    LogDirectory folder = left.get(0);
+    LogDirectory logDir = remaining.get(0);
     Consumer<@Nullable Throwable> next =
         failure -> {
           if (failure == null) {
-            setAside(id, left.subList(1, left.size()));
+            setAside(id, remaining.subList(1, remaining.size()));
           } else {
             finish(id, failure);
           }
         };
-    logs.failedIn(folder)
+    logs.failedIn(logDir)
         .work()
         .run(
             LogDirWork.NAMES,
             () -> {
-              folder.setAsideDamaged(id);
+              logDir.setAsideDamaged(id);
               return id;
             },
             (done, failure) -> {
               if (failure == null) {
-                forget(id, folder, next);
+                forget(id, logDir, next);
               } else {
                 finish(id, failure);
               }
             });
   }
 
-  private void forget(LogId id, LogDirectory folder, Consumer<@Nullable Throwable> next) {
-    logs.checkpointIn(folder)
+  private void forget(LogId id, LogDirectory logDir, Consumer<@Nullable Throwable> next) {
+    logs.checkpointIn(logDir)
         .forget(
             id,
             failure -> {
               if (failure == null) {
-                folder.forget(id);
+                logDir.forget(id);
               }
               next.accept(failure);
             });
   }
 
   private void finish(LogId id, @Nullable Throwable failure) {
-    settingAside.remove(id.folderName());
+    settingAside.remove(id.dirName());
     if (failure != null) {
-      logs.suspectFolders();
-      LOG.debug("Failed to set aside the damaged files of {}; will retry: {}", id, failure.getMessage());
-    } else if (mayBeginAnew(id)) {
-      beginAnew(id, requireNonNull(logs.roles().state(id)));
+      logs.suspectLogDirs();
+      LOG.debug(
+          "Failed to set aside the damaged files of {}; will retry: {}", id, failure.getMessage());
+    } else if (canRecreate(id)) {
+      recreate(id, requireNonNull(logs.roles().state(id)));
     }
     logs.onNamesFreed();
   }
 
-  private void beginAnew(LogId id, PartitionRegistration state) {
+  private void recreate(LogId id, PartitionRegistration state) {
     Probe.DAMAGED_REPLICA_BEGINS_ANEW.reached();
     LOG.warn("{} is being copied again from its leader, broker {}", id, state.leader);
     damaged.remove(id);
     partitions.removeOffline(id);
-    logs.makeAnew(id, detached.remove(id) ? DirectoryId.UNASSIGNED : logs.roles().directory(state));
+    logs.recreate(id, detached.remove(id) ? DirectoryId.UNASSIGNED : logs.roles().directory(state));
   }
 }

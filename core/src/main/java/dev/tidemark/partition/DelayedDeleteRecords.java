@@ -9,22 +9,29 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPa
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A DeleteRecords request that waits until no live replica has the deleted records (KIP-107), so that no later leader serves them again. A partition that has not confirmed the deletion by the timeout gets REQUEST_TIMED_OUT, but the deletion still proceeds. Owned by the shard. */
+/**
+ * A DeleteRecords request that waits until no live replica has the deleted records (KIP-107), so
+ * that no later leader serves them again. A partition that has not confirmed the deletion by the
+ * timeout gets REQUEST_TIMED_OUT, but the deletion still proceeds. Owned by the shard.
+ */
 final class DelayedDeleteRecords {
   private static final long NO_LOW_WATERMARK = -1;
 
   private final List<Part> waiting = new ArrayList<>();
   private final Timers timers;
-  private final Runnable answer;
+  private final Runnable onComplete;
   private Timers.@Nullable Timer timer;
 
   /** {@code onComplete} is called once, possibly within {@link #await}. */
-  DelayedDeleteRecords(Timers timers, Runnable answer) {
+  DelayedDeleteRecords(Timers timers, Runnable onComplete) {
     this.timers = timers;
-    this.answer = answer;
+    this.onComplete = onComplete;
   }
 
-  /** Waits until the low watermark reaches {@code offset}, and records the outcome in {@code result}. */
+  /**
+   * Waits until the low watermark reaches {@code offset}, and records the outcome in {@code
+   * result}.
+   */
   void add(PartitionLeader partition, long offset, DeleteRecordsPartitionResult result) {
     result.setLowWatermark(partition.lowWatermark());
     if (result.lowWatermark() < offset) {
@@ -38,9 +45,9 @@ final class DelayedDeleteRecords {
   /** Starts the wait, after the last {@link #add}. */
   void await(int timeoutMs) {
     if (waiting.isEmpty()) {
-      answer.run();
+      onComplete.run();
     } else {
-      timer = timers.schedule(Math.max(0, timeoutMs), this::end);
+      timer = timers.schedule(Math.max(0, timeoutMs), this::complete);
     }
   }
 
@@ -53,15 +60,15 @@ final class DelayedDeleteRecords {
     }
   }
 
-  private void end() {
+  private void complete() {
     cancel();
-    answer.run();
+    onComplete.run();
   }
 
   private void onDone(Part part) {
     part.partition.removeObserver(part);
     if (waiting.remove(part) && waiting.isEmpty()) {
-      end();
+      complete();
     }
   }
 
@@ -78,13 +85,13 @@ final class DelayedDeleteRecords {
     }
 
     @Override
-    public void onLogEnd(PartitionLeader told) {}
+    public void onLogEnd(PartitionLeader leader) {}
 
     @Override
-    public void onHighWatermark(PartitionLeader told) {}
+    public void onHighWatermark(PartitionLeader leader) {}
 
     @Override
-    public void onLowWatermark(PartitionLeader told) {
+    public void onLowWatermark(PartitionLeader leader) {
       long lowWatermark = partition.lowWatermark();
       if (lowWatermark >= offset) {
         result.setErrorCode(Errors.NONE.code()).setLowWatermark(lowWatermark);
@@ -93,7 +100,7 @@ final class DelayedDeleteRecords {
     }
 
     @Override
-    public void onLeadershipChanged(PartitionLeader told) {
+    public void onLeadershipChanged(PartitionLeader leader) {
       if (partition.isStopped()) {
         result.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code()).setLowWatermark(NO_LOW_WATERMARK);
         onDone(this);

@@ -9,11 +9,14 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer fetch that waits for data (long poll). It counts the bytes that become readable on its partitions, and completes when there are enough or when it times out. */
+/**
+ * A consumer fetch that waits for data (long poll). It counts the bytes that become readable on its
+ * partitions, and completes when there are enough or when it times out.
+ */
 final class DelayedFetch {
   private final List<Part> parts = new ArrayList<>();
   private final boolean readCommitted;
-  private final Runnable answer;
+  private final Runnable onComplete;
   private long missingBytes;
   private Timers.@Nullable Timer timer;
   private boolean done;
@@ -22,13 +25,13 @@ final class DelayedFetch {
    * @param read what was found so far; the bytes beyond it count
    * @param readCommitted true if records of open transactions do not count
    * @param missingBytes what has to be added before the fetch is answered, at least 1
-   * @param answer called once
+   * @param onComplete called once
    */
   DelayedFetch(
-      List<FetchAttempt.Part> read, boolean readCommitted, long missingBytes, Runnable answer) {
+      List<FetchAttempt.Part> read, boolean readCommitted, long missingBytes, Runnable onComplete) {
     this.readCommitted = readCommitted;
     this.missingBytes = missingBytes;
-    this.answer = answer;
+    this.onComplete = onComplete;
     for (FetchAttempt.Part part : read) {
       if (part.partition() != null) {
         PartitionData data = part.data();
@@ -40,7 +43,7 @@ final class DelayedFetch {
   }
 
   void start(Timers timers, long maxWaitMs) {
-    parts.forEach(Part::begin);
+    parts.forEach(Part::register);
     timer = timers.schedule(maxWaitMs, this::finish);
   }
 
@@ -54,7 +57,7 @@ final class DelayedFetch {
   private void finish() {
     if (!done) {
       cancel();
-      answer.run();
+      onComplete.run();
     }
   }
 
@@ -64,7 +67,7 @@ final class DelayedFetch {
     if (timer != null) {
       timer.cancel();
     }
-    parts.forEach(Part::end);
+    parts.forEach(Part::unregister);
   }
 
   /** One partition, and the offset up to which its readable bytes have been counted. */
@@ -77,11 +80,11 @@ final class DelayedFetch {
       this.partition = partition;
     }
 
-    void begin() {
+    void register() {
       partition.addListener(this);
     }
 
-    void end() {
+    void unregister() {
       partition.removeListener(this);
     }
 
@@ -90,7 +93,7 @@ final class DelayedFetch {
     }
 
     @Override
-    public boolean onHighWatermark(PartitionReplica told) {
+    public boolean onHighWatermark(PartitionReplica replica) {
       if (done) {
         return false;
       }

@@ -1,7 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.protocol.ReceivedRequest;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
@@ -12,19 +12,22 @@ final class Divergence {
   private Divergence() {}
 
   /**
- * Sets the diverging epoch if the fetcher's last epoch ended below its fetch offset. Returns true if it did; such a response carries no records.
- *
- * @throws OffsetOutOfRange if that epoch is unknown here, or the offset is below the log start offset
- */
-  static boolean fill(PartitionFetch wanted, PartitionLog log, PartitionData data)
-      throws OffsetOutOfRange {
-    EpochEnd end = log.endOffsetForEpoch(wanted.lastFetchedEpoch());
-    if (end.isUndefined() || wanted.fetchOffset() < log.logStartOffset()) {
-      throw new OffsetOutOfRange(
-          log.id(), wanted.fetchOffset(), log.logStartOffset(), log.logEndOffset());
+   * Sets the diverging epoch if the fetcher's last epoch ended below its fetch offset. Returns true
+   * if it did; such a response carries no records.
+   *
+   * @throws LogOffsetOutOfRangeException if that epoch is unknown here, or the offset is below the
+   *     log start offset
+   */
+  static boolean fill(PartitionFetch request, PartitionLog log, PartitionData data)
+      throws LogOffsetOutOfRangeException {
+    EpochEnd end = log.endOffsetForEpoch(request.lastFetchedEpoch());
+    if (end.isUndefined() || request.fetchOffset() < log.logStartOffset()) {
+      throw new LogOffsetOutOfRangeException(
+          log.id(), request.fetchOffset(), log.logStartOffset(), log.logEndOffset());
     }
     boolean diverges =
-        end.epoch() < wanted.lastFetchedEpoch() || end.endOffsetExclusive() < wanted.fetchOffset();
+        end.epoch() < request.lastFetchedEpoch()
+            || end.endOffsetExclusive() < request.fetchOffset();
     if (diverges) {
       data.setDivergingEpoch(
               new EpochEndOffset().setEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive()))

@@ -4,10 +4,10 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Shortage;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
@@ -27,23 +27,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks and reopens the failed partitions of one log directory: those whose log failed or could not be opened, or all of them if the directory itself has failed.
+ * Tracks and reopens the failed partitions of one log directory: those whose log failed or could
+ * not be opened, or all of them if the directory itself has failed.
  *
- * <p>The directory is probed with a backoff. While it is full, a partition that was open continues to serve reads. Once a probe succeeds, the partitions are reopened one at a time in the background, as after an unclean shutdown. Those that this broker leads start a new leader epoch. Owned by the data shard; costs nothing while nothing has failed.
+ * <p>The directory is probed with a backoff. While it is full, a partition that was open continues
+ * to serve reads. Once a probe succeeds, the partitions are reopened one at a time in the
+ * background, as after an unclean shutdown. Those that this broker leads start a new leader epoch.
+ * Owned by the data shard; costs nothing while nothing has failed.
  */
 public final class FailedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FailedPartitions.class);
-  private static final long FIRST_PAUSE_MS = 500;
-  private static final long MAX_PAUSE_MS = 30_000;
+  private static final long INITIAL_BACKOFF_MS = 500;
+  private static final long MAX_BACKOFF_MS = 30_000;
   private static final int MAX_DOUBLINGS = 6;
   private static final String QUEUE = "repair";
 
-  /** The number of consecutive failed probes of the metadata log's directory that stop the broker. */
-  private static final int PROBES_BEFORE_THE_END = 3;
+  /**
+   * The number of consecutive failed probes of the metadata log's directory that stop the broker.
+   */
+  private static final int MAX_METADATA_DIR_FAILURES = 3;
 
   private final Shard shard;
   private final LogDirWork work;
-  private final LogDirectory folder;
+  private final LogDirectory logDir;
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
   private final Port port;
@@ -55,7 +61,7 @@ public final class FailedPartitions {
   private @Nullable Runnable whenOpened;
   private int failures;
   private boolean suspected;
-  private boolean folderFailed;
+  private boolean logDirFailed;
   private volatile boolean isOffline;
   private boolean busy;
   private boolean stopped;
@@ -69,7 +75,7 @@ public final class FailedPartitions {
   /** The broker operations that recovery needs. */
   interface Port {
     /** Returns a task that opens the log in the background; null if its topic is gone. */
-    @Nullable Opener opener(LogId id, LogOpening opening);
+    @Nullable Opener opener(LogId id, LogOpenOptions opening);
 
     /** Serves an opened log in the role that the metadata assigns. */
     void serve(PartitionLog log);
@@ -90,13 +96,13 @@ public final class FailedPartitions {
     void wentOffline(LogId id);
 
     /** Whether the directory holds the metadata log, without which the broker cannot run. */
-    boolean isIndispensable(LogDirectory folder);
+    boolean holdsMetadataLog(LogDirectory logDir);
 
     /** Makes the other shards take their partitions in this directory offline too. */
-    void folderFailed(LogDirectory folder, String why);
+    void onLogDirFailed(LogDirectory logDir, String reason);
 
     /** Stops the broker, with a one-line reason. */
-    void cannotGoOn(String why);
+    void onFatalError(String reason);
   }
 
   /** Opens one log; blocks. */
@@ -105,20 +111,23 @@ public final class FailedPartitions {
     PartitionLog open() throws IOException;
   }
 
-  /** A failed partition. {@code served} is true if it was open in this incarnation, and so needs a new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}. */
+  /**
+   * A failed partition. {@code served} is true if it was open in this incarnation, and so needs a
+   * new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}.
+   */
   private record Failed(LogId id, boolean served, long expectedEndOffset) {}
 
   FailedPartitions(
       Shard shard,
       Shard first,
-      LogDirectory folder,
+      LogDirectory logDir,
       Partitions partitions,
       ReplicaWithdrawals withdrawals,
       Port port) {
     this.withdrawals = withdrawals;
     this.shard = shard;
-    this.work = new LogDirWork(shard, first, folder.directory(), this::onHang);
-    this.folder = folder;
+    this.work = new LogDirWork(shard, first, logDir.directory(), this::onHang);
+    this.logDir = logDir;
     this.partitions = partitions;
     this.port = port;
   }
@@ -129,25 +138,25 @@ public final class FailedPartitions {
   }
 
   /** Handles a log that has started to reject appends. It still serves reads. */
-  void logFailed(PartitionLog log) {
+  void onLogFailed(PartitionLog log) {
     if (stopped) {
       return;
     }
     if (!isKnown(log.id())) {
-      tell(log);
-      Failed one = withdraw(log.id());
-      add(one);
-      if (one.expectedEndOffset() > 0) {
+      logFailure(log);
+      Failed entry = withdraw(log.id());
+      add(entry);
+      if (entry.expectedEndOffset() > 0) {
         // Written now in case the process is killed. If this fails, it is repeated before
         // reopening.
-        work.run(QUEUE, () -> markExpectedEnd(one), (done, failure) -> {});
+        work.run(QUEUE, () -> markExpectedEnd(entry), (done, failure) -> {});
       }
     }
   }
 
-  private void tell(PartitionLog log) {
+  private void logFailure(PartitionLog log) {
     LogId id = log.id();
-    if (Shortage.FILE_DESCRIPTORS.explains(log.failure()) || log.hasFailedUnexpectedly()) {
+    if (Shortage.FILE_DESCRIPTORS.matches(log.failure()) || log.hasFailedUnexpectedly()) {
       LOG.error("{} rejects writes until it is reopened: {}", id, log.failure());
     } else if (log.isDamaged()) {
       LOG.error(
@@ -159,28 +168,31 @@ public final class FailedPartitions {
           "{} rejects writes: {}. Reads continue. Free some space on the volume of {}, for example by lowering retention.ms or retention.bytes, or repair it. The partition then reopens without a restart",
           id,
           log.failure(),
-          folder.directory().path());
+          logDir.directory().path());
     }
   }
 
-  /** Withdraws the replica from ISR and ELR, since the others may still be able to write and must not rely on it. */
+  /**
+   * Withdraws the replica from ISR and ELR, since the others may still be able to write and must
+   * not rely on it.
+   */
   private Failed withdraw(LogId id) {
     PartitionReplica role = partitions.role(id.topicId(), id.partition());
     if (role == null) {
       return new Failed(id, true, 0);
     }
     withdrawals.onFailed(id, role.leaderEpoch());
-    return new Failed(id, true, role.heldEndOffset());
+    return new Failed(id, true, role.storedEndOffset());
   }
 
-  private Failed markExpectedEnd(Failed one) throws IOException {
-    Directory partition = folder.directory().directory(one.id().folderName());
-    ExpectedEndMarker.raise(partition, one.expectedEndOffset());
-    return one;
+  private Failed markExpectedEnd(Failed entry) throws IOException {
+    Directory partition = logDir.directory().directory(entry.id().dirName());
+    ExpectedEndMarker.raise(partition, entry.expectedEndOffset());
+    return entry;
   }
 
   /** Handles a log that could not be opened. Its partition is offline. */
-  void openingFailed(LogId id) {
+  void onOpenFailed(LogId id) {
     if (!stopped && !isKnown(id)) {
       add(new Failed(id, false, 0));
     }
@@ -194,15 +206,15 @@ public final class FailedPartitions {
   }
 
   private boolean isKnown(LogId id) {
-    Failed known = failed.get(id.folderName());
+    Failed known = failed.get(id.dirName());
     return known != null && known.id().equals(id);
   }
 
-  private void add(Failed one) {
-    if (failed.isEmpty() && shard.clock().monotonicMs() - lastEmptyMs > 2 * MAX_PAUSE_MS) {
+  private void add(Failed entry) {
+    if (failed.isEmpty() && shard.clock().monotonicMs() - lastEmptyMs > 2 * MAX_BACKOFF_MS) {
       attempts = 0; // a disk that keeps failing keeps its longer backoff
     }
-    failed.put(one.id().folderName(), one);
+    failed.put(entry.id().dirName(), entry);
     schedule();
   }
 
@@ -213,8 +225,8 @@ public final class FailedPartitions {
   }
 
   /** True from the directory's failure until it responds to a probe again. */
-  boolean isFolderFailed() {
-    return folderFailed;
+  boolean isLogDirFailed() {
+    return logDirFailed;
   }
 
   /** True while this shard serves nothing from the directory; callable from any thread. */
@@ -223,26 +235,26 @@ public final class FailedPartitions {
   }
 
   private void schedule() {
-    boolean needed = !failed.isEmpty() || suspected || folderFailed;
+    boolean needed = !failed.isEmpty() || suspected || logDirFailed;
     if (timer == null && !busy && needed && !stopped) {
-      long pauseMs = Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS << attempts);
+      long backoffMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS << attempts);
       attempts = Math.min(attempts + 1, MAX_DOUBLINGS);
-      timer = shard.timers().schedule(pauseMs, this::attempt);
+      timer = shard.timers().schedule(backoffMs, this::attempt);
     }
   }
 
   private void attempt() {
     timer = null;
     busy = true;
-    int before = hangs;
+    int hangsBefore = hangs;
     work.run(
         LogDirWork.PROBES,
         () -> {
-          LogDirProbe.run(folder.directory(), folder.directoryId());
-          return folder;
+          LogDirProbe.run(logDir.directory(), logDir.directoryId());
+          return logDir;
         },
-        (answers, failure) -> {
-          if (hangs == before) {
+        (probed, failure) -> {
+          if (hangs == hangsBefore) {
             onProbed(failure);
           }
         });
@@ -250,14 +262,18 @@ public final class FailedPartitions {
 
   /** A sync or a probe has timed out. */
   private void onHang() {
-    failAtOnce(
-        "its I/O hangs (a sync or a probe has taken more than %d s)".formatted(LogDirWork.MAX_MS / 1000),
+    failImmediately(
+        "its I/O hangs (a sync or a probe has taken more than %d s)"
+            .formatted(LogDirWork.IO_TIMEOUT_MS / 1000),
         true);
   }
 
-  /** Fails the directory without probing. {@code isFirst} is false if another shard found the failure. */
-  void failAtOnce(String why, boolean isFirst) {
-    if (stopped || folderFailed) {
+  /**
+   * Fails the directory without probing. {@code isFirst} is false if another shard found the
+   * failure.
+   */
+  void failImmediately(String reason, boolean isFirst) {
+    if (stopped || logDirFailed) {
       return;
     }
     hangs++;
@@ -266,65 +282,65 @@ public final class FailedPartitions {
       timer = null;
     }
     busy = true;
-    failures = PROBES_BEFORE_THE_END;
-    onFolderFailed(why, isFirst);
+    failures = MAX_METADATA_DIR_FAILURES;
+    handleLogDirFailure(reason, isFirst);
   }
 
   private void onProbed(@Nullable Throwable failure) {
     if (stopped) {
       return;
     }
-    if (failure != null && !(failure instanceof LogDirProbe.FolderFull)) {
+    if (failure != null && !(failure instanceof LogDirProbe.LogDirFullException)) {
       failures++;
-      onFolderFailed(String.valueOf(failure.getMessage()), true);
+      handleLogDirFailure(String.valueOf(failure.getMessage()), true);
       return;
     }
     failures = 0;
     suspected = false;
-    if (folderFailed) {
-      folderFailed = false;
+    if (logDirFailed) {
+      logDirFailed = false;
       isOffline = false;
       LOG.warn(
-          "Log directory {} has recovered; reopening its partitions", folder.directory().path());
+          "Log directory {} has recovered; reopening its partitions", logDir.directory().path());
     }
     if (failure == null) {
       openNext(new ArrayDeque<>(failed.values()));
     } else {
-      LOG.debug("{} is still full: {}", folder.directory().path(), failure.getMessage());
+      LOG.debug("{} is still full: {}", logDir.directory().path(), failure.getMessage());
       finishAttempt();
     }
   }
 
-  private void onFolderFailed(String why, boolean isFirst) {
-    String path = folder.directory().path();
-    if (port.isIndispensable(folder)) {
-      if (failures >= PROBES_BEFORE_THE_END) {
+  private void handleLogDirFailure(String reason, boolean isFirst) {
+    String path = logDir.directory().path();
+    if (port.holdsMetadataLog(logDir)) {
+      if (failures >= MAX_METADATA_DIR_FAILURES) {
         stopped = true;
-        abandoned = takeAllOffline(why);
+        abandoned = takeAllOffline(reason);
         if (isFirst) {
-          port.folderFailed(folder, why);
-          port.cannotGoOn(
+          port.onLogDirFailed(logDir, reason);
+          port.onFatalError(
               "log directory %s failed, and it holds the metadata log: %s. Repair the disk and restart the broker"
-                  .formatted(path, why));
+                  .formatted(path, reason));
         }
         return;
       }
       finishAttempt();
       return;
     }
-    if (folderFailed) {
+    if (logDirFailed) {
       finishAttempt();
       return;
     }
-    folderFailed = true;
-    List<PartitionLog> open = takeAllOffline(why);
+    logDirFailed = true;
+    List<PartitionLog> open = takeAllOffline(reason);
     if (isFirst) {
-      port.folderFailed(folder, why);
+      port.onLogDirFailed(logDir, reason);
     }
     LOG.error(
         "Log directory {} failed: {}. Its {} partitions are offline; other log directories are unaffected. Repair or mount the disk, and the partitions reopen without a restart",
         path,
-        why,
+        reason,
         failed.size());
     // While the directory hangs, these tasks do not complete, so nothing more is attempted.
     work.run(
@@ -333,27 +349,27 @@ public final class FailedPartitions {
         (logs, none) -> work.run(QUEUE, () -> closeAll(open), (done, failure) -> finishAttempt()));
   }
 
-  private List<PartitionLog> takeAllOffline(String why) {
+  private List<PartitionLog> takeAllOffline(String reason) {
     partitions.forEachReplica(
         replica -> {
           LogId id = replica.log().id();
-          if (folder.holds(id) && !isKnown(id)) {
-            failed.put(id.folderName(), withdraw(id));
+          if (logDir.holds(id) && !isKnown(id)) {
+            failed.put(id.dirName(), withdraw(id));
           }
         });
     List<PartitionLog> open = new ArrayList<>();
-    for (Failed one : failed.values()) {
-      open.addAll(takeOffline(one.id()));
-      withdrawOffline(one);
+    for (Failed entry : failed.values()) {
+      open.addAll(takeOffline(entry.id()));
+      withdrawOffline(entry);
       partitions.addOffline(
-          one.id(), "log directory %s failed: %s".formatted(folder.directory().path(), why));
+          entry.id(), "log directory %s failed: %s".formatted(logDir.directory().path(), reason));
     }
     isOffline = true;
     return open;
   }
 
   private List<PartitionLog> closeAll(List<PartitionLog> logs) {
-    logs.forEach(LogCloser::closeUnneeded);
+    logs.forEach(LogCloser::closeQuietly);
     return logs;
   }
 
@@ -365,28 +381,28 @@ public final class FailedPartitions {
     schedule();
   }
 
-  private void openNext(ArrayDeque<Failed> left) {
-    Failed next = left.poll();
+  private void openNext(ArrayDeque<Failed> remaining) {
+    Failed next = remaining.poll();
     while (next != null && !failed.containsValue(next)) {
-      next = left.poll();
+      next = remaining.poll();
     }
     if (next == null || stopped) {
       finishAttempt();
       return;
     }
-    Failed one = next;
-    opening = one.id();
-    List<PartitionLog> old = takeOffline(one.id());
-    int before = hangs;
+    Failed entry = next;
+    opening = entry.id();
+    List<PartitionLog> old = takeOffline(entry.id());
+    int hangsBefore = hangs;
     // Running syncs must complete before the files are reopened.
     work.run(
         PartitionReplica.SYNCS,
         () -> old,
         (log, none) -> {
-          if (hangs == before) {
-            open(one, old, left);
+          if (hangs == hangsBefore) {
+            open(entry, old, remaining);
           } else {
-            work.run(QUEUE, () -> closeAll(old), (done, failure) -> opened());
+            work.run(QUEUE, () -> closeAll(old), (done, failure) -> onOpenFinished());
           }
         });
   }
@@ -400,7 +416,7 @@ public final class FailedPartitions {
       old.add(log);
       replica.stop();
       if (log.hasDirectory()) {
-        folder.remember(LogDirCheckpoint.Entry.of(replica, null));
+        logDir.remember(LogDirCheckpoint.Entry.of(replica, null));
       }
       partitions.takeOffline(id, log.failure() + "; it is being reopened");
       port.wentOffline(id);
@@ -408,18 +424,18 @@ public final class FailedPartitions {
     return old;
   }
 
-  private void open(Failed one, List<PartitionLog> old, ArrayDeque<Failed> left) {
-    Opener opener = port.opener(one.id(), folder.reopening(one.id()));
-    int before = hangs;
+  private void open(Failed entry, List<PartitionLog> old, ArrayDeque<Failed> remaining) {
+    Opener opener = port.opener(entry.id(), logDir.reopenOptions(entry.id()));
+    int hangsBefore = hangs;
     Runnable next =
         () -> {
-          opened();
-          if (hangs == before) {
-            openNext(left);
+          onOpenFinished();
+          if (hangs == hangsBefore) {
+            openNext(remaining);
           }
         };
     if (opener == null) {
-      failed.remove(one.id().folderName(), one);
+      failed.remove(entry.id().dirName(), entry);
       next.run();
       return;
     }
@@ -430,65 +446,68 @@ public final class FailedPartitions {
             log.close(false);
             log.scrubbing().requireNotCondemned();
           }
-          if (one.expectedEndOffset() > 0) {
-            folder.directory().directory(one.id().folderName()).create();
-            Failed unused = markExpectedEnd(one);
+          if (entry.expectedEndOffset() > 0) {
+            logDir.directory().directory(entry.id().dirName()).create();
+            Failed unused = markExpectedEnd(entry);
           }
           return opener.open();
         },
         (log, failure) -> {
           if (log == null) {
-            openFailed(one, String.valueOf(failure == null ? "" : failure.getMessage()));
-            if (failure instanceof CorruptLog) {
-              LOG.error("{} stays offline: {}", one.id(), failure.getMessage());
-              if (failed.remove(one.id().folderName(), one)) {
-                withdrawOffline(one);
-                port.onDamaged(one.id());
+            onReopenFailed(entry, String.valueOf(failure == null ? "" : failure.getMessage()));
+            if (failure instanceof CorruptLogException) {
+              LOG.error("{} stays offline: {}", entry.id(), failure.getMessage());
+              if (failed.remove(entry.id().dirName(), entry)) {
+                withdrawOffline(entry);
+                port.onDamaged(entry.id());
               }
             }
             next.run();
-          } else if (stopped || hangs != before || !failed.containsValue(one)) {
-            LogCloser.closeUnneeded(log);
+          } else if (stopped || hangs != hangsBefore || !failed.containsValue(entry)) {
+            LogCloser.closeQuietly(log);
             next.run();
           } else {
-            lead(one, log, next);
+            admitAndServe(entry, log, next);
           }
         });
   }
 
-  private void withdrawOffline(Failed one) {
-    if (one.served()) {
-      withdrawals.onOfflineAfterServing(one.id());
+  private void withdrawOffline(Failed entry) {
+    if (entry.served()) {
+      withdrawals.onOfflineAfterServing(entry.id());
     } else {
-      withdrawals.onOffline(one.id());
+      withdrawals.onOffline(entry.id());
     }
   }
 
-  private void openFailed(Failed one, String why) {
-    LOG.debug("Failed to reopen {}: {}", one.id(), why);
-    if (failed.containsValue(one)) {
-      partitions.addOffline(one.id(), why);
-      if (one.served()) {
-        withdrawals.onReopenFailed(one.id());
+  private void onReopenFailed(Failed entry, String reason) {
+    LOG.debug("Failed to reopen {}: {}", entry.id(), reason);
+    if (failed.containsValue(entry)) {
+      partitions.addOffline(entry.id(), reason);
+      if (entry.served()) {
+        withdrawals.onReopenFailed(entry.id());
       } else {
-        withdrawals.onOffline(one.id());
+        withdrawals.onOffline(entry.id());
       }
     }
   }
 
-  /** Serves a reopened log. A leader first needs a new epoch, because its log may have lost unsynced records. */
-  private void lead(Failed one, PartitionLog log, Runnable next) {
+  /**
+   * Serves a reopened log. A leader first needs a new epoch, because its log may have lost unsynced
+   * records.
+   */
+  private void admitAndServe(Failed entry, PartitionLog log, Runnable next) {
     try {
       withdrawals.admit(log);
     } catch (IOException e) {
-      openFailed(one, String.valueOf(e.getMessage()));
-      LogCloser.closeUnneeded(log);
+      onReopenFailed(entry, String.valueOf(e.getMessage()));
+      LogCloser.closeQuietly(log);
       next.run();
       return;
     }
-    int before = hangs;
-    if (!one.served() || !port.isLed(one.id())) {
-      serve(one, log, before);
+    int hangsBefore = hangs;
+    if (!entry.served() || !port.isLed(entry.id())) {
+      serve(entry, log, hangsBefore);
       next.run();
       return;
     }
@@ -496,37 +515,37 @@ public final class FailedPartitions {
         new Reply<>() {
           @Override
           public void succeed(Integer leaderEpoch) {
-            serve(one, log, before);
+            serve(entry, log, hangsBefore);
             next.run();
           }
 
           @Override
           public void fail(Throwable cause) {
-            openFailed(one, String.valueOf(cause.getMessage()));
-            LogCloser.closeUnneeded(log);
+            onReopenFailed(entry, String.valueOf(cause.getMessage()));
+            LogCloser.closeQuietly(log);
             next.run();
           }
         };
-    if (withdrawals.mayBeIntact(one.id())) {
-      port.renew(one.id(), renewed);
+    if (withdrawals.mayBeIntact(entry.id())) {
+      port.renew(entry.id(), renewed);
     } else {
-      withdrawals.renewAfterLoss(one.id(), renewed);
+      withdrawals.renewAfterLoss(entry.id(), renewed);
     }
   }
 
-  private void serve(Failed one, PartitionLog log, int before) {
+  private void serve(Failed entry, PartitionLog log, int hangsBefore) {
     if (stopped
-        || hangs != before
-        || !port.isAssigned(one.id())
-        || !failed.remove(one.id().folderName(), one)) {
-      LogCloser.closeUnneeded(log);
+        || hangs != hangsBefore
+        || !port.isAssigned(entry.id())
+        || !failed.remove(entry.id().dirName(), entry)) {
+      LogCloser.closeQuietly(log);
       return;
     }
     port.serve(log);
-    LOG.warn("{} accepts writes again, from offset {}", one.id(), log.logEndOffset());
+    LOG.warn("{} accepts writes again, from offset {}", entry.id(), log.logEndOffset());
   }
 
-  private void opened() {
+  private void onOpenFinished() {
     opening = null;
     Runnable waiting = whenOpened;
     whenOpened = null;
@@ -538,13 +557,16 @@ public final class FailedPartitions {
   /** True while a deleted partition with the same directory name is being opened. */
   boolean occupies(LogId id) {
     LogId other = opening;
-    return other != null && other.folderName().equals(id.folderName()) && !other.equals(id);
+    return other != null && other.dirName().equals(id.dirName()) && !other.equals(id);
   }
 
-  /** Forgets a deleted partition, then runs {@code andThen}. If the partition is being opened, that waits until the opening ends, because it would recreate the partition directory. */
+  /**
+   * Forgets a deleted partition, then runs {@code andThen}. If the partition is being opened, that
+   * waits until the opening ends, because it would recreate the partition directory.
+   */
   void forget(LogId id, Runnable andThen) {
     if (isKnown(id)) {
-      failed.remove(id.folderName());
+      failed.remove(id.dirName());
     }
     if (id.equals(opening)) {
       whenOpened = andThen;
@@ -560,7 +582,7 @@ public final class FailedPartitions {
       timer.cancel();
     }
     List<PartitionLog> open = new ArrayList<>(abandoned == null ? List.of() : abandoned);
-    failed.values().forEach(one -> open.addAll(takeOffline(one.id())));
+    failed.values().forEach(entry -> open.addAll(takeOffline(entry.id())));
     return open;
   }
 }

@@ -1,8 +1,8 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.LegacyErrors;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -19,33 +19,37 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over the partitions of a consumer fetch, which reads what is available now. The first batch is returned even if it exceeds the size limits, so that the consumer always makes progress. The limits apply to the rest. */
+/**
+ * One pass over the partitions of a consumer fetch, which reads what is available now. The first
+ * batch is returned even if it exceeds the size limits, so that the consumer always makes progress.
+ * The limits apply to the rest.
+ */
 final class FetchAttempt {
   /** One partition's part of the response. */
   record Part(PartitionData data, @Nullable PartitionReplica partition) {}
 
   private final Partitions partitions;
   private final FetchReader reader;
-  private final ReplicaSelector readReplicas;
+  private final ReplicaSelector selector;
   private final Function<PartitionReplica, Errors> staleness;
   private final boolean mayExceed;
   private final List<Part> parts = new ArrayList<>();
   private int bytesLeft;
   private int bytes;
-  private boolean answerNow;
-  private boolean isLeaders;
+  private boolean respondNow;
+  private boolean needsLease;
 
   FetchAttempt(
       Partitions partitions,
       ConsumerFetch fetch,
-      ReplicaSelector readReplicas,
+      ReplicaSelector selector,
       Function<PartitionReplica, Errors> staleness) {
     this.staleness = staleness;
     this.partitions = partitions;
     this.bytesLeft = fetch.maxBytes();
     this.mayExceed = fetch.mayExceed();
     this.reader = fetch.reader();
-    this.readReplicas = readReplicas;
+    this.selector = selector;
   }
 
   List<Part> parts() {
@@ -58,8 +62,8 @@ final class FetchAttempt {
   }
 
   /** Whether the response must not wait for more data, as after an error or a divergence. */
-  boolean answerNow() {
-    return answerNow;
+  boolean respondNow() {
+    return respondNow;
   }
 
   /** What further partitions may add to the response. */
@@ -68,13 +72,13 @@ final class FetchAttempt {
   }
 
   /** Reads these partitions after those of earlier calls, which may have been in other events. */
-  void readAll(List<PartitionFetch> wanted) {
+  void readAll(List<PartitionFetch> requested) {
     boolean mayLead = partitions.mayServe();
-    for (PartitionFetch one : wanted) {
+    for (PartitionFetch one : requested) {
       PartitionReplica partition = find(one, mayLead);
       PartitionData data = readOrRelease(one, partition);
       data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
-      answerNow |=
+      respondNow |=
           data.errorCode() != Errors.NONE.code()
               || FetchResponse.isDivergingEpoch(data)
               || FetchResponse.isPreferredReplica(data);
@@ -101,84 +105,86 @@ final class FetchAttempt {
     }
   }
 
-  private @Nullable PartitionReplica find(PartitionFetch wanted, boolean mayLead) {
-    PartitionReplica role = wanted.key().roleIn(partitions);
+  private @Nullable PartitionReplica find(PartitionFetch requested, boolean mayLead) {
+    PartitionReplica role = requested.key().roleIn(partitions);
     if (role instanceof PartitionLeader) {
-      isLeaders |= mayLead;
+      needsLease |= mayLead;
       return mayLead ? role : null;
     }
     return reader.readsFollowers() ? role : null;
   }
 
-  private Errors missing(PartitionFetch wanted) {
-    PartitionFetch.Key key = wanted.key();
+  private Errors missing(PartitionFetch requested) {
+    PartitionFetch.Key key = requested.key();
     String topic = reader.knowsTopicIds() ? partitions.topicName(key.topicId()) : key.topic();
     return topic == null
         ? Errors.UNKNOWN_TOPIC_ID
-        : partitions.missing(topic, key.partition(), wanted.leaderEpoch());
+        : partitions.missing(topic, key.partition(), requested.leaderEpoch());
   }
 
-  private PartitionData read(PartitionFetch wanted, @Nullable PartitionReplica partition) {
-    int index = wanted.key().partition();
+  private PartitionData read(PartitionFetch requested, @Nullable PartitionReplica partition) {
+    int index = requested.key().partition();
     if (partition == null) {
-      return FetchResponse.partitionResponse(index, missing(wanted));
+      return FetchResponse.partitionResponse(index, missing(requested));
     }
-    Errors wrongEpoch = partition.checkEpoch(wanted.leaderEpoch());
+    Errors wrongEpoch = partition.checkEpoch(requested.leaderEpoch());
     if (wrongEpoch != Errors.NONE) {
-      return refused(index, wrongEpoch);
+      return errorResponse(index, wrongEpoch);
     }
     Errors tooStale = staleness.apply(partition);
     if (tooStale != Errors.NONE) {
-      return refused(index, tooStale).setPreferredReadReplica(wayToLeader(partition));
+      return errorResponse(index, tooStale)
+          .setPreferredReadReplica(preferredReplicaIfStale(partition));
     }
     try {
-      return readLog(wanted, partition);
-    } catch (OffsetOutOfRange e) {
-      return refused(index, Errors.OFFSET_OUT_OF_RANGE);
+      return readLog(requested, partition);
+    } catch (LogOffsetOutOfRangeException e) {
+      return errorResponse(index, Errors.OFFSET_OUT_OF_RANGE);
     } catch (IOException e) {
-      partition.log().faults().tell("Read at " + wanted.fetchOffset(), e);
-      return refused(index, Errors.KAFKA_STORAGE_ERROR);
+      partition.log().failureLog().warn("Read at " + requested.fetchOffset(), e);
+      return errorResponse(index, Errors.KAFKA_STORAGE_ERROR);
     }
   }
 
-  private int wayToLeader(PartitionReplica stale) {
+  private int preferredReplicaIfStale(PartitionReplica stale) {
     return reader.mayStayAtFollower() && stale instanceof PartitionFollower follower
         ? follower.leaderId()
         : FetchResponse.INVALID_PREFERRED_REPLICA_ID;
   }
 
-  private static PartitionData refused(int index, Errors error) {
+  private static PartitionData errorResponse(int index, Errors error) {
     return FetchResponse.partitionResponse(index, error).setAbortedTransactions(null);
   }
 
-  private PartitionData readLog(PartitionFetch wanted, PartitionReplica partition)
-      throws OffsetOutOfRange, IOException {
-    int elsewhere = betterElsewhere(wanted, partition);
-    if (elsewhere != ReplicaSelector.HERE) {
-      return sentTo(elsewhere, wanted, partition);
+  private PartitionData readLog(PartitionFetch requested, PartitionReplica partition)
+      throws LogOffsetOutOfRangeException, IOException {
+    int preferred = preferredReadReplica(requested, partition);
+    if (preferred != ReplicaSelector.HERE) {
+      return redirectTo(preferred, requested, partition);
     }
     if (partition instanceof PartitionFollower) {
-      Errors refused = partition.checkConsumerOffset(wanted.fetchOffset());
-      if (refused != Errors.NONE) {
-        return refused(wanted.key().partition(), refused);
+      Errors offsetError = partition.checkConsumerOffset(requested.fetchOffset());
+      if (offsetError != Errors.NONE) {
+        return errorResponse(requested.key().partition(), offsetError);
       }
     }
     long lastStableOffset = partition.lastStableOffset();
     PartitionData data =
         new PartitionData()
-            .setPartitionIndex(wanted.key().partition())
+            .setPartitionIndex(requested.key().partition())
             .setHighWatermark(partition.highWatermark())
             .setLastStableOffset(lastStableOffset);
-    if (wanted.lastFetchedEpoch() >= 0 && Divergence.fill(wanted, partition.log(), data)) {
+    if (requested.lastFetchedEpoch() >= 0 && Divergence.fill(requested, partition.log(), data)) {
       return data.setAbortedTransactions(null);
     }
     long end = reader.readCommitted() ? lastStableOffset : partition.highWatermark();
-    int limit = Math.min(wanted.maxBytes(), bytesLeft);
-    LogRead read = partition.log().read(wanted.fetchOffset(), limit, mayExceed && bytes == 0, end);
+    int limit = Math.min(requested.maxBytes(), bytesLeft);
+    LogRead read =
+        partition.log().read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
     data.setLogStartOffset(read.logStartOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, partition) : null);
     // A fetch that the size limits cut short of the committed records does not wait for more.
-    answerNow |= read.nextOffset() < end && (read.slice() != null || bytes > 0);
+    respondNow |= read.nextOffset() < end && (read.slice() != null || bytes > 0);
     if (read.slice() == null) {
       data.setRecords(ReceivedRequest.NO_RECORDS);
     } else {
@@ -189,19 +195,19 @@ final class FetchAttempt {
     return data;
   }
 
-  private int betterElsewhere(PartitionFetch wanted, PartitionReplica partition) {
+  private int preferredReadReplica(PartitionFetch requested, PartitionReplica partition) {
     return reader.readsFollowers()
             && !reader.rack().isEmpty()
             && partition instanceof PartitionLeader leader
-        ? readReplicas.choose(leader, wanted.fetchOffset(), reader.rack())
+        ? selector.choose(leader, requested.fetchOffset(), reader.rack())
         : ReplicaSelector.HERE;
   }
 
   /** A response without records that redirects the consumer to its preferred read replica. */
-  private static PartitionData sentTo(
-      int broker, PartitionFetch wanted, PartitionReplica partition) {
+  private static PartitionData redirectTo(
+      int broker, PartitionFetch requested, PartitionReplica partition) {
     return new PartitionData()
-        .setPartitionIndex(wanted.key().partition())
+        .setPartitionIndex(requested.key().partition())
         .setPreferredReadReplica(broker)
         .setHighWatermark(partition.highWatermark())
         .setLastStableOffset(partition.lastStableOffset())
@@ -210,7 +216,10 @@ final class FetchAttempt {
         .setRecords(ReceivedRequest.NO_RECORDS);
   }
 
-  /** Releases the records if the aborted transactions cannot be read, since they must not be served without them. */
+  /**
+   * Releases the records if the aborted transactions cannot be read, since they must not be served
+   * without them.
+   */
   private static List<AbortedTransaction> abortedIn(LogRead read, PartitionReplica partition)
       throws IOException {
     try {
@@ -240,9 +249,9 @@ final class FetchAttempt {
   static void count(
       Partitions partitions, @Nullable PartitionReplica replica, boolean ok, int bytes) {
     if (replica != null) {
-      replica.fetched(ok, bytes);
+      replica.countFetch(ok, bytes);
     } else {
-      partitions.traffic().fetched(ok, bytes);
+      partitions.stats().countFetch(ok, bytes);
     }
   }
 
@@ -258,6 +267,6 @@ final class FetchAttempt {
         count(partitions, part.partition(), ok, FetchResponse.recordsSize(part.data()));
       }
     }
-    return new FetchResult(read, isLeaders, answerNow);
+    return new FetchResult(read, needsLease, respondNow);
   }
 }

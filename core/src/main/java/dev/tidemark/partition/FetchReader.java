@@ -29,7 +29,11 @@ public record FetchReader(boolean readCommitted, short version, String rack, boo
     return version >= FIRST_VERSION_WITH_TOPIC_ID;
   }
 
-  /** Whether the consumer may stay at a follower despite an error. librdkafka 2.0, which sends this version, retries at its preferred read replica for five minutes unless the response names another. */
+  /**
+   * Whether the consumer may stay at a follower despite an error. librdkafka 2.0, which sends this
+   * version, retries at its preferred read replica for five minutes unless the response names
+   * another.
+   */
   boolean mayStayAtFollower() {
     return version == FIRST_VERSION_WITH_RACK && !rack.isEmpty();
   }

@@ -3,9 +3,9 @@ package dev.tidemark.partition;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.DirectoryDeletion;
@@ -49,7 +49,7 @@ public final class HostedLogs implements MetadataListener {
 
   private final Map<LogDirectory, ReplicaContext> replicaContexts = new LinkedHashMap<>();
   private final Shard shard;
-  private final LogDirectorySet folders;
+  private final LogDirectorySet logDirs;
   private final Partitions partitions;
   private final TopicConfigs topicConfigs;
   private final Map<LogDirectory, FailedPartitions> failed = new LinkedHashMap<>();
@@ -76,48 +76,51 @@ public final class HostedLogs implements MetadataListener {
       int nodeId,
       Shard shard,
       Shard first,
-      LogDirectorySet folders,
+      LogDirectorySet logDirs,
       Partitions partitions,
       TopicConfigs topicConfigs,
       MetadataView view,
-      LedPartitionCalls epochs,
+      LedPartitionCalls calls,
       Replication replication,
       Owner owner) {
     this.shard = shard;
-    this.folders = folders;
+    this.logDirs = logDirs;
     this.partitions = partitions;
     this.topicConfigs = topicConfigs;
     this.view = view;
     this.nodeId = nodeId;
     this.owner = owner;
-    this.moves = new LogDirMoves(shard, partitions, new HostedMoves(this, epochs, owner));
-    this.corrections = new AssignmentCorrections(epochs, moves::isMoving, shard.timers());
+    this.moves = new LogDirMoves(shard, partitions, new HostedMoves(this, calls, owner));
+    this.corrections = new AssignmentCorrections(calls, moves::isMoving, shard.timers());
     this.replication = replication;
     this.roles = new ReplicaRoles(nodeId, view, topicConfigs, replication.followers());
-    this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
-    this.withdrawals = new ReplicaWithdrawals(shard.timers(), roles, epochs);
+    this.newLogs = new NewLogs(shard, this.logDirs, partitions, corrections, new Creation());
+    this.withdrawals = new ReplicaWithdrawals(shard.timers(), roles, calls);
     this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
     this.replicaDeletion = new ReplicaDeletion(shard, this, partitions, view, withdrawals, damaged);
     this.updates =
         new ReplicaUpdates(shard, partitions, topicConfigs, roles, withdrawals, replicaDeletion);
     FailedPartitions.Port port =
-        new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
-    for (LogDirectory folder : folders.all()) {
-      FailedPartitions repaired =
-          new FailedPartitions(shard, first, folder, partitions, withdrawals, port);
-      failed.put(folder, repaired);
-      LogDirWork work = repaired.work();
-      ShardCheckpoint checkpoint = new ShardCheckpoint(folder, partitions.share(), work.shared());
-      checkpoints.put(folder, checkpoint);
+        new HostedRepair(this, shard.inApplicationTime().clock(), calls, owner);
+    for (LogDirectory logDir : logDirs.all()) {
+      FailedPartitions failedPartitions =
+          new FailedPartitions(shard, first, logDir, partitions, withdrawals, port);
+      failed.put(logDir, failedPartitions);
+      LogDirWork work = failedPartitions.work();
+      ShardCheckpoint checkpoint = new ShardCheckpoint(logDir, partitions.share(), work.shared());
+      checkpoints.put(logDir, checkpoint);
       deletions.put(
-          folder,
-          new DirectoryDeletion(shard.timers(), folder, work, checkpoint, this::onNamesFreed));
+          logDir,
+          new DirectoryDeletion(shard.timers(), logDir, work, checkpoint, this::onNamesFreed));
       replicaContexts.put(
-          folder, replication.context(work, new ReplicaCheckpoints(checkpoint, partitions)));
+          logDir, replication.context(work, new ReplicaCheckpoints(checkpoint, partitions)));
     }
   }
 
-  /** Stops applying metadata, before the logs are closed. Returns the logs that cannot be closed cleanly, whose partitions are then offline. */
+  /**
+   * Stops applying metadata, before the logs are closed. Returns the logs that cannot be closed
+   * cleanly, whose partitions are then offline.
+   */
   public List<PartitionLog> stop() {
     open = false;
     stopped = true;
@@ -128,7 +131,7 @@ public final class HostedLogs implements MetadataListener {
     corrections.stop();
     withdrawals.stop();
     replication.stop();
-    failed.values().forEach(folder -> unclean.addAll(folder.stop()));
+    failed.values().forEach(logDir -> unclean.addAll(logDir.stop()));
     return unclean;
   }
 
@@ -143,40 +146,40 @@ public final class HostedLogs implements MetadataListener {
     void wentOffline(LogId id);
 
     /** This shard has found that a log directory failed; see {@link #onFailedElsewhere}. */
-    void folderFailed(LogDirectory folder, String why);
+    void onLogDirFailed(LogDirectory logDir, String reason);
 
     /** The broker must stop, for the given one-line reason. */
-    void cannotGoOn(String why);
+    void onFatalError(String reason);
   }
 
   /** Probes the metadata log's directory, after a failed metadata write. */
-  public void suspectMetadataFolder() {
+  public void suspectMetadataLogDir() {
     if (open) {
-      failedIn(folders.get(0)).suspect();
+      failedIn(logDirs.get(0)).suspect();
     }
   }
 
   /** Probes all log directories, after a failure that any of them may have caused. */
-  public void suspectFolders() {
+  public void suspectLogDirs() {
     if (open) {
       failed.values().forEach(FailedPartitions::suspect);
     }
   }
 
   /** Another shard has found that a log directory failed. Each shard recovers by its own probes. */
-  public void onFailedElsewhere(LogDirectory folder, String why) {
+  public void onFailedElsewhere(LogDirectory logDir, String reason) {
     if (open) {
-      failedIn(folder).failAtOnce(why, false);
+      failedIn(logDir).failImmediately(reason, false);
     }
   }
 
-  public ShardCheckpoint checkpointIn(LogDirectory folder) {
-    return requireNonNull(checkpoints.get(folder), folder.directory().path());
+  public ShardCheckpoint checkpointIn(LogDirectory logDir) {
+    return requireNonNull(checkpoints.get(logDir), logDir.directory().path());
   }
 
-  DirectoryDeletion deletionIn(LogDirectory folder) {
+  DirectoryDeletion deletionIn(LogDirectory logDir) {
     newLogs.createDirectories(); // a directory is created before it is deleted
-    return requireNonNull(deletions.get(folder), folder.directory().path());
+    return requireNonNull(deletions.get(logDir), logDir.directory().path());
   }
 
   /** See {@link DirectoryDeletion#leaving}. */
@@ -188,8 +191,8 @@ public final class HostedLogs implements MetadataListener {
     newLogs.retryDelayed();
   }
 
-  public FailedPartitions failedIn(LogDirectory folder) {
-    return requireNonNull(failed.get(folder), folder.directory().path());
+  public FailedPartitions failedIn(LogDirectory logDir) {
+    return requireNonNull(failed.get(logDir), logDir.directory().path());
   }
 
   public boolean isOpen() {
@@ -197,12 +200,12 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /** The log directory that holds the partition, or null. */
-  @Nullable LogDirectory holding(LogId id) {
-    return folders.holding(id);
+  @Nullable LogDirectory logDirOf(LogId id) {
+    return logDirs.logDirOf(id);
   }
 
   /** A topic's current log config. */
-  public LogSettings settings(String topic) {
+  public LogConfig logConfig(String topic) {
     return topicConfigs.of(view.image(), topic).log();
   }
 
@@ -215,17 +218,17 @@ public final class HostedLogs implements MetadataListener {
   HostedReplica serve(PartitionLog log, long knownHighWatermark) {
     withdrawals.forget(log.id());
     log.onFailure(failureListener);
-    LogDirectory folder = folders.containing(log);
-    ReplicaContext context = requireNonNull(replicaContexts.get(folder), log.folder().path());
-    HostedReplica replica = roles.begin(log, knownHighWatermark, context);
+    LogDirectory logDir = logDirs.containing(log);
+    ReplicaContext context = requireNonNull(replicaContexts.get(logDir), log.dir().path());
+    HostedReplica replica = roles.createReplica(log, knownHighWatermark, context);
     partitions.host(replica);
     return replica;
   }
 
   /** Creates an empty log to replace one that was set aside. */
-  void makeAnew(LogId id, Uuid directoryId) {
-    partitions.await(new AssignedLog(id, directoryId, settings(id.topic())));
-    newLogs.makeAwaited();
+  void recreate(LogId id, Uuid directoryId) {
+    partitions.addPending(new AssignedLog(id, directoryId, logConfig(id.topic())));
+    newLogs.createPending();
   }
 
   boolean isDamaged(LogId id) {
@@ -234,77 +237,84 @@ public final class HostedLogs implements MetadataListener {
 
   /** An offline replica is damaged, and can be repaired only by a copy from its leader. */
   void onDamaged(LogId id) {
-    if (replication.hasOthers()) {
+    if (replication.isClustered()) {
       damaged.add(id);
     }
   }
 
   /** Schedules the deletion of a partition directory that has been renamed. */
-  public void deleteLater(LogDirectory folder, String name) {
-    deletionIn(folder).deleteLater(name, LogSettings.defaults().fileDeleteDelayMs());
+  public void deleteLater(LogDirectory logDir, String name) {
+    deletionIn(logDir).deleteLater(name, LogConfig.defaults().fileDeleteDelayMs());
   }
 
-  public List<LogDirectory> folders() {
-    return folders.all();
+  public List<LogDirectory> logDirs() {
+    return logDirs.all();
   }
 
   /** The status of each log directory, for admin requests. */
-  public List<LogDirStatus> logDirs() {
-    return folders.all().stream()
+  public List<LogDirStatus> logDirStatuses() {
+    return logDirs.all().stream()
         .map(
-            folder ->
+            logDir ->
                 new LogDirStatus(
-                    folder.directory(),
-                    !failedIn(folder).isFolderFailed(),
-                    folder::holds,
-                    failedIn(folder).work()))
+                    logDir.directory(),
+                    !failedIn(logDir).isLogDirFailed(),
+                    logDir::holds,
+                    failedIn(logDir).work()))
         .toList();
   }
 
   /** True while this shard serves nothing from a failed directory; callable from any thread. */
-  public boolean isOffline(LogDirectory folder) {
-    return failedIn(folder).isOffline();
+  public boolean isOffline(LogDirectory logDir) {
+    return failedIn(logDir).isOffline();
   }
 
   /** The log directories that have not failed. */
-  public List<LogDirectory> onlineFolders() {
-    return folders.all().stream().filter(folder -> !failedIn(folder).isFolderFailed()).toList();
+  public List<LogDirectory> onlineLogDirs() {
+    return logDirs.all().stream().filter(logDir -> !failedIn(logDir).isLogDirFailed()).toList();
   }
 
-  /** Runs {@code then} once all queued syncs and renames have completed on the shard. Failed log directories are skipped. */
+  /**
+   * Runs {@code then} once all queued syncs and renames have completed on the shard. Failed log
+   * directories are skipped.
+   */
   public void afterSyncs(Runnable then) {
-    List<LogDirectory> online = onlineFolders();
-    int[] left = {online.size()};
+    List<LogDirectory> online = onlineLogDirs();
+    int[] pending = {online.size()};
     Runnable next =
         () -> {
-          if (--left[0] == 0) {
+          if (--pending[0] == 0) {
             then.run();
           }
         };
-    for (LogDirectory folder : online) {
-      failedIn(folder)
+    for (LogDirectory logDir : online) {
+      failedIn(logDir)
           .work()
-          .afterQueued(PartitionLeader.SYNCS, () -> deletionIn(folder).whenIdle(next));
+          .afterQueued(PartitionLeader.SYNCS, () -> deletionIn(logDir).whenIdle(next));
     }
   }
 
-  /** Opens the logs that {@code image} assigns to this shard, applies any newer metadata, then calls {@code done} on the shard. Logs that are known to be unchanged are not read, and new logs are created lazily. */
+  /**
+   * Opens the logs that {@code image} assigns to this shard, applies any newer metadata, then calls
+   * {@code done} on the shard. Logs that are known to be unchanged are not read, and new logs are
+   * created lazily.
+   */
   public void openAll(MetadataImage image, Runnable done) {
-    long beganMs = shard.clock().monotonicMs();
+    long startMs = shard.clock().monotonicMs();
     List<AssignedLog> assigned =
-        AssignedLog.allOf(image, nodeId, partitions.share(), this::settings);
-    partitions.makeAwaitedBy(newLogs);
+        AssignedLog.allOf(image, nodeId, partitions.share(), this::logConfig);
+    partitions.setLogFactory(newLogs);
     LogOpener opener = new LogOpener(shard, this::onOpened);
     for (AssignedLog one : assigned) {
       try {
-        LogDirectory folder = folders.locate(one.id(), one.directoryId());
-        folder.requireNotMissing(one.id());
-        if (isNew(folder, one.id())) {
-          partitions.await(one);
+        LogDirectory logDir = logDirs.locate(one.id(), one.directoryId());
+        logDir.requireNotMissing(one.id());
+        if (isNew(logDir, one.id())) {
+          partitions.addPending(one);
         } else {
-          folder.added(one.id());
-          opener.add(one, folder, roles.isReplicated(one.id()), roles.lastLedEpoch(one.id()));
-          corrections.found(one, folder);
+          logDir.added(one.id());
+          opener.add(one, logDir, roles.isReplicated(one.id()), roles.lastLedEpoch(one.id()));
+          corrections.onFound(one, logDir);
         }
       } catch (MissingLogDirectoryException e) {
         onMissingDirectory(one, e);
@@ -312,11 +322,11 @@ public final class HostedLogs implements MetadataListener {
         wentOffline(one.id(), e);
       }
     }
-    moves.removeLeftCopies(assigned);
-    LogDirectory first = folders.get(0);
+    moves.removeStaleCopies(assigned);
+    LogDirectory first = logDirs.get(0);
     replication
         .losses()
-        .keepIn(first.directory(), partitions.share(), failedIn(first).work().shared());
+        .persistIn(first.directory(), partitions.share(), failedIn(first).work().shared());
     opener.openAll(
         () -> {
           if (stopped) {
@@ -324,61 +334,64 @@ public final class HostedLogs implements MetadataListener {
           }
           open = true;
           updates.catchUp(image, view.image());
-          long tookMs = shard.clock().monotonicMs() - beganMs;
+          long tookMs = shard.clock().monotonicMs() - startMs;
           LOG.info("Loaded {} logs in {}ms", assigned.size(), tookMs);
-          corrections.tell();
-          for (LogDirectory folder : folders.all()) {
-            folder.forgetKnown(id -> !partitions.owns(id) || partitions.isOffline(id));
+          corrections.maybeSend();
+          for (LogDirectory logDir : logDirs.all()) {
+            logDir.retainCheckpointEntries(id -> !partitions.owns(id) || partitions.isOffline(id));
           }
-          newLogs.makeAwaited();
+          newLogs.createPending();
           damaged.repair();
           done.run();
         });
   }
 
-  /** A newly formatted log directory means that the old one is gone; merely omitting the old one may be a mistake. */
-  private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException why) {
+  /**
+   * A newly formatted log directory means that the old one is gone; merely omitting the old one may
+   * be a mistake.
+   */
+  private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException reason) {
     LogId id = assigned.id();
-    if (!replication.hasOthers() || folders.isAnyLeftOut()) {
-      wentOffline(id, why);
-    } else if (folders.isAnyNew() && withdrawals.isWithdrawn(id)) {
+    if (!replication.isClustered() || logDirs.isAnyMissing()) {
+      wentOffline(id, reason);
+    } else if (logDirs.isAnyNew() && withdrawals.isWithdrawn(id)) {
       LOG.warn(
           "The log directory of {} was replaced; {}",
           id,
           roles.isReplicated(id)
               ? "it is copied from its leader"
               : "it has no other replica and restarts empty");
-      partitions.await(new AssignedLog(id, DirectoryId.UNASSIGNED, assigned.settings()));
+      partitions.addPending(new AssignedLog(id, DirectoryId.UNASSIGNED, assigned.config()));
     } else {
-      wentOffline(id, why);
+      wentOffline(id, reason);
       damaged.addDetached(id);
     }
   }
 
-  private static boolean isNew(LogDirectory folder, LogId id) {
-    return !folder.holds(id) && !folder.isKnownAs(id);
+  private static boolean isNew(LogDirectory logDir, LogId id) {
+    return !logDir.holds(id) && !logDir.isCheckpointed(id);
   }
 
   private void onOpened(
       AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {
     if (stopped) {
       if (log != null) {
-        LogCloser.closeUnneeded(log);
+        LogCloser.closeQuietly(log);
       }
       return;
     }
     if (log != null) {
       try {
-        if (replication.hasOthers()) {
+        if (replication.isClustered()) {
           withdrawals.admit(log);
         }
       } catch (IOException e) {
-        LogCloser.closeUnneeded(log);
+        LogCloser.closeQuietly(log);
         wentOffline(assigned.id(), e);
         return;
       }
-      LogDirectory folder = folders.containing(log);
-      HostedReplica unused = serve(log, folder.knownHighWatermark(assigned.id()));
+      LogDirectory logDir = logDirs.containing(log);
+      HostedReplica unused = serve(log, logDir.checkpointedHighWatermark(assigned.id()));
       return;
     }
     wentOffline(
@@ -389,15 +402,17 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /** A damaged log needs another replica; any other failure may be transient. */
-  private void wentOffline(LogId id, IOException why) {
+  private void wentOffline(LogId id, IOException reason) {
     LOG.error(
-        "{} cannot be opened and stays offline; other partitions are unaffected: {}", id, why.getMessage());
-    partitions.addOffline(id, String.valueOf(why.getMessage()));
+        "{} cannot be opened and stays offline; other partitions are unaffected: {}",
+        id,
+        reason.getMessage());
+    partitions.addOffline(id, String.valueOf(reason.getMessage()));
     withdrawals.onOffline(id);
-    LogDirectory folder = folders.holding(id);
-    if (folder != null && !(why instanceof CorruptLog)) {
-      failedIn(folder).openingFailed(id);
-    } else if (why instanceof CorruptLog) {
+    LogDirectory logDir = logDirs.logDirOf(id);
+    if (logDir != null && !(reason instanceof CorruptLogException)) {
+      failedIn(logDir).onOpenFailed(id);
+    } else if (reason instanceof CorruptLogException) {
       onDamaged(id);
     }
   }
@@ -424,13 +439,13 @@ public final class HostedLogs implements MetadataListener {
     }
 
     @Override
-    public LogSettings settings(String topic) {
-      return HostedLogs.this.settings(topic);
+    public LogConfig logConfig(String topic) {
+      return HostedLogs.this.logConfig(topic);
     }
 
     @Override
-    public LogDirWork work(LogDirectory folder) {
-      return failedIn(folder).work();
+    public LogDirWork work(LogDirectory logDir) {
+      return failedIn(logDir).work();
     }
 
     @Override
@@ -439,13 +454,13 @@ public final class HostedLogs implements MetadataListener {
     }
 
     @Override
-    public void wentOffline(LogId id, IOException why) {
+    public void wentOffline(LogId id, IOException reason) {
       HostedReplica replica = partitions.remove(id);
-      HostedLogs.this.wentOffline(id, why);
+      HostedLogs.this.wentOffline(id, reason);
       if (replica != null) {
         withdrawals.onOfflineAfterServing(id);
         replica.stop();
-        LogCloser.closeUnneeded(replica.log());
+        LogCloser.closeQuietly(replica.log());
         owner.wentOffline(id);
       }
     }
@@ -455,7 +470,7 @@ public final class HostedLogs implements MetadataListener {
   private final class Failures implements PartitionLog.FailureListener {
     @Override
     public void onFailed(PartitionLog log) {
-      later(log, folder -> folder.logFailed(log));
+      later(log, logDir -> logDir.onLogFailed(log));
     }
 
     @Override
@@ -466,9 +481,9 @@ public final class HostedLogs implements MetadataListener {
     private void later(PartitionLog log, Consumer<FailedPartitions> then) {
       shard.execute(
           () -> {
-            LogDirectory folder = folders.holding(log.id());
-            if (partitions.replicaOf(log) != null && folder != null) {
-              then.accept(failedIn(folder));
+            LogDirectory logDir = logDirs.logDirOf(log.id());
+            if (partitions.replicaOf(log) != null && logDir != null) {
+              then.accept(failedIn(logDir));
             }
           });
     }
@@ -482,10 +497,10 @@ public final class HostedLogs implements MetadataListener {
     }
     if (delta.topicsDelta() != null) {
       updates.applyTopics(image, delta.topicsDelta());
-      newLogs.makeAwaited();
+      newLogs.createPending();
     }
-    updates.applySettings(image, changed);
-    if (delta.clusterDelta() != null && replication.hasOthers()) {
+    updates.applyConfigs(image, changed);
+    if (delta.clusterDelta() != null && replication.isClustered()) {
       partitions.forEachLeader(PartitionLeader::onBrokersChanged);
     }
   }

@@ -5,8 +5,8 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.LostTailDirectory;
-import dev.tidemark.partition.LostTailAccess.Answer;
-import dev.tidemark.partition.LostTailAccess.Place;
+import dev.tidemark.partition.LostTailAccess.Callback;
+import dev.tidemark.partition.LostTailAccess.TailId;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTails;
@@ -21,7 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The lost tails of one shard's partitions. Tails of its own logs are in the partition directories, including those left by removed replicas. Tails of the leaders that it replaced are in {@link OpenLosses}. Files are read and written in the background. Owned by the data shard. */
+/**
+ * The lost tails of one shard's partitions. Tails of its own logs are in the partition directories,
+ * including those left by removed replicas. Tails of the leaders that it replaced are in {@link
+ * OpenLosses}. Files are read and written in the background. Owned by the data shard.
+ */
 public final class HostedLostTails {
   private static final int MAX_READ_BYTES = 1 << 20;
 
@@ -75,9 +79,9 @@ public final class HostedLostTails {
           .filter(entry -> topic == null || topic.equals(entry.topic()))
           .forEach(all.entries::add);
     }
-    List<LogDirStatus> asked = dirs.get();
-    int[] left = {asked.size()};
-    for (LogDirStatus dir : asked) {
+    List<LogDirStatus> logDirs = dirs.get();
+    int[] left = {logDirs.size()};
+    for (LogDirStatus dir : logDirs) {
       if (!dir.online()) {
         all.unread.add(dir.directory().path() + " has failed and is offline");
         left[0]--;
@@ -124,7 +128,7 @@ public final class HostedLostTails {
   private Found listedIn(LogDirStatus dir, List<LostTailDirectory> hosted, @Nullable String topic)
       throws IOException {
     Found found = new Found();
-    for (LostTailDirectory one : withLeft(dir, hosted)) {
+    for (LostTailDirectory one : withLeftBehind(dir, hosted)) {
       if (topic == null || topic.equals(one.topic())) {
         try {
           for (LostTail tail : LostTails.listedIn(one.directory())) {
@@ -138,10 +142,10 @@ public final class HostedLostTails {
     return found;
   }
 
-  private List<LostTailDirectory> withLeft(LogDirStatus dir, List<LostTailDirectory> hosted)
+  private List<LostTailDirectory> withLeftBehind(LogDirStatus dir, List<LostTailDirectory> hosted)
       throws IOException {
     List<LostTailDirectory> all = new ArrayList<>(hosted);
-    for (LostTailDirectory left : LostTailDirectory.leftIn(dir.directory())) {
+    for (LostTailDirectory left : LostTailDirectory.leftBehindIn(dir.directory())) {
       if (partitions.share().owns(left.topic(), left.partition())) {
         all.add(left);
       }
@@ -151,29 +155,30 @@ public final class HostedLostTails {
 
   /** A background operation on one lost tail. */
   @FunctionalInterface
-  private interface Use {
-    byte[] on(LostTailDirectory folder, LostTail tail) throws IOException;
+  private interface Operation {
+    byte[] apply(LostTailDirectory tailDir, LostTail tail) throws IOException;
   }
 
-  void read(Place place, long position, Answer answer) {
-    useFirst(place, (folder, tail) -> kept(folder, tail, position), onlineDirs(), answer);
+  void read(TailId tailId, long position, Callback callback) {
+    applyToFirst(
+        tailId, (tailDir, tail) -> readKept(tailDir, tail, position), onlineDirs(), callback);
   }
 
-  void drop(Place place, Answer answer) {
-    whenLoaded(() -> dropNow(place, answer));
+  void drop(TailId tailId, Callback callback) {
+    whenLoaded(() -> dropNow(tailId, callback));
   }
 
-  private void dropNow(Place place, Answer answer) {
-    if (losses != null && losses.drop(place.topic(), place.partition(), place.name())) {
-      answer.onDone(new byte[0], null);
+  private void dropNow(TailId tailId, Callback callback) {
+    if (losses != null && losses.drop(tailId.topic(), tailId.partition(), tailId.name())) {
+      callback.onDone(new byte[0], null);
       return;
     }
-    Use drop =
-        (folder, tail) -> {
-          folder.drop(tail);
+    Operation drop =
+        (tailDir, tail) -> {
+          tailDir.drop(tail);
           return new byte[0];
         };
-    useFirst(place, drop, onlineDirs(), answer);
+    applyToFirst(tailId, drop, onlineDirs(), callback);
   }
 
   private List<LogDirStatus> onlineDirs() {
@@ -181,9 +186,10 @@ public final class HostedLostTails {
   }
 
   /** Searches the log directories in turn until one lists the tail. */
-  private void useFirst(Place place, Use use, List<LogDirStatus> left, Answer answer) {
+  private void applyToFirst(
+      TailId tailId, Operation operation, List<LogDirStatus> left, Callback callback) {
     if (left.isEmpty()) {
-      answer.onDone(null, "broker %d lists no lost tail %s".formatted(nodeId, place));
+      callback.onDone(null, "broker %d lists no lost tail %s".formatted(nodeId, tailId));
       return;
     }
     LogDirStatus dir = left.get(0);
@@ -191,39 +197,39 @@ public final class HostedLostTails {
     dir.work()
         .run(
             LostTails.QUEUE,
-            () -> useIn(withLeft(dir, hosted), place, use),
-            (used, failure) -> {
-              if (used == null) {
-                answer.onDone(null, place + " cannot be accessed: " + text(failure));
-              } else if (used.isEmpty()) {
-                useFirst(place, use, left.subList(1, left.size()), answer);
+            () -> applyIn(withLeftBehind(dir, hosted), tailId, operation),
+            (result, failure) -> {
+              if (result == null) {
+                callback.onDone(null, tailId + " cannot be accessed: " + text(failure));
+              } else if (result.isEmpty()) {
+                applyToFirst(tailId, operation, left.subList(1, left.size()), callback);
               } else {
-                answer.onDone(used.get(), null);
+                callback.onDone(result.get(), null);
               }
             });
   }
 
   /** Returns empty if no directory lists the tail. */
-  private static Optional<byte[]> useIn(List<LostTailDirectory> folders, Place place, Use use)
-      throws IOException {
-    for (LostTailDirectory folder : folders) {
-      if (folder.topic().equals(place.topic()) && folder.partition() == place.partition()) {
-        LostTail tail = folder.find(place.name());
+  private static Optional<byte[]> applyIn(
+      List<LostTailDirectory> tailDirs, TailId tailId, Operation operation) throws IOException {
+    for (LostTailDirectory tailDir : tailDirs) {
+      if (tailDir.topic().equals(tailId.topic()) && tailDir.partition() == tailId.partition()) {
+        LostTail tail = tailDir.find(tailId.name());
         if (tail != null) {
-          return Optional.of(use.on(folder, tail));
+          return Optional.of(operation.apply(tailDir, tail));
         }
       }
     }
     return Optional.empty();
   }
 
-  private static byte[] kept(LostTailDirectory folder, LostTail tail, long position)
+  private static byte[] readKept(LostTailDirectory tailDir, LostTail tail, long position)
       throws IOException {
     if (tail.removed().keptBytes() == 0) {
       return new byte[0];
     }
     ByteBuffer part = ByteBuffer.allocate(MAX_READ_BYTES);
-    try (LogFile file = folder.directory().open(tail.file(), OpenMode.READ)) {
+    try (LogFile file = tailDir.directory().open(tail.file(), OpenMode.READ)) {
       int read = file.read(part, position);
       return Arrays.copyOf(part.array(), Math.max(0, read));
     }

@@ -1,7 +1,7 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirWork;
@@ -24,28 +24,28 @@ final class HostedMoves implements LogDirMoves.Port {
   }
 
   @Override
-  public List<LogDirectory> folders() {
-    return logs.folders();
+  public List<LogDirectory> logDirs() {
+    return logs.logDirs();
   }
 
   @Override
-  public boolean isOnline(LogDirectory folder) {
-    return !logs.failedIn(folder).isFolderFailed();
+  public boolean isOnline(LogDirectory logDir) {
+    return !logs.failedIn(logDir).isLogDirFailed();
   }
 
   @Override
-  public LogDirWork work(LogDirectory folder) {
-    return logs.failedIn(folder).work();
+  public LogDirWork work(LogDirectory logDir) {
+    return logs.failedIn(logDir).work();
   }
 
   @Override
-  public ShardCheckpoint checkpoint(LogDirectory folder) {
-    return logs.checkpointIn(folder);
+  public ShardCheckpoint checkpoint(LogDirectory logDir) {
+    return logs.checkpointIn(logDir);
   }
 
   @Override
-  public LogSettings settings(String topic) {
-    return logs.settings(topic);
+  public LogConfig logConfig(String topic) {
+    return logs.logConfig(topic);
   }
 
   @Override
@@ -71,20 +71,20 @@ final class HostedMoves implements LogDirMoves.Port {
   @Override
   public void serve(PartitionLog log, long knownHighWatermark) {
     if (!logs.isOpen()) {
-      LogCloser.closeUnneeded(log);
+      LogCloser.closeQuietly(log);
       return;
     }
-    log.updateSettings(settings(log.id().topic()));
+    log.updateConfig(logConfig(log.id().topic()));
     HostedReplica unused = logs.serve(log, knownHighWatermark);
   }
 
   @Override
-  public void interrupted(LogDirectory folder, LogId id) {
-    logs.failedIn(folder).interrupted(id);
+  public void interrupted(LogDirectory logDir, LogId id) {
+    logs.failedIn(logDir).interrupted(id);
   }
 
   @Override
-  public void deleteLater(LogDirectory folder, String name) {
-    logs.deleteLater(folder, name);
+  public void deleteLater(LogDirectory logDir, String name) {
+    logs.deleteLater(logDir, name);
   }
 }

@@ -2,9 +2,9 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
@@ -17,41 +17,43 @@ import org.jspecify.annotations.Nullable;
 /** Gives {@link FailedPartitions} access to the hosted logs. */
 final class HostedRepair implements FailedPartitions.Port {
   private final HostedLogs logs;
-  private final LedPartitionCalls epochs;
+  private final LedPartitionCalls calls;
   private final Clock clock;
   private final HostedLogs.Owner owner;
 
-  HostedRepair(HostedLogs logs, Clock clock, LedPartitionCalls epochs, HostedLogs.Owner owner) {
+  HostedRepair(HostedLogs logs, Clock clock, LedPartitionCalls calls, HostedLogs.Owner owner) {
     this.logs = logs;
     this.clock = clock;
-    this.epochs = epochs;
+    this.calls = calls;
     this.owner = owner;
   }
 
   @Override
-  public FailedPartitions.@Nullable Opener opener(LogId id, LogOpening opening) {
-    LogDirectory folder = logs.holding(id);
-    if (!isAssigned(id) || folder == null) {
+  public FailedPartitions.@Nullable Opener opener(LogId id, LogOpenOptions opening) {
+    LogDirectory logDir = logs.logDirOf(id);
+    if (!isAssigned(id) || logDir == null) {
       return null;
     }
-    LogSettings settings = logs.settings(id.topic());
-    Directory directory = folder.directory().directory(id.folderName());
-    AssignedLog assigned = new AssignedLog(id, folder.directoryId(), settings);
+    LogConfig config = logs.logConfig(id.topic());
+    Directory directory = logDir.directory().directory(id.dirName());
+    AssignedLog assigned = new AssignedLog(id, logDir.directoryId(), config);
     ReplicaRoles roles = logs.roles();
-    LogOpening checked =
-        roles.isReplicated(id) ? opening.upToLeaderEpoch(roles.lastLedEpoch(id)) : opening;
+    LogOpenOptions checked =
+        roles.isReplicated(id) ? opening.withMaxLeaderEpoch(roles.lastLedEpoch(id)) : opening;
     return () -> {
-      folder.directory().sync(); // or a power loss could undo the rename of a move that has just ended
+      logDir
+          .directory()
+          .sync(); // or a power loss could undo the rename of a move that has just ended
       return LogOpener.openChecked(assigned, directory, checked, clock);
     };
   }
 
   @Override
   public void serve(PartitionLog log) {
-    log.updateSettings(logs.settings(log.id().topic()));
-    LogDirectory folder = logs.holding(log.id());
+    log.updateConfig(logs.logConfig(log.id().topic()));
+    LogDirectory logDir = logs.logDirOf(log.id());
     HostedReplica unused =
-        logs.serve(log, folder == null ? 0 : folder.knownHighWatermark(log.id()));
+        logs.serve(log, logDir == null ? 0 : logDir.checkpointedHighWatermark(log.id()));
   }
 
   @Override
@@ -71,7 +73,7 @@ final class HostedRepair implements FailedPartitions.Port {
 
   @Override
   public void renew(LogId id, Reply<Integer> reply) {
-    epochs.renew(id, reply);
+    calls.renew(id, reply);
   }
 
   @Override
@@ -80,17 +82,17 @@ final class HostedRepair implements FailedPartitions.Port {
   }
 
   @Override
-  public boolean isIndispensable(LogDirectory folder) {
-    return folder.equals(logs.folders().get(0));
+  public boolean holdsMetadataLog(LogDirectory logDir) {
+    return logDir.equals(logs.logDirs().get(0));
   }
 
   @Override
-  public void folderFailed(LogDirectory folder, String why) {
-    owner.folderFailed(folder, why);
+  public void onLogDirFailed(LogDirectory logDir, String reason) {
+    owner.onLogDirFailed(logDir, reason);
   }
 
   @Override
-  public void cannotGoOn(String why) {
-    owner.cannotGoOn(why);
+  public void onFatalError(String reason) {
+    owner.onFatalError(reason);
   }
 }

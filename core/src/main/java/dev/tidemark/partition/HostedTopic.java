@@ -2,7 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.replica.Traffic;
+import dev.tidemark.replica.TopicStats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,18 +12,21 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions of one topic that this broker hosts. A new partition is pending until its log is created, on first access or in a later event. */
+/**
+ * The partitions of one topic that this broker hosts. A new partition is pending until its log is
+ * created, on first access or in a later event.
+ */
 public final class HostedTopic {
   private final String name;
   private final Uuid id;
-  private final Traffic traffic;
+  private final TopicStats stats;
   private @Nullable HostedReplica[] partitions = new @Nullable HostedReplica[0];
-  private @Nullable TreeMap<Integer, AssignedLog> awaited;
+  private @Nullable TreeMap<Integer, AssignedLog> pending;
 
-  HostedTopic(String name, Uuid id, Traffic nodeTraffic) {
+  HostedTopic(String name, Uuid id, TopicStats nodeStats) {
     this.name = name;
     this.id = id;
-    this.traffic = new Traffic(nodeTraffic);
+    this.stats = new TopicStats(nodeStats);
   }
 
   public String name() {
@@ -34,48 +37,49 @@ public final class HostedTopic {
     return id;
   }
 
-  public Traffic traffic() {
-    return traffic;
+  public TopicStats stats() {
+    return stats;
   }
 
   @Nullable HostedReplica partition(int index) {
     return index >= 0 && index < partitions.length ? partitions[index] : null;
   }
 
-  void await(AssignedLog log) {
-    if (awaited == null) {
-      awaited = new TreeMap<>();
+  void addPending(AssignedLog log) {
+    if (pending == null) {
+      pending = new TreeMap<>();
     }
-    awaited.put(log.id().partition(), log);
+    pending.put(log.id().partition(), log);
   }
 
   /** Removes a partition from the pending ones, if it is pending. */
-  void awaitNoMore(int index) {
-    if (awaited != null && awaited.remove(index) != null && awaited.isEmpty()) {
-      awaited = null;
+  void removePending(int index) {
+    if (pending != null && pending.remove(index) != null && pending.isEmpty()) {
+      pending = null;
     }
   }
 
-  boolean awaitsAny() {
-    return awaited != null;
+  boolean hasPending() {
+    return pending != null;
   }
 
   /** Creates a pending partition; null if it is not pending or cannot be created. */
-  @Nullable HostedReplica make(int index, Function<AssignedLog, @Nullable HostedReplica> maker) {
-    AssignedLog log = awaited == null ? null : awaited.remove(index);
-    return log == null ? null : made(maker.apply(log));
+  @Nullable HostedReplica create(
+      int index, Function<AssignedLog, @Nullable HostedReplica> factory) {
+    AssignedLog log = pending == null ? null : pending.remove(index);
+    return log == null ? null : afterCreate(factory.apply(log));
   }
 
   /** Creates the first pending partition, if any. */
-  void makeNext(Function<AssignedLog, @Nullable HostedReplica> maker) {
-    if (awaited != null && !awaited.isEmpty()) {
-      HostedReplica unused = made(maker.apply(awaited.pollFirstEntry().getValue()));
+  void createNext(Function<AssignedLog, @Nullable HostedReplica> factory) {
+    if (pending != null && !pending.isEmpty()) {
+      HostedReplica unused = afterCreate(factory.apply(pending.pollFirstEntry().getValue()));
     }
   }
 
-  private @Nullable HostedReplica made(@Nullable HostedReplica partition) {
-    if (awaited != null && awaited.isEmpty()) {
-      awaited = null;
+  private @Nullable HostedReplica afterCreate(@Nullable HostedReplica partition) {
+    if (pending != null && pending.isEmpty()) {
+      pending = null;
     }
     return partition;
   }
@@ -85,7 +89,7 @@ public final class HostedTopic {
       partitions = Arrays.copyOf(partitions, Math.max(index + 1, partitions.length * 2));
     }
     partitions[index] = partition;
-    partition.countIn(traffic);
+    partition.setStats(stats);
   }
 
   void remove(int index) {
@@ -95,10 +99,10 @@ public final class HostedTopic {
   }
 
   /** Visits the hosted partitions. {@code visitor} must not add or remove any. */
-  void lookAtEach(Consumer<HostedReplica> look) {
+  void forEachHosted(Consumer<HostedReplica> visitor) {
     for (HostedReplica partition : partitions) {
       if (partition != null) {
-        look.accept(partition);
+        visitor.accept(partition);
       }
     }
   }
@@ -106,7 +110,7 @@ public final class HostedTopic {
   /** The hosted partitions, in index order. */
   public List<HostedReplica> hosted() {
     List<HostedReplica> hosted = new ArrayList<>(partitions.length);
-    lookAtEach(hosted::add);
+    forEachHosted(hosted::add);
     return hosted;
   }
 }

@@ -18,7 +18,10 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Resigns leaderships that are stuck under min ISR because too few followers reach this broker, while enough of them reach the controller to continue without it. Owned by the data shard. */
+/**
+ * Resigns leaderships that are stuck under min ISR because too few followers reach this broker,
+ * while enough of them reach the controller to continue without it. Owned by the data shard.
+ */
 public final class IsolatedLeaders {
   private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
   private static final int CHECKS_PER_TIMEOUT = 10;
@@ -60,7 +63,7 @@ public final class IsolatedLeaders {
     Map<LogId, WithdrawalRequest> resigning = new LinkedHashMap<>();
     partitions.forEachLeader(
         leader -> {
-          if (!leader.isStopped() && leader.isBelowMinimum()) {
+          if (!leader.isStopped() && leader.isUnderMinIsr()) {
             check(leader, nowMs, isolated, resigning);
           }
         });
@@ -86,7 +89,7 @@ public final class IsolatedLeaders {
       return;
     }
     long silentSinceMs = shard.replicaClock().monotonicMs() - timeoutMs / 2;
-    List<Integer> cutOff =
+    List<Integer> unreachable =
         Arrays.stream(state.replicas)
             .filter(
                 broker ->
@@ -95,8 +98,8 @@ public final class IsolatedLeaders {
                         && leader.lastFetchMs(broker) < silentSinceMs)
             .boxed()
             .toList();
-    if (cutOff.size() >= configs.of(view.image(), id.topic()).minInsyncReplicas()
-        && Arrays.stream(state.elr).filter(cutOff::contains).count()
+    if (unreachable.size() >= configs.of(view.image(), id.topic()).minInsyncReplicas()
+        && Arrays.stream(state.elr).filter(unreachable::contains).count()
             > CommitConfig.of(view.image(), id.topic()).slack()) {
       long sinceMs = isolatedSinceMs.getOrDefault(id, nowMs);
       isolated.put(id, sinceMs);
@@ -108,7 +111,9 @@ public final class IsolatedLeaders {
             Arrays.stream(state.replicas)
                 .filter(
                     broker ->
-                        broker != state.leader && isUnfenced(broker) && !cutOff.contains(broker))
+                        broker != state.leader
+                            && isUnfenced(broker)
+                            && !unreachable.contains(broker))
                 .boxed()
                 .toList();
         resigning.put(id, new WithdrawalRequest(state.leaderEpoch, false, peers));

@@ -4,9 +4,9 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.CopySource;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.logdir.FutureLog;
@@ -25,17 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The move of one partition to another log directory. During the copy, the move can be aborted at any time, and the partition stays where it is. Once the partition has paused, the move runs to its end in one directory or the other, and a deletion of the topic waits for that. Owned by the data shard.
+ * The move of one partition to another log directory. During the copy, the move can be aborted at
+ * any time, and the partition stays where it is. Once the partition has paused, the move runs to
+ * its end in one directory or the other, and a deletion of the topic waits for that. Owned by the
+ * data shard.
  *
- * <p>The metadata names the new directory before it holds any record that the old one lacks. If the move is aborted after that, the old directory is assigned again before the copy is deleted. While the copy exists, no startup mistakes the partition for a new one (see {@code LogDirectorySet.locate}).
+ * <p>The metadata names the new directory before it holds any record that the old one lacks. If the
+ * move is aborted after that, the old directory is assigned again before the copy is deleted. While
+ * the copy exists, no startup mistakes the partition for a new one (see {@code
+ * LogDirectorySet.locate}).
  */
 final class LogDirMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMove.class);
   private static final int STEP_BYTES = 1 << 20;
-  private static final long RESTORE_AGAIN_MS = 10_000;
+  private static final long RESTORE_RETRY_MS = 10_000;
 
   private final Shard shard;
-  private final LogDirMoves all;
+  private final LogDirMoves moves;
   private final LogDirMoves.Port port;
   private final HostedReplica replica;
   private final LogId id;
@@ -44,22 +50,22 @@ final class LogDirMove {
   private @Nullable FutureLog copy;
   private long copiedBytes;
   private long copiedTo;
-  private boolean over;
+  private boolean ended;
   private boolean assigned;
-  private boolean unsure;
+  private boolean isAssignmentUnknown;
   private boolean replacing;
   private boolean hasLeft;
   private @Nullable Consumer<LogDirectory> deletion;
 
   LogDirMove(
       Shard shard,
-      LogDirMoves all,
+      LogDirMoves moves,
       LogDirMoves.Port port,
       HostedReplica replica,
       LogDirectory from,
       LogDirectory to) {
     this.shard = shard;
-    this.all = all;
+    this.moves = moves;
     this.port = port;
     this.replica = replica;
     this.id = replica.log().id();
@@ -96,7 +102,11 @@ final class LogDirMove {
     }
   }
 
-  /** Defers a deletion to the end of the move, when {@code delete} is called for each log directory that holds the partition. Returns false if the partition has not paused, so that it can be deleted immediately. */
+  /**
+   * Defers a deletion to the end of the move, when {@code delete} is called for each log directory
+   * that holds the partition. Returns false if the partition has not paused, so that it can be
+   * deleted immediately.
+   */
   boolean deferDeletion(Consumer<LogDirectory> delete) {
     if (replacing) {
       deletion = delete;
@@ -110,113 +120,113 @@ final class LogDirMove {
 
   // --- copying ---
 
-  void begin() {
+  void start() {
     LOG.info("Moving {} to {}", id, to.directory().path());
-    LogSettings settings = port.settings(id.topic());
+    LogConfig config = port.logConfig(id.topic());
     long start = replica.log().logStartOffset();
     PartitionLog source = replica.log();
     inBackground(
         () -> {
           if (!source.hasDirectory()) {
-            source.folder().create(); // or it might be created after the partition has moved away
+            source.dir().create(); // or it might be created after the partition has moved away
           }
-          return FutureLog.begin(
-              id, to.directory(), settings, start, shard.inApplicationTime().clock());
+          return FutureLog.create(
+              id, to.directory(), config, start, shard.inApplicationTime().clock());
         },
-        (begun, failure) -> {
-          copy = begun;
-          if (over) {
+        (created, failure) -> {
+          copy = created;
+          if (ended) {
             discard();
-          } else if (begun == null) {
+          } else if (created == null) {
             fail(failure);
           } else {
-            startOver(begun);
+            startOver(created);
           }
         });
   }
 
-  private void startOver(FutureLog into) {
-    if (isOver()) {
+  private void startOver(FutureLog futureLog) {
+    if (checkEnded()) {
       return;
     }
     CopySource attempt = new CopySource(replica.log());
     inBackground(
         () -> {
-          into.startOver(attempt);
-          return into;
+          futureLog.startOver(attempt);
+          return futureLog;
         },
         (done, failure) -> {
           if (!attempt.isStartCurrent()) {
-            startOver(into);
+            startOver(futureLog);
           } else if (failure != null) {
             fail(failure);
           } else {
-            copyOn(into, attempt);
+            continueCopy(futureLog, attempt);
           }
         });
   }
 
   /** False if the move has ended, or starts over because the source has changed under the copy. */
-  private boolean mayContinue(FutureLog into, CopySource attempt) {
-    if (isOver()) {
+  private boolean mayContinue(FutureLog futureLog, CopySource attempt) {
+    if (checkEnded()) {
       return false;
     }
-    if (attempt.hasOutdated(into.endOffset())) {
+    if (attempt.isCopyOutdated(futureLog.endOffset())) {
       LOG.info("{} was truncated or cleaned during its move; the copy starts over", id);
-      startOver(into);
+      startOver(futureLog);
       return false;
     }
     return true;
   }
 
-  private void copyOn(FutureLog into, CopySource attempt) {
-    long next = attempt.nextOffset(into.endOffset());
-    if (mayContinue(into, attempt)) {
+  private void continueCopy(FutureLog futureLog, CopySource attempt) {
+    long next = attempt.nextOffset(futureLog.endOffset());
+    if (mayContinue(futureLog, attempt)) {
       Prefetch.before(
-          replica.log(), next, STEP_BYTES, shard.background(), () -> copyNext(into, attempt));
+          replica.log(), next, STEP_BYTES, shard.background(), () -> copyNext(futureLog, attempt));
     }
   }
 
-  private void copyNext(FutureLog into, CopySource attempt) {
-    if (!mayContinue(into, attempt)) {
+  private void copyNext(FutureLog futureLog, CopySource attempt) {
+    if (!mayContinue(futureLog, attempt)) {
       return;
     }
     CopySource.Step step;
     try {
-      step = attempt.read(into.endOffset(), STEP_BYTES);
+      step = attempt.read(futureLog.endOffset(), STEP_BYTES);
     } catch (IOException e) {
       fail(e);
       return;
     }
     inBackground(
         () -> {
-          into.append(step);
+          futureLog.append(step);
           if (step.isLast()) {
-            into.flush(); // so that little is left to sync while the partition pauses
+            futureLog.flush(); // so that little is left to sync while the partition pauses
           }
-          return into;
+          return futureLog;
         },
-        (done, failure) -> onCopied(into, attempt, step.isLast(), failure));
+        (done, failure) -> onCopied(futureLog, attempt, step.isLast(), failure));
   }
 
   private void onCopied(
-      FutureLog into, CopySource attempt, boolean isLast, @Nullable Throwable failure) {
-    if (!mayContinue(into, attempt)) {
+      FutureLog futureLog, CopySource attempt, boolean isLast, @Nullable Throwable failure) {
+    if (!mayContinue(futureLog, attempt)) {
       return; // a truncation may also be why the step has failed
     }
-    copiedBytes = into.sizeInBytes();
-    copiedTo = into.endOffset();
+    copiedBytes = futureLog.sizeInBytes();
+    copiedTo = futureLog.endOffset();
     if (failure != null) {
       fail(failure);
     } else if (isLast) {
-      assign(into, attempt);
+      assign(futureLog, attempt);
     } else {
-      copyOn(into, attempt);
+      continueCopy(futureLog, attempt);
     }
   }
 
   /** The metadata must name the new directory before any record is written only there. */
-  private void assign(FutureLog into, CopySource attempt) {
+  private void assign(FutureLog futureLog, CopySource attempt) {
     assigned = true;
     port.calls()
         .assign(
@@ -225,14 +235,14 @@ final class LogDirMove {
             new Reply<>() {
               @Override
               public void succeed(Uuid directoryId) {
-                if (mayContinue(into, attempt)) {
-                  pause(into, attempt);
+                if (mayContinue(futureLog, attempt)) {
+                  pause(futureLog, attempt);
                 }
               }
 
               @Override
               public void fail(Throwable cause) {
-                unsure = true;
+                isAssignmentUnknown = true;
                 LogDirMove.this.fail(cause);
               }
             });
@@ -240,15 +250,16 @@ final class LogDirMove {
 
   // --- aborting ---
 
-  private boolean isOver() {
-    if (!over && (all.isStopped() || replica.log().failure() != null || !all.isHosted(replica))) {
+  private boolean checkEnded() {
+    if (!ended
+        && (moves.isStopped() || replica.log().failure() != null || !moves.isHosted(replica))) {
       end();
     }
-    return over;
+    return ended;
   }
 
   private void fail(@Nullable Throwable cause) {
-    if (!over) {
+    if (!ended) {
       LOG.error(
           "Failed to move {} to {}; it stays in its current log directory: {}",
           id,
@@ -259,24 +270,28 @@ final class LogDirMove {
   }
 
   private void end() {
-    if (!over) {
+    if (!ended) {
       finish();
       restore();
     }
   }
 
   private void finish() {
-    over = true;
-    all.ended(this);
+    ended = true;
+    moves.onEnded(this);
   }
 
-  /** Assigns the old directory again if the metadata may name the new one, and then deletes the copy. The request is sent immediately, so that it precedes that of any later move of the partition. */
+  /**
+   * Assigns the old directory again if the metadata may name the new one, and then deletes the
+   * copy. The request is sent immediately, so that it precedes that of any later move of the
+   * partition.
+   */
   private void restore() {
     if (!assigned) {
       discard();
-    } else if (all.isStopped()) {
+    } else if (moves.isStopped()) {
       close(copy);
-    } else if (unsure) {
+    } else if (isAssignmentUnknown) {
       restoreLater();
     } else {
       assignBack();
@@ -301,15 +316,18 @@ final class LogDirMove {
             });
   }
 
-  /** A failed assignment may still have reached the metadata log's disk, where the next startup would find it. Only a later record resolves that, and a new leader epoch always writes one. */
+  /**
+   * A failed assignment may still have reached the metadata log's disk, where the next startup
+   * would find it. Only a later record resolves that, and a new leader epoch always writes one.
+   */
   private void restoreLater() {
-    shard.timers().schedule(RESTORE_AGAIN_MS, this::restoreAgain);
+    shard.timers().schedule(RESTORE_RETRY_MS, this::retryRestore);
   }
 
-  private void restoreAgain() {
-    if (all.isStopped()) {
+  private void retryRestore() {
+    if (moves.isStopped()) {
       close(copy);
-    } else if (all.isMoving(id)) {
+    } else if (moves.isMoving(id)) {
       restoreLater();
     } else if (!from.holds(id) || !port.isAssigned(id)) {
       discard(); // another move has ended elsewhere
@@ -320,7 +338,7 @@ final class LogDirMove {
               new Reply<>() {
                 @Override
                 public void succeed(Integer leaderEpoch) {
-                  if (all.isMoving(id)) {
+                  if (moves.isMoving(id)) {
                     restoreLater();
                   } else {
                     assignBack();
@@ -341,7 +359,7 @@ final class LogDirMove {
     if (unneeded == null) {
       return;
     }
-    if (all.isOnItsWay(id, to)) {
+    if (moves.isMovingTo(id, to)) {
       close(unneeded);
       return;
     }
@@ -352,7 +370,9 @@ final class LogDirMove {
         },
         (done, failure) -> {
           if (failure != null) {
-            LOG.debug("Failed to delete the copy of an aborted move; it stays until the next startup: {}", failure.getMessage());
+            LOG.debug(
+                "Failed to delete the copy of an aborted move; it stays until the next startup: {}",
+                failure.getMessage());
           }
         });
   }
@@ -374,14 +394,14 @@ final class LogDirMove {
 
   // --- replacing ---
 
-  private void pause(FutureLog into, CopySource attempt) {
+  private void pause(FutureLog futureLog, CopySource attempt) {
     replacing = true;
     PartitionLog source = replica.log();
     replica.stop();
-    from.remember(knownIn(from));
-    LogDirCheckpoint.Entry entry = knownIn(to);
+    from.remember(checkpointEntryFor(from));
+    LogDirCheckpoint.Entry entry = checkpointEntryFor(to);
     to.remember(entry);
-    all.takeOffline(id, "it is moving to " + to.directory().path());
+    moves.takeOffline(id, "it is moving to " + to.directory().path());
     // Only the checkpoint has the log start offset, so it is written before the copy is renamed.
     port.checkpoint(to)
         .add(
@@ -389,16 +409,17 @@ final class LogDirMove {
             failure ->
                 port.work(from)
                     .afterQueued(
-                        PartitionReplica.SYNCS, () -> replace(into, source, attempt, failure)));
+                        PartitionReplica.SYNCS,
+                        () -> replace(futureLog, source, attempt, failure)));
   }
 
-  private LogDirCheckpoint.Entry knownIn(LogDirectory home) {
+  private LogDirCheckpoint.Entry checkpointEntryFor(LogDirectory home) {
     LogDirCheckpoint.Entry entry = LogDirCheckpoint.Entry.of(replica, null);
     return home.equals(from) ? entry : entry.unverified();
   }
 
   private void replace(
-      FutureLog into,
+      FutureLog futureLog,
       PartitionLog source,
       CopySource attempt,
       @Nullable Throwable checkpointFailure) {
@@ -408,33 +429,33 @@ final class LogDirMove {
             if (checkpointFailure != null) {
               throw new IOException(checkpointFailure.getMessage(), checkpointFailure);
             }
-            into.complete(source, attempt);
+            futureLog.complete(source, attempt);
           } finally {
             source.close(false);
           }
-          into.takeName();
-          return into;
+          futureLog.promote();
+          return futureLog;
         },
         (done, failure) -> {
-          if (into.isNamed()) {
+          if (futureLog.isPromoted()) {
             from.removed(id);
             to.added(id);
           }
           if (failure == null) {
-            leaveOldFolder(source);
+            leaveOldLogDir(source);
           } else {
-            interrupted(into.isNamed() ? to : from, failure);
+            interrupted(futureLog.isPromoted() ? to : from, failure);
           }
         });
   }
 
-  private void leaveOldFolder(PartitionLog source) {
+  private void leaveOldLogDir(PartitionLog source) {
     hasLeft = true;
     inBackground(
-        () -> LogDirectory.leave(from.directory(), id),
+        () -> LogDirectory.renameAfterMove(from.directory(), id),
         (name, failure) -> {
           if (name == null) {
-            stays(failure);
+            retryLeave(failure);
           } else {
             port.deleteLater(from, name);
           }
@@ -442,20 +463,21 @@ final class LogDirMove {
         });
   }
 
-  private void stays(@Nullable Throwable failure) {
+  private void retryLeave(@Nullable Throwable failure) {
     LOG.warn(
         "Failed to remove {} from its old log directory; will retry: {}",
         id,
         failure == null ? "" : failure.getMessage());
-    all.leaveLater(id, from);
+    moves.leaveLater(id, from);
   }
 
   private void open(PartitionLog source) {
-    LogSettings settings = port.settings(id.topic());
-    Directory target = to.directory().directory(id.folderName());
-    LogOpening opening = new LogOpening(true, source.logEndOffset(), source.logStartOffset());
+    LogConfig config = port.logConfig(id.topic());
+    Directory target = to.directory().directory(id.dirName());
+    LogOpenOptions opening =
+        new LogOpenOptions(true, source.logEndOffset(), source.logStartOffset());
     inBackground(
-        () -> PartitionLog.open(id, target, settings, opening, shard.inApplicationTime().clock()),
+        () -> PartitionLog.open(id, target, config, opening, shard.inApplicationTime().clock()),
         (log, failure) -> {
           if (log == null) {
             interrupted(to, failure);
@@ -466,13 +488,13 @@ final class LogDirMove {
   }
 
   private void serve(PartitionLog log) {
-    if (all.isStopped()) {
+    if (moves.isStopped()) {
       finish();
-      LogCloser.closeUnneeded(log);
+      LogCloser.closeQuietly(log);
       return;
     }
     if (!port.isLed(id)) {
-      served(log);
+      completeMove(log);
       return;
     }
     port.calls()
@@ -481,32 +503,36 @@ final class LogDirMove {
             new Reply<>() {
               @Override
               public void succeed(Integer leaderEpoch) {
-                served(log);
+                completeMove(log);
               }
 
               @Override
               public void fail(Throwable cause) {
-                LogCloser.closeUnneeded(log);
+                LogCloser.closeQuietly(log);
                 interrupted(to, cause);
               }
             });
   }
 
-  private void served(PartitionLog log) {
+  private void completeMove(PartitionLog log) {
     finish();
     if (deletion == null) {
       port.serve(log, replica.highWatermark());
-      if (!all.isStopped()) { // otherwise it stays offline, and the last checkpoint needs its entry
+      if (!moves
+          .isStopped()) { // otherwise it stays offline, and the last checkpoint needs its entry
         to.forget(id);
       }
       LOG.info("{} has moved to {}", id, to.directory().path());
     } else {
-      LogCloser.closeUnneeded(log);
+      LogCloser.closeQuietly(log);
       delete(to);
     }
   }
 
-  /** Handles a failure after the pause. If both log directories hold the partition, only {@code home} is valid, also at the next startup. */
+  /**
+   * Handles a failure after the pause. If both log directories hold the partition, only {@code
+   * home} is valid, also at the next startup.
+   */
   private void interrupted(LogDirectory home, @Nullable Throwable cause) {
     finish();
     if (home.equals(from)) {
@@ -519,9 +545,9 @@ final class LogDirMove {
     }
     LOG.error("The move of {} failed in its final step: {}", id, String.valueOf(cause));
     if (!home.equals(from) && !hasLeft) {
-      all.leaveLater(id, from);
+      moves.leaveLater(id, from);
     }
-    home.remember(knownIn(home));
+    home.remember(checkpointEntryFor(home));
     port.interrupted(home, id);
   }
 

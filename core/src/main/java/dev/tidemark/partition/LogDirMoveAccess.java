@@ -9,14 +9,14 @@ public interface LogDirMoveAccess {
   Errors move(String topic, int partition, String path);
 
   /** The moves in progress. */
-  List<FutureReplica> underWay();
+  List<FutureReplica> futureReplicas();
 
   /**
- * A copy that has not caught up yet.
- *
- * @param path the target log directory
- * @param offsetLag how many offsets the copy is behind
- */
+   * A copy that has not caught up yet.
+   *
+   * @param path the target log directory
+   * @param offsetLag how many offsets the copy is behind
+   */
   record FutureReplica(
       String topic, int partition, String path, long sizeInBytes, long offsetLag) {}
 }

@@ -1,8 +1,8 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirWork;
@@ -20,14 +20,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves partitions to other log directories while they serve (KIP-113). A copy with the suffix -future catches up with the log in the background. The new directory is then recorded in the cluster metadata, the partition pauses for the last few records, and the copy replaces the log in a new leader epoch. After a crash before that, the copy is deleted and the old log serves. Owned by the data shard. */
+/**
+ * Moves partitions to other log directories while they serve (KIP-113). A copy with the suffix
+ * -future catches up with the log in the background. The new directory is then recorded in the
+ * cluster metadata, the partition pauses for the last few records, and the copy replaces the log in
+ * a new leader epoch. After a crash before that, the copy is deleted and the old log serves. Owned
+ * by the data shard.
+ */
 public final class LogDirMoves implements LogDirMoveAccess {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMoves.class);
 
   /** The background queue for creating, renaming and deleting copies. */
   static final String QUEUE = "move";
 
-  private static final long LEAVE_AGAIN_MS = 10_000;
+  private static final long LEAVE_RETRY_MS = 10_000;
 
   private final Shard shard;
   private final Partitions partitions;
@@ -37,16 +43,16 @@ public final class LogDirMoves implements LogDirMoveAccess {
 
   /** The broker operations that a move needs. */
   interface Port {
-    List<LogDirectory> folders();
+    List<LogDirectory> logDirs();
 
-    boolean isOnline(LogDirectory folder);
+    boolean isOnline(LogDirectory logDir);
 
     /** The background queues of a log directory. */
-    LogDirWork work(LogDirectory folder);
+    LogDirWork work(LogDirectory logDir);
 
-    ShardCheckpoint checkpoint(LogDirectory folder);
+    ShardCheckpoint checkpoint(LogDirectory logDir);
 
-    LogSettings settings(String topic);
+    LogConfig logConfig(String topic);
 
     LedPartitionCalls calls();
 
@@ -63,10 +69,10 @@ public final class LogDirMoves implements LogDirMoveAccess {
     void serve(PartitionLog log, long knownHighWatermark);
 
     /** Schedules the partition to be reopened from this log directory. */
-    void interrupted(LogDirectory folder, LogId id);
+    void interrupted(LogDirectory logDir, LogId id);
 
     /** Schedules the deletion of an unused partition directory. */
-    void deleteLater(LogDirectory folder, String name);
+    void deleteLater(LogDirectory logDir, String name);
   }
 
   LogDirMoves(Shard shard, Partitions partitions, Port port) {
@@ -87,9 +93,9 @@ public final class LogDirMoves implements LogDirMoveAccess {
   @Override
   public Errors move(String topic, int partition, String path) {
     LogDirectory target = null;
-    for (LogDirectory folder : port.folders()) {
-      if (folder.directory().path().equals(path)) {
-        target = folder;
+    for (LogDirectory logDir : port.logDirs()) {
+      if (logDir.directory().path().equals(path)) {
+        target = logDir;
       }
     }
     if (target == null) {
@@ -110,25 +116,25 @@ public final class LogDirMoves implements LogDirMoveAccess {
       before.cancel();
     }
     if (!target.holds(replica.log().id())) {
-      begin(replica, target);
+      start(replica, target);
     }
     return Errors.NONE;
   }
 
-  private void begin(HostedReplica replica, LogDirectory target) {
+  private void start(HostedReplica replica, LogDirectory target) {
     LogId id = replica.log().id();
-    for (LogDirectory folder : port.folders()) {
-      if (folder.holds(id)) {
-        LogDirMove move = new LogDirMove(shard, this, port, replica, folder, target);
+    for (LogDirectory logDir : port.logDirs()) {
+      if (logDir.holds(id)) {
+        LogDirMove move = new LogDirMove(shard, this, port, replica, logDir, target);
         moves.put(id, move);
-        move.begin();
+        move.start();
         return;
       }
     }
   }
 
   @Override
-  public List<FutureReplica> underWay() {
+  public List<FutureReplica> futureReplicas() {
     List<FutureReplica> all = new ArrayList<>();
     for (LogDirMove move : moves.values()) {
       FutureReplica future = move.future();
@@ -146,42 +152,47 @@ public final class LogDirMoves implements LogDirMoveAccess {
   }
 
   /** True while a deleted or unassigned replica of that name may still change its log directory. */
-  boolean occupies(LogId newcomer) {
+  boolean occupies(LogId newId) {
     for (LogDirMove move : moves.values()) {
-      if (move.isReplacing() && move.id().folderName().equals(newcomer.folderName())) {
+      if (move.isReplacing() && move.id().dirName().equals(newId.dirName())) {
         return true;
       }
     }
     return false;
   }
 
-  /** Deletes the copies left by an earlier incarnation. Those of offline partitions stay, because they show that the partition is in a missing log directory. */
-  void removeLeftCopies(List<AssignedLog> assigned) {
-    for (LogDirectory folder : port.folders()) {
-      for (String name : takeCopies(folder, assigned)) {
+  /**
+   * Deletes the copies left by an earlier incarnation. Those of offline partitions stay, because
+   * they show that the partition is in a missing log directory.
+   */
+  void removeStaleCopies(List<AssignedLog> assigned) {
+    for (LogDirectory logDir : port.logDirs()) {
+      for (String name : takeCopies(logDir, assigned)) {
         shard
             .background()
             .run(
                 QUEUE,
                 () -> {
-                  folder.directory().delete(name);
+                  logDir.directory().delete(name);
                   return name;
                 },
                 (done, failure) -> {
                   if (failure != null) {
-                    LOG.warn("Failed to delete the copy of an earlier move; it stays until the next startup: {}", failure.getMessage());
+                    LOG.warn(
+                        "Failed to delete the copy of an earlier move; it stays until the next startup: {}",
+                        failure.getMessage());
                   }
                 });
       }
     }
   }
 
-  private List<String> takeCopies(LogDirectory folder, List<AssignedLog> assigned) {
+  private List<String> takeCopies(LogDirectory logDir, List<AssignedLog> assigned) {
     List<String> taken = new ArrayList<>();
-    if (!folder.copies().isEmpty()) {
+    if (!logDir.futureLogs().isEmpty()) {
       for (AssignedLog one : assigned) {
         String name = LogDirectory.futureName(one.id());
-        if (!partitions.isOffline(one.id()) && folder.takeCopy(name)) {
+        if (!partitions.isOffline(one.id()) && logDir.takeFutureLog(name)) {
           taken.add(name);
         }
       }
@@ -189,9 +200,13 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return taken;
   }
 
-  /** Retries removing a moved partition from its old log directory, where a startup without the new directory would mistake it for the current log. Waits until the partition serves from the new directory. */
+  /**
+   * Retries removing a moved partition from its old log directory, where a startup without the new
+   * directory would mistake it for the current log. Waits until the partition serves from the new
+   * directory.
+   */
   void leaveLater(LogId id, LogDirectory old) {
-    shard.timers().schedule(LEAVE_AGAIN_MS, () -> leave(id, old));
+    shard.timers().schedule(LEAVE_RETRY_MS, () -> leave(id, old));
   }
 
   private void leave(LogId id, LogDirectory old) {
@@ -207,7 +222,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
         .background()
         .run(
             QUEUE,
-            () -> LogDirectory.leave(old.directory(), id),
+            () -> LogDirectory.renameAfterMove(old.directory(), id),
             (name, failure) -> {
               if (name == null) {
                 leaveLater(id, old);
@@ -227,17 +242,17 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return replica.role() != null && replica.equals(partitions.replicaOf(replica.log()));
   }
 
-  boolean isOnItsWay(LogId id, LogDirectory target) {
+  boolean isMovingTo(LogId id, LogDirectory target) {
     LogDirMove move = moves.get(id);
     return move != null && move.to().equals(target);
   }
 
-  void takeOffline(LogId id, String why) {
-    partitions.takeOffline(id, why);
+  void takeOffline(LogId id, String reason) {
+    partitions.takeOffline(id, reason);
     port.wentOffline(id);
   }
 
-  void ended(LogDirMove move) {
+  void onEnded(LogDirMove move) {
     moves.remove(move.id(), move);
   }
 }

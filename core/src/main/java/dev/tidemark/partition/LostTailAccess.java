@@ -2,13 +2,16 @@ package dev.tidemark.partition;
 
 import org.jspecify.annotations.Nullable;
 
-/** Access to this broker's lost tails. Called on the data shard, where the callbacks also run, immediately or later. */
+/**
+ * Access to this broker's lost tails. Called on the data shard, where the callbacks also run,
+ * immediately or later.
+ */
 public interface LostTailAccess {
   /** The prefix of a line that reports a location that could not be read, and the cause. */
   String UNREAD = "! ";
 
   /** Identifies a lost tail by partition and entry name. */
-  record Place(String topic, int partition, String name) {
+  record TailId(String topic, int partition, String name) {
     @Override
     public String toString() {
       return topic + "-" + partition + ":" + name;
@@ -17,26 +20,27 @@ public interface LostTailAccess {
 
   /** Receives the result of a call. */
   @FunctionalInterface
-  interface Answer {
+  interface Callback {
     /**
- * Exactly one of the arguments is non-null.
- *
- * @param content the requested data
- * @param refusal why the call failed
- */
-    void onDone(byte @Nullable [] content, @Nullable String refusal);
+     * Exactly one of the arguments is non-null.
+     *
+     * @param content the requested data
+     * @param error why the call failed
+     */
+    void onDone(byte @Nullable [] content, @Nullable String error);
   }
 
   /**
- * Lists the entries, one per line. The first line is the total count, which may exceed the number listed. Lines that start with {@link #UNREAD} follow the entries.
- *
- * @param topic the topic to list, or null for all
- */
-  void list(@Nullable String topic, Answer answer);
+   * Lists the entries, one per line. The first line is the total count, which may exceed the number
+   * listed. Lines that start with {@link #UNREAD} follow the entries.
+   *
+   * @param topic the topic to list, or null for all
+   */
+  void list(@Nullable String topic, Callback callback);
 
   /** Reads the next chunk of a tail's kept bytes from {@code position}; empty at the end. */
-  void read(Place place, long position, Answer answer);
+  void read(TailId tailId, long position, Callback callback);
 
   /** Deletes a lost tail. */
-  void drop(Place place, Answer answer);
+  void drop(TailId tailId, Callback callback);
 }

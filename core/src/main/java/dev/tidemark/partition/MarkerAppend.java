@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
@@ -42,7 +42,7 @@ final class MarkerAppend {
             leader.log(), marker.producerId(), marker.producerEpoch());
       }
       appended = leader.append(marker.batch(nowMs), AppendOrigin.COORDINATOR);
-    } catch (RefusedAppend e) {
+    } catch (AppendRejectedException e) {
       done.accept(e.error());
       return;
     } catch (IOException e) {

@@ -3,8 +3,8 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.NewLogDirectory;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the logs of partitions that are new on this broker, on first access or in slices. Each log serves immediately, and its directory is created in the background. Owned by the data shard. */
+/**
+ * Creates the logs of partitions that are new on this broker, on first access or in slices. Each
+ * log serves immediately, and its directory is created in the background. Owned by the data shard.
+ */
 final class NewLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
 
@@ -35,23 +38,26 @@ final class NewLogs {
   private static final long MAX_WAIT_MS = 2_000;
 
   private final Shard shard;
-  private final LogDirectorySet folders;
+  private final LogDirectorySet logDirs;
   private final Partitions partitions;
   private final AssignmentCorrections corrections;
   private final Port port;
 
-  /** Logs whose directory name is still in use, as by a deleted partition that is being moved or opened. */
+  /**
+   * Logs whose directory name is still in use, as by a deleted partition that is being moved or
+   * opened.
+   */
   private final List<AssignedLog> delayed = new ArrayList<>(0);
 
   /** Directory names that are being freed. */
   private final Set<String> leftovers = new HashSet<>();
 
-  private List<Made> made = new ArrayList<>(0);
+  private List<NewLog> awaitingDirectory = new ArrayList<>(0);
   private final Map<Runnable, Timers.Timer> waiting = new LinkedHashMap<>();
   private boolean isSliceQueued;
   private int tasksInFlight;
 
-  private record Made(PartitionLog log, LogDirectory folder) {}
+  private record NewLog(PartitionLog log, LogDirectory logDir) {}
 
   /** The operations on the hosted logs that creation needs. */
   interface Port {
@@ -65,41 +71,41 @@ final class NewLogs {
     boolean isAssigned(LogId id);
 
     /** The current config, which may have changed while the log was pending. */
-    LogSettings settings(String topic);
+    LogConfig logConfig(String topic);
 
-    LogDirWork work(LogDirectory folder);
+    LogDirWork work(LogDirectory logDir);
 
     /** Starts serving the log. */
     HostedReplica serve(PartitionLog log);
 
     /** Takes the partition offline, whether or not it was serving. */
-    void wentOffline(LogId id, IOException why);
+    void wentOffline(LogId id, IOException cause);
   }
 
   NewLogs(
       Shard shard,
-      LogDirectorySet folders,
+      LogDirectorySet logDirs,
       Partitions partitions,
       AssignmentCorrections corrections,
       Port port) {
     this.shard = shard;
-    this.folders = folders;
+    this.logDirs = logDirs;
     this.partitions = partitions;
     this.corrections = corrections;
     this.port = port;
   }
 
   /** Creates one slice of the pending partitions now, and the rest in later events. */
-  void makeAwaited() {
+  void createPending() {
     boolean more = port.isOpen() && !isSliceQueued;
     for (int i = 0; i < SLICE && more; i++) {
-      more = partitions.makeNextAwaited();
+      more = partitions.createNextPending();
     }
     if (more) {
       shard.execute(
           () -> {
             isSliceQueued = false;
-            makeAwaited();
+            createPending();
           });
       isSliceQueued = true;
     } else {
@@ -122,7 +128,7 @@ final class NewLogs {
   }
 
   private boolean isIdle() {
-    return !isSliceQueued && made.isEmpty() && tasksInFlight == 0 && delayed.isEmpty();
+    return !isSliceQueued && awaitingDirectory.isEmpty() && tasksInFlight == 0 && delayed.isEmpty();
   }
 
   private void notifyIfIdle() {
@@ -138,40 +144,40 @@ final class NewLogs {
   void retryDelayed() {
     List<AssignedLog> late = List.copyOf(delayed);
     delayed.clear();
-    late.stream().filter(one -> port.isAssigned(one.id())).forEach(partitions::await);
-    makeAwaited();
+    late.stream().filter(one -> port.isAssigned(one.id())).forEach(partitions::addPending);
+    createPending();
   }
 
   /** Creates a log; null if it must wait or cannot be created. */
-  @Nullable HostedReplica make(AssignedLog assigned) {
+  @Nullable HostedReplica createLog(AssignedLog assigned) {
     LogId id = assigned.id();
-    if (port.isOccupied(id) || leftovers.contains(id.folderName())) {
+    if (port.isOccupied(id) || leftovers.contains(id.dirName())) {
       delayed.add(assigned);
       return null;
     }
-    LogDirectory holder = folders.holding(id);
+    LogDirectory holder = logDirs.logDirOf(id);
     if (holder != null) {
       setAsideLeftover(holder, assigned);
       return null;
     }
     try {
-      LogDirectory folder = folders.locate(id, assigned.directoryId());
+      LogDirectory logDir = logDirs.locate(id, assigned.directoryId());
 
-      folder.added(id);
-      Directory target = folder.directory().directory(id.folderName());
+      logDir.added(id);
+      Directory target = logDir.directory().directory(id.dirName());
       PartitionLog log =
           PartitionLog.empty(
               id,
-              new NewLogDirectory(id, target, () -> folder.requireCreatable(id)),
-              port.settings(id.topic()),
+              new NewLogDirectory(id, target, () -> logDir.requireCreatable(id)),
+              port.logConfig(id.topic()),
               shard.inApplicationTime().clock());
-      if (made.isEmpty()) {
+      if (awaitingDirectory.isEmpty()) {
         shard.execute(this::createDirectories);
       }
-      made.add(new Made(log, folder));
+      awaitingDirectory.add(new NewLog(log, logDir));
       HostedReplica replica = port.serve(log);
-      corrections.found(assigned, folder);
-      corrections.tell();
+      corrections.onFound(assigned, logDir);
+      corrections.maybeSend();
       return replica;
     } catch (IOException e) {
       port.wentOffline(id, e);
@@ -179,11 +185,14 @@ final class NewLogs {
     }
   }
 
-  /** Sets aside a leftover partition directory. A new log must inherit no records, and its name must exist in only one log directory. */
+  /**
+   * Sets aside a leftover partition directory. A new log must inherit no records, and its name must
+   * exist in only one log directory.
+   */
   private void setAsideLeftover(LogDirectory holder, AssignedLog assigned) {
     LogId id = assigned.id();
     delayed.add(assigned);
-    leftovers.add(id.folderName());
+    leftovers.add(id.dirName());
     port.work(holder)
         .run(
             LogDirWork.NAMES,
@@ -192,7 +201,7 @@ final class NewLogs {
               return id;
             },
             (done, failure) -> {
-              leftovers.remove(id.folderName());
+              leftovers.remove(id.dirName());
               if (failure != null
                   && delayed.remove(assigned)
                   && port.isOpen()
@@ -203,19 +212,22 @@ final class NewLogs {
             });
   }
 
-  /** Queues the creation of the directories of all new logs. Any rename of one must be queued after this. */
+  /**
+   * Queues the creation of the directories of all new logs. Any rename of one must be queued after
+   * this.
+   */
   void createDirectories() {
-    if (made.isEmpty()) {
+    if (awaitingDirectory.isEmpty()) {
       return;
     }
-    List<Made> batch = made;
-    made = new ArrayList<>(0);
-    for (LogDirectory folder : folders.all()) {
+    List<NewLog> batch = awaitingDirectory;
+    awaitingDirectory = new ArrayList<>(0);
+    for (LogDirectory logDir : logDirs.all()) {
       List<PartitionLog> logs =
-          batch.stream().filter(one -> one.folder().equals(folder)).map(Made::log).toList();
+          batch.stream().filter(one -> one.logDir().equals(logDir)).map(NewLog::log).toList();
       if (!logs.isEmpty()) {
         tasksInFlight++;
-        port.work(folder)
+        port.work(logDir)
             .run(
                 LogDirWork.NAMES,
                 () -> create(logs),
@@ -229,8 +241,8 @@ final class NewLogs {
     Map<LogId, String> errors = new HashMap<>();
     for (PartitionLog log : logs) {
       try {
-        log.folder().create();
-        LOG.info("Created log for partition {} in {}", log.id(), log.folder().path());
+        log.dir().create();
+        LOG.info("Created log for partition {} in {}", log.id(), log.dir().path());
       } catch (IOException e) {
         errors.put(log.id(), String.valueOf(e.getMessage()));
       }
@@ -245,7 +257,7 @@ final class NewLogs {
         continue;
       }
       if (log.hasDirectory()) {
-        partitions.noteChanged(log.id());
+        partitions.markChanged(log.id());
       } else if (log.failure() == null) { // otherwise a write has failed it, and it is reopened
         String error = errors == null ? String.valueOf(failure) : errors.get(log.id());
         port.wentOffline(log.id(), new IOException(error));

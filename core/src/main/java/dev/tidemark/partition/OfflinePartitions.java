@@ -9,7 +9,7 @@ public interface OfflinePartitions {
   OfflinePartitions NONE = (topic, partition) -> null;
 
   /** A message that names the partition and the cause, or null if it is not offline. */
-  @Nullable String whyOffline(String topic, int partition);
+  @Nullable String offlineReason(String topic, int partition);
 
   /** Runs {@code action} once it is known which new partitions are offline, within seconds. */
   default void afterCreation(Runnable action) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class OffsetLookups {
   private static final short FIRST_VERSION_WITH_EPOCH = 4;
   private static final short FIRST_VERSION_WITH_NOT_AVAILABLE = 5;
-  private static final Errors OLD_NOT_YET = Errors.LEADER_NOT_AVAILABLE;
+  private static final Errors LEGACY_OFFSET_NOT_AVAILABLE = Errors.LEADER_NOT_AVAILABLE;
   private static final long NO_OFFSET = -1;
   private static final long NO_TIMESTAMP = -1;
 
@@ -38,19 +38,19 @@ final class OffsetLookups {
     this.partitions = partitions;
   }
 
-  EpochEndOffset endOffsetForEpoch(String topic, OffsetForLeaderPartition asked) {
-    EpochEndOffset answer = new EpochEndOffset().setPartition(asked.partition());
-    PartitionLeader partition = partitions.serving(topic, asked.partition());
+  EpochEndOffset endOffsetForEpoch(String topic, OffsetForLeaderPartition requested) {
+    EpochEndOffset response = new EpochEndOffset().setPartition(requested.partition());
+    PartitionLeader partition = partitions.serving(topic, requested.partition());
     if (partition == null) {
-      return answer.setErrorCode(
-          partitions.missing(topic, asked.partition(), asked.currentLeaderEpoch()).code());
+      return response.setErrorCode(
+          partitions.missing(topic, requested.partition(), requested.currentLeaderEpoch()).code());
     }
-    Errors refused = partition.checkEpoch(asked.currentLeaderEpoch());
-    if (refused != Errors.NONE) {
-      return answer.setErrorCode(refused.code());
+    Errors epochError = partition.checkEpoch(requested.currentLeaderEpoch());
+    if (epochError != Errors.NONE) {
+      return response.setErrorCode(epochError.code());
     }
-    EpochEnd end = partition.log().endOffsetForEpoch(asked.leaderEpoch());
-    return answer.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
+    EpochEnd end = partition.log().endOffsetForEpoch(requested.leaderEpoch());
+    return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
   }
 
   /** A latest offset that serves as a read point may have to wait for a confirmation round. */
@@ -58,12 +58,12 @@ final class OffsetLookups {
       OffsetQuery query,
       Consumer<ListOffsetsPartitionResponse> done,
       Consumer<RuntimeException> onFailure) {
-    ListOffsetsPartition asked = query.partition();
-    PartitionLeader leader = partitions.find(query.topic(), asked.partitionIndex());
-    ReadPointField point = ReadPointField.of(asked);
+    ListOffsetsPartition requested = query.partition();
+    PartitionLeader leader = partitions.find(query.topic(), requested.partitionIndex());
+    ReadPointField point = ReadPointField.of(requested);
     ReadConfig topic = gates.topics().of(query.topic());
     boolean isReadPoint =
-        asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
+        requested.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
             && query.isFromClient()
             && (point != null
                 || query.wantsReadPoint()
@@ -76,7 +76,7 @@ final class OffsetLookups {
     } else if (point == null) {
       confirm(query, leader, topic.confirmByRound(), done);
     } else if (!point.topicId().equals(leader.log().id().topicId())) {
-      done.accept(failed(asked, Errors.INCONSISTENT_TOPIC_ID));
+      done.accept(failed(requested, Errors.INCONSISTENT_TOPIC_ID));
     } else {
       if (!point.matchesLeader()) {
         leader.respondTo(point.followerId());
@@ -118,21 +118,21 @@ final class OffsetLookups {
       OffsetQuery query,
       Consumer<ListOffsetsPartitionResponse> done,
       Consumer<RuntimeException> onFailure) {
-    ListOffsetsPartition asked = query.partition();
+    ListOffsetsPartition requested = query.partition();
     PartitionReplica replica = replicaFor(query);
     Runnable onShard = () -> done.accept(listOffset(query));
     if (replica == null
         || replica.log().sizeInBytes() == 0
-        || replica.checkEpoch(asked.currentLeaderEpoch()) != Errors.NONE
-        || query.version() < firstVersionOf(asked.timestamp())) {
+        || replica.checkEpoch(requested.currentLeaderEpoch()) != Errors.NONE
+        || query.version() < firstVersionOf(requested.timestamp())) {
       onShard.run();
       return;
     }
     int epoch = replica.leaderEpoch();
-    Errors endError = notYet(replica, query, orNone(null));
+    Errors endError = checkEndKnown(replica, query, orNone(null));
     TimestampSearch.start(
         replica.log(),
-        asked.timestamp(),
+        requested.timestamp(),
         endOffsetFor(replica, query),
         background,
         found -> {
@@ -161,33 +161,37 @@ final class OffsetLookups {
 
   private ListOffsetsPartitionResponse listOffset(OffsetQuery query) {
     String topic = query.topic();
-    ListOffsetsPartition asked = query.partition();
-    if (query.version() < firstVersionOf(asked.timestamp())) {
-      return failed(asked, Errors.UNSUPPORTED_VERSION);
+    ListOffsetsPartition requested = query.partition();
+    if (query.version() < firstVersionOf(requested.timestamp())) {
+      return failed(requested, Errors.UNSUPPORTED_VERSION);
     }
     PartitionReplica partition = replicaFor(query);
     if (partition == null) {
       return failed(
-          asked, partitions.missing(topic, asked.partitionIndex(), asked.currentLeaderEpoch()));
+          requested,
+          partitions.missing(topic, requested.partitionIndex(), requested.currentLeaderEpoch()));
     }
-    Errors refused = partition.checkEpoch(asked.currentLeaderEpoch());
-    if (refused != Errors.NONE) {
-      return failed(asked, refused);
+    Errors epochError = partition.checkEpoch(requested.currentLeaderEpoch());
+    if (epochError != Errors.NONE) {
+      return failed(requested, epochError);
     }
     try {
       TimestampedOffset found =
-          offset(partition, asked.timestamp(), endOffsetFor(partition, query));
-      return respond(query, found, notYet(partition, query, found));
+          offset(partition, requested.timestamp(), endOffsetFor(partition, query));
+      return respond(query, found, checkEndKnown(partition, query, found));
     } catch (UnknownTimestampException e) {
-      return failed(asked, Errors.UNSUPPORTED_VERSION);
+      return failed(requested, Errors.UNSUPPORTED_VERSION);
     } catch (IOException e) {
-      partition.log().faults().tell("Offset lookup for timestamp " + asked.timestamp(), e);
-      return failed(asked, Errors.KAFKA_STORAGE_ERROR);
+      partition.log().failureLog().warn("Offset lookup for timestamp " + requested.timestamp(), e);
+      return failed(requested, Errors.KAFKA_STORAGE_ERROR);
     }
   }
 
-  /** A new leader's high watermark may be below an offset that clients have already seen. Until it catches up, a result that depends on the end of the log may be wrong (KIP-207). */
-  private static Errors notYet(
+  /**
+   * A new leader's high watermark may be below an offset that clients have already seen. Until it
+   * catches up, a result that depends on the end of the log may be wrong (KIP-207).
+   */
+  private static Errors checkEndKnown(
       PartitionReplica partition, OffsetQuery query, TimestampedOffset found) {
     boolean atTheEnd = dependsOnEnd(query, found);
     return query.isFromClient() && atTheEnd && partition instanceof PartitionLeader leader
@@ -240,22 +244,25 @@ final class OffsetLookups {
   }
 
   private static ListOffsetsPartitionResponse respond(
-      OffsetQuery query, TimestampedOffset found, Errors notYet) {
-    ListOffsetsPartition asked = query.partition();
-    if (notYet != Errors.NONE) {
+      OffsetQuery query, TimestampedOffset found, Errors endCheck) {
+    ListOffsetsPartition requested = query.partition();
+    if (endCheck != Errors.NONE) {
       return failed(
-          asked, query.version() < FIRST_VERSION_WITH_NOT_AVAILABLE ? OLD_NOT_YET : notYet);
+          requested,
+          query.version() < FIRST_VERSION_WITH_NOT_AVAILABLE
+              ? LEGACY_OFFSET_NOT_AVAILABLE
+              : endCheck);
     }
     return new ListOffsetsPartitionResponse()
-        .setPartitionIndex(asked.partitionIndex())
+        .setPartitionIndex(requested.partitionIndex())
         .setTimestamp(found.timestampMs())
         .setOffset(found.offset())
         .setLeaderEpoch(query.version() < FIRST_VERSION_WITH_EPOCH ? -1 : found.leaderEpoch());
   }
 
-  private static ListOffsetsPartitionResponse failed(ListOffsetsPartition asked, Errors error) {
+  private static ListOffsetsPartitionResponse failed(ListOffsetsPartition requested, Errors error) {
     return new ListOffsetsPartitionResponse()
-        .setPartitionIndex(asked.partitionIndex())
+        .setPartitionIndex(requested.partitionIndex())
         .setErrorCode(error.code())
         .setTimestamp(NO_TIMESTAMP)
         .setOffset(NO_OFFSET);

@@ -35,7 +35,7 @@ final class PartialFetch {
   }
 
   /** Stops waiting and reads the available records, unless there is already a result. */
-  void hurry() {
+  void completeNow() {
     Runnable read = readNow;
     if (read != null) {
       cancel();

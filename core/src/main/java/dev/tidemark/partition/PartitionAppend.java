@@ -3,9 +3,9 @@ package dev.tidemark.partition;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -69,25 +69,25 @@ final class PartitionAppend implements WaitingAcknowledgement {
     ByteBuffer records = batch.records();
     TransactionalWrite transaction = batch.transaction();
     if (leader == null) {
-      partitions.traffic().produced(false);
+      partitions.stats().countProduce(false);
     } else if (records == null) {
-      leader.produced(false);
+      leader.countProduce(false);
       fail(Errors.INVALID_RECORD, "the request holds no records for this partition");
     } else if (!batch.options().allowsZstd() && ReceivedRequest.isZstd(records)) {
-      leader.produced(false);
+      leader.countProduce(false);
       fail(
           Errors.UNSUPPORTED_COMPRESSION_TYPE,
           "zstd needs version 7 of Produce: consumers as old as this client could not read it");
     } else if (transaction != null && transaction.verification() != Errors.NONE) {
-      leader.produced(false);
-      failBeforeRetry(transaction.verification(), whyUnverified(transaction.verification()));
+      leader.countProduce(false);
+      failBeforeRetry(transaction.verification(), verificationMessage(transaction.verification()));
     } else if (!validateAndAppend(leader, records)) {
       return;
     }
     report();
   }
 
-  private static String whyUnverified(Errors error) {
+  private static String verificationMessage(Errors error) {
     return switch (error) {
       case INVALID_TXN_STATE, TRANSACTION_ABORTABLE ->
           "The partition was not added to the transaction.";
@@ -114,7 +114,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
             ? partitions.serving(topic, index)
             : partitions.serving(batch.topicId(), index);
     if (leader == null || leader.isStopped()) {
-      failBeforeRetry(partitions.missing(topic, index), partitions.whyMissing(topic, index));
+      failBeforeRetry(partitions.missing(topic, index), partitions.missingReason(topic, index));
       return null;
     }
     if (Topic.isInternal(topic) && !batch.options().allowsInternalTopics()) {
@@ -126,7 +126,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   /** Returns false if validation continues in the background. */
   private boolean validateAndAppend(PartitionLeader leader, ByteBuffer records) {
-    RefusedAppend outOfOrder =
+    AppendRejectedException outOfOrder =
         sequences.checkOrder(batch.topicKey(), batch.partition(), records, recordsAt, leader);
     if (outOfOrder != null) {
       onRejected(leader, outOfOrder);
@@ -134,18 +134,18 @@ final class PartitionAppend implements WaitingAcknowledgement {
     }
     ClientBatch parsed = leader.log().clientBatch(records);
     try {
-      if (!leader.log().checkIfSmall(parsed, batch.options().onShard())) {
+      if (!leader.log().validateIfSmall(parsed, batch.options().onShard())) {
         validateInBackground(leader, parsed);
         return false;
       }
       append(leader, parsed);
-    } catch (RefusedAppend rejection) {
+    } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     }
     return true;
   }
 
-  private record Validation(@Nullable RefusedAppend rejection) {}
+  private record Validation(@Nullable AppendRejectedException rejection) {}
 
   private void validateInBackground(PartitionLeader leader, ClientBatch parsed) {
     long wallMs = shard.inApplicationTime().clock().wallMs();
@@ -167,9 +167,9 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   private Validation validate(ClientBatch parsed, long wallMs) {
     try {
-      parsed.check(batch.options().inBackground(), wallMs);
+      parsed.validate(batch.options().inBackground(), wallMs);
       return new Validation(null);
-    } catch (RefusedAppend rejection) {
+    } catch (AppendRejectedException rejection) {
       return new Validation(rejection);
     }
   }
@@ -183,15 +183,14 @@ final class PartitionAppend implements WaitingAcknowledgement {
       fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
     } else if (validation == null) {
       LOG.error("Failed to validate a batch for {}", leader.log().id(), failure);
-      leader.produced(false);
+      leader.countProduce(false);
       fail(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be validated");
     } else if (validation.rejection() != null) {
       onRejected(leader, validation.rejection());
     } else if (leader.isStopped()) {
-      leader.produced(false);
+      leader.countProduce(false);
       failBeforeRetry(
-          Errors.NOT_LEADER_OR_FOLLOWER,
-          leader.log().id() + " is no longer served by this broker");
+          Errors.NOT_LEADER_OR_FOLLOWER, leader.log().id() + " is no longer served by this broker");
     } else {
       append(leader, parsed);
     }
@@ -205,34 +204,35 @@ final class PartitionAppend implements WaitingAcknowledgement {
         partitions.producerLimit().admit(leader.log(), header.producerId());
       }
       AppendResult appended =
-          batch.options().waitsForIsr() ? leader.appendForAll(valid) : leader.append(valid);
+          batch.options().waitsForIsr() ? leader.appendWithAcksAll(valid) : leader.append(valid);
       listener.onMayBeWritten();
       result
           .setBaseOffset(appended.baseOffset())
           .setLogAppendTimeMs(appended.logAppendTimeMs())
           .setLogStartOffset(appended.logStartOffset());
-      leader.produced(true);
+      leader.countProduce(true);
       Object topic = batch.topicKey();
-      sequences.appended(topic, batch.partition(), batch.records(), recordsAt);
+      sequences.onAppended(topic, batch.partition(), batch.records(), recordsAt);
       ifUnacknowledged =
           sequences.ifUnacknowledged(topic, batch.partition(), batch.records(), recordsAt);
       awaitAck(leader, appended.lastOffset() + 1);
-    } catch (RefusedAppend rejection) {
+    } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     } catch (IOException e) {
       listener.onMayBeWritten(); // recovery keeps a batch that reached the file whole
-      leader.produced(false);
+      leader.countProduce(false);
       failBeforeRetry(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
     }
   }
 
-  private void checkTransaction(PartitionLeader leader, BatchHeader header) throws RefusedAppend {
+  private void checkTransaction(PartitionLeader leader, BatchHeader header)
+      throws AppendRejectedException {
     if (!header.isTransactional()) {
       return;
     }
     TransactionalWrite transaction = batch.transaction();
     if (transaction == null) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
           "The batch is transactional, but the request has no transactional id.");
     }
@@ -245,7 +245,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     if (batch.options().waitsForIsr()) {
       leader.whenCommitted(endOffsetExclusive, this);
     } else if (awaitsAck) {
-      leader.whenHeld(endOffsetExclusive, this);
+      leader.whenStored(endOffsetExclusive, this);
     }
   }
 
@@ -267,8 +267,8 @@ final class PartitionAppend implements WaitingAcknowledgement {
     listener.onResult(result, awaitsAck);
   }
 
-  private void onRejected(PartitionLeader leader, RefusedAppend rejection) {
-    leader.produced(false);
+  private void onRejected(PartitionLeader leader, AppendRejectedException rejection) {
+    leader.countProduce(false);
     failBeforeRetry(rejection.error(), rejection.getMessage());
     if (rejection.error() == Errors.DUPLICATE_SEQUENCE_NUMBER) {
       // Clients treat this error as success. The batch's offset is no longer known.
@@ -277,7 +277,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     if (!WITHOUT_LOG_START.contains(rejection.error())) {
       result.setLogStartOffset(leader.log().logStartOffset());
     }
-    for (RefusedAppend.RecordError error : rejection.recordErrors()) {
+    for (AppendRejectedException.RecordError error : rejection.recordErrors()) {
       result
           .recordErrors()
           .add(
@@ -289,7 +289,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   /** Fails a batch that the producer may send again, so its later batches must not overtake it. */
   private void failBeforeRetry(Errors error, @Nullable String message) {
-    sequences.refused(batch.topicKey(), batch.partition(), batch.records(), recordsAt);
+    sequences.onRejected(batch.topicKey(), batch.partition(), batch.records(), recordsAt);
     fail(error, message);
   }
 

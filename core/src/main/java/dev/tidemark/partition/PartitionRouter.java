@@ -61,7 +61,10 @@ public final class PartitionRouter {
     return topic == null ? shards.here() : shards.placement().ownerOf(topic, partition);
   }
 
-  /** Whether this shard owns the batch's partition. If so, use {@link #append}; otherwise use {@link #appendRemotely}. */
+  /**
+   * Whether this shard owns the batch's partition. If so, use {@link #append}; otherwise use {@link
+   * #appendRemotely}.
+   */
   public boolean isLocal(ProduceBatch batch) {
     shards.requireCurrent();
     return ownerOf(batch.topic(), batch.partition()) == shards.here();
@@ -79,7 +82,10 @@ public final class PartitionRouter {
     shards.local().append(batch, listener);
   }
 
-  /** Without the topic's name, any shard may turn out to own the partition. Each shard records the rejection before it receives a later batch from this one. */
+  /**
+   * Without the topic's name, any shard may turn out to own the partition. Each shard records the
+   * rejection before it receives a later batch from this one.
+   */
   private void rememberOnOtherShards(ProduceBatch unknown) {
     Consumer<RejectedSequences> rejection = RejectedSequences.rejectionOf(unknown);
     for (int index = 0; rejection != null && index < shards.placement().count(); index++) {
@@ -89,7 +95,10 @@ public final class PartitionRouter {
     }
   }
 
-  /** Appends batches on other shards. Each shard appends a connection's batches in the order in which they were passed, so the caller need not wait. They cannot be canceled. */
+  /**
+   * Appends batches on other shards. Each shard appends a connection's batches in the order in
+   * which they were passed, so the caller need not wait. They cannot be canceled.
+   */
   public void appendRemotely(String connectionId, List<Append> appends) {
     shards.requireCurrent();
     Map<Integer, List<Append>> byOwner = new TreeMap<>();
@@ -109,7 +118,10 @@ public final class PartitionRouter {
         });
   }
 
-  /** Starts the verification of a transaction; empty if none is needed or this broker is not the leader. */
+  /**
+   * Starts the verification of a transaction; empty if none is needed or this broker is not the
+   * leader.
+   */
   public void guardTransaction(
       TopicPartition partition,
       long producerId,

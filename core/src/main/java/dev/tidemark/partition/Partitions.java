@@ -9,7 +9,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replica.Traffic;
+import dev.tidemark.replica.TopicStats;
 import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
@@ -30,13 +30,18 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** A shard's replicas, indexed by topic name and topic id. It also derives from the metadata the error for a partition that is not served here. Owned by the data shard. */
+/**
+ * A shard's replicas, indexed by topic name and topic id. It also derives from the metadata the
+ * error for a partition that is not served here. Owned by the data shard.
+ */
 public final class Partitions implements LedPartitions {
-  /** The limit on logs with open files, across all shards. Beyond it, some logs close their files. */
+  /**
+   * The limit on logs with open files, across all shards. Beyond it, some logs close their files.
+   */
   private static final int MAX_OPEN_LOGS = 2000;
 
   /** Beyond this many changed partitions, all partitions count as changed. */
-  private static final int MANY = 1000;
+  private static final int MAX_TRACKED_CHANGES = 1000;
 
   private final Share share;
   private final ActiveLogs activeLogs;
@@ -44,10 +49,10 @@ public final class Partitions implements LedPartitions {
   private final TreeMap<String, HostedTopic> byName = new TreeMap<>();
   private final Map<Uuid, HostedTopic> byId = new HashMap<>();
   private final Map<String, Offline> offline = new ConcurrentSkipListMap<>();
-  private final ArrayDeque<HostedTopic> awaiting = new ArrayDeque<>();
-  private Function<AssignedLog, @Nullable HostedReplica> maker = log -> null;
+  private final ArrayDeque<HostedTopic> topicsWithPending = new ArrayDeque<>();
+  private Function<AssignedLog, @Nullable HostedReplica> replicaFactory = log -> null;
   private Consumer<Runnable> afterCreation = Runnable::run;
-  private final Traffic traffic = new Traffic(null);
+  private final TopicStats stats = new TopicStats(null);
   private final Set<LogId> changed = new LinkedHashSet<>();
   private final CheckpointRequests checkpointRequests = new CheckpointRequests();
   private boolean allChanged = true;
@@ -55,7 +60,7 @@ public final class Partitions implements LedPartitions {
   private BooleanSupplier mayServe = () -> true;
 
   /** An assigned partition that cannot be served, and the reason. */
-  private record Offline(LogId id, String why) {}
+  private record Offline(LogId id, String reason) {}
 
   /** {@code view} supplies the topics that are hosted elsewhere. */
   public Partitions(MetadataView view, Share share) {
@@ -106,12 +111,18 @@ public final class Partitions implements LedPartitions {
     return mayServe.getAsBoolean();
   }
 
-  /** The leader role for a client request; null if this shard does not lead the partition or lacks the lease. */
+  /**
+   * The leader role for a client request; null if this shard does not lead the partition or lacks
+   * the lease.
+   */
   public @Nullable PartitionLeader serving(String topic, int partition) {
     return mayServe() ? find(topic, partition) : null;
   }
 
-  /** The leader role for a client request; null if this shard does not lead the partition or lacks the lease. */
+  /**
+   * The leader role for a client request; null if this shard does not lead the partition or lacks
+   * the lease.
+   */
   public @Nullable PartitionLeader serving(Uuid topicId, int partition) {
     return mayServe() ? find(topicId, partition) : null;
   }
@@ -142,7 +153,7 @@ public final class Partitions implements LedPartitions {
 
   private @Nullable HostedReplica replica(HostedTopic topic, int partition) {
     HostedReplica found = topic.partition(partition);
-    return found == null && topic.awaitsAny() ? topic.make(partition, maker) : found;
+    return found == null && topic.hasPending() ? topic.create(partition, replicaFactory) : found;
   }
 
   /** The replica that owns a log; null if the partition has a different log by now, or none. */
@@ -151,8 +162,8 @@ public final class Partitions implements LedPartitions {
     return found == null || found.log() != log ? null : found;
   }
 
-  void makeAwaitedBy(NewLogs newLogs) {
-    maker = newLogs::make;
+  void setLogFactory(NewLogs newLogs) {
+    replicaFactory = newLogs::createLog;
     afterCreation = newLogs::afterCreation;
   }
 
@@ -161,26 +172,28 @@ public final class Partitions implements LedPartitions {
     afterCreation.accept(action);
   }
 
-  /** Adds a pending partition, which is created on first access or by {@link #makeNextAwaited}. */
-  void await(AssignedLog log) {
+  /**
+   * Adds a pending partition, which is created on first access or by {@link #createNextPending}.
+   */
+  void addPending(AssignedLog log) {
     HostedTopic topic = topic(log.id());
-    topic.await(log);
-    if (awaiting.peekLast() != topic) {
-      awaiting.add(topic);
+    topic.addPending(log);
+    if (topicsWithPending.peekLast() != topic) {
+      topicsWithPending.add(topic);
     }
   }
 
   /** Creates the next pending partition. Returns false if there is none. */
-  boolean makeNextAwaited() {
-    HostedTopic topic = awaiting.peek();
-    while (topic != null && !topic.awaitsAny()) {
-      awaiting.remove();
-      topic = awaiting.peek();
+  boolean createNextPending() {
+    HostedTopic topic = topicsWithPending.peek();
+    while (topic != null && !topic.hasPending()) {
+      topicsWithPending.remove();
+      topic = topicsWithPending.peek();
     }
     if (topic == null) {
       return false;
     }
-    topic.makeNext(maker);
+    topic.createNext(replicaFactory);
     return true;
   }
 
@@ -199,7 +212,10 @@ public final class Partitions implements LedPartitions {
     return elsewhere == null ? null : elsewhere.name();
   }
 
-  /** The error for a partition that {@link #find} does not find, because it is offline, is not led here or does not exist. */
+  /**
+   * The error for a partition that {@link #find} does not find, because it is offline, is not led
+   * here or does not exist.
+   */
   public Errors missing(String topic, int partition) {
     if (isOffline(topic, partition)) {
       return Errors.KAFKA_STORAGE_ERROR;
@@ -211,7 +227,10 @@ public final class Partitions implements LedPartitions {
     return exists ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
-  /** The same for a request with a current leader epoch, or -1. An epoch mismatch takes precedence, because a request to the wrong broker need not have the wrong epoch (KAFKA-14078). */
+  /**
+   * The same for a request with a current leader epoch, or -1. An epoch mismatch takes precedence,
+   * because a request to the wrong broker need not have the wrong epoch (KAFKA-14078).
+   */
   public Errors missing(String topic, int partition, int leaderEpoch) {
     PartitionReplica role = role(topic, partition);
     Errors wrongEpoch = role == null ? Errors.NONE : role.checkEpoch(leaderEpoch);
@@ -225,16 +244,16 @@ public final class Partitions implements LedPartitions {
   }
 
   /** The error message for a partition that {@link #find} does not find. */
-  public String whyMissing(String topic, int partition) {
+  public String missingReason(String topic, int partition) {
     Offline one = offline.get(topic + "-" + partition);
     return one == null
         ? "%s-%d is not served by this broker".formatted(topic, partition)
-        : "%s-%d is offline: %s".formatted(topic, partition, one.why());
+        : "%s-%d is offline: %s".formatted(topic, partition, one.reason());
   }
 
   /** Why a partition is offline, or null if it is not. Callable from any shard. */
-  public @Nullable String whyOffline(String topic, int partition) {
-    return isOffline(topic, partition) ? whyMissing(topic, partition) : null;
+  public @Nullable String offlineReason(String topic, int partition) {
+    return isOffline(topic, partition) ? missingReason(topic, partition) : null;
   }
 
   /** Whether the partition is assigned to this broker but cannot be served. */
@@ -246,15 +265,15 @@ public final class Partitions implements LedPartitions {
     return !offline.isEmpty();
   }
 
-  void addOffline(LogId id, String why) {
-    offline.put(id.folderName(), new Offline(id, why));
-    noteChanged(id);
+  void addOffline(LogId id, String reason) {
+    offline.put(id.dirName(), new Offline(id, reason));
+    markChanged(id);
   }
 
   void removeOffline(LogId id) {
     if (isOffline(id)) {
-      offline.remove(id.folderName());
-      noteChanged(id);
+      offline.remove(id.dirName());
+      markChanged(id);
     }
   }
 
@@ -267,10 +286,12 @@ public final class Partitions implements LedPartitions {
     return producerLimit;
   }
 
-  /** Marks a partition's checkpoint entry as changed, because it was added, removed or written to. */
-  public void noteChanged(LogId id) {
-    if (changed.size() >= MANY) {
-      noteAllChanged();
+  /**
+   * Marks a partition's checkpoint entry as changed, because it was added, removed or written to.
+   */
+  public void markChanged(LogId id) {
+    if (changed.size() >= MAX_TRACKED_CHANGES) {
+      markAllChanged();
     }
     if (!allChanged) {
       changed.add(id);
@@ -282,7 +303,7 @@ public final class Partitions implements LedPartitions {
   }
 
   /** Marks all checkpoint entries as changed. */
-  public void noteAllChanged() {
+  public void markAllChanged() {
     allChanged = true;
     changed.clear();
   }
@@ -296,7 +317,7 @@ public final class Partitions implements LedPartitions {
   }
 
   public boolean isOffline(LogId id) {
-    Offline one = offline.isEmpty() ? null : offline.get(id.folderName());
+    Offline one = offline.isEmpty() ? null : offline.get(id.dirName());
     return one != null && one.id().equals(id);
   }
 
@@ -306,9 +327,9 @@ public final class Partitions implements LedPartitions {
   }
 
   /** Takes a hosted partition offline until it is hosted again. */
-  void takeOffline(LogId id, String why) {
+  void takeOffline(LogId id, String reason) {
     HostedReplica unused = remove(id);
-    addOffline(id, why);
+    addOffline(id, reason);
   }
 
   /** Removes a hosted or pending partition. Returns its replica, or null. */
@@ -317,12 +338,12 @@ public final class Partitions implements LedPartitions {
     if (hosted == null) {
       return null;
     }
-    hosted.awaitNoMore(id.partition());
+    hosted.removePending(id.partition());
     HostedReplica partition = hosted.partition(id.partition());
     if (partition != null) {
       hosted.remove(id.partition());
       activeLogs.remove(partition.log());
-      noteChanged(id);
+      markChanged(id);
     }
     return partition;
   }
@@ -333,14 +354,14 @@ public final class Partitions implements LedPartitions {
     HostedTopic hosted = topic(partition.log().id());
     hosted.put(partition.log().id().partition(), partition);
     activeLogs.add(partition.log());
-    noteChanged(partition.log().id());
+    markChanged(partition.log().id());
   }
 
   private HostedTopic topic(LogId id) {
     HostedTopic topic = byId.get(id.topicId());
     if (topic == null) {
       topic =
-          byName.computeIfAbsent(id.topic(), name -> new HostedTopic(name, id.topicId(), traffic));
+          byName.computeIfAbsent(id.topic(), name -> new HostedTopic(name, id.topicId(), stats));
       byId.put(id.topicId(), topic);
     }
     return topic;
@@ -351,18 +372,18 @@ public final class Partitions implements LedPartitions {
     HostedTopic hosted = byId.remove(topicId);
     if (hosted != null) {
       byName.remove(hosted.name());
-      awaiting.removeIf(topic -> topic == hosted);
+      topicsWithPending.removeIf(topic -> topic == hosted);
       for (HostedReplica partition : hosted.hosted()) {
         activeLogs.remove(partition.log());
-        noteChanged(partition.log().id());
+        markChanged(partition.log().id());
       }
     }
     return hosted;
   }
 
   /** The read and write counters for all topics. */
-  public Traffic traffic() {
-    return traffic;
+  public TopicStats stats() {
+    return stats;
   }
 
   /** The hosted topics whose names sort after {@code name}, in order; all of them for null. */
@@ -385,9 +406,11 @@ public final class Partitions implements LedPartitions {
     }
   }
 
-  /** Like {@link #forEachReplica} without a copy. {@code visitor} must not add or remove replicas. */
-  public void lookAtEachReplica(Consumer<HostedReplica> look) {
-    byName.values().forEach(topic -> topic.lookAtEach(look));
+  /**
+   * Like {@link #forEachReplica} without a copy. {@code visitor} must not add or remove replicas.
+   */
+  public void visitReplicas(Consumer<HostedReplica> visitor) {
+    byName.values().forEach(topic -> topic.forEachHosted(visitor));
   }
 
   /** Visits the roles of all replicas, ordered by topic name and partition. */

@@ -15,8 +15,8 @@ import dev.tidemark.freshness.RecordResult.TokenRejected;
 import dev.tidemark.freshness.StableRange;
 import dev.tidemark.freshness.TokenVerdict;
 import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.metadata.ReadConfig;
@@ -80,10 +80,11 @@ final class PendingRead implements ReadWait.Attempt {
       wait.watch(gate);
       return redirectOrWait(wait, wait.isRedirectDue());
     } catch (IOException e) {
-      replica.log().faults().tell("Read at " + read.offset(), e);
+      replica.log().failureLog().warn("Read at " + read.offset(), e);
       return new Rejected(
           Errors.KAFKA_STORAGE_ERROR,
-          "The log of %s cannot be read on this broker. Retry, or try another broker.".formatted(name()));
+          "The log of %s cannot be read on this broker. Retry, or try another broker."
+              .formatted(name()));
     }
   }
 
@@ -136,14 +137,14 @@ final class PendingRead implements ReadWait.Attempt {
     LogRead found;
     try {
       found = log.read(offset, read.maxBytes(), true, end);
-    } catch (OffsetOutOfRange e) {
+    } catch (LogOffsetOutOfRangeException e) {
       return new Rejected(
           Errors.OFFSET_OUT_OF_RANGE,
           "%s has no offset %d. Read from an offset between %d and %d."
               .formatted(name(), offset, log.logStartOffset(), highWatermark));
     }
     ByteBuffer batches = VerifiedReads.batches(log, found);
-    replica.fetched(true, batches.remaining());
+    replica.countFetch(true, batches.remaining());
     Position last =
         found.isEmpty() ? Positions.at(replica, end - 1) : Positions.lastOf(log, batches);
     // Not found.nextOffset(), which may come from a batch that was not verified.

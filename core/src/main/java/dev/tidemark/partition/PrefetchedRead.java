@@ -17,11 +17,11 @@ final class PrefetchedRead {
   private @Nullable Runnable cancelRead;
 
   /**
- * Creates a read that {@link #start} runs.
- *
- * @param plan called again in each round, since roles and logs may have changed
- * @param read starts the read; returns an action that cancels it, or null if it has completed
- */
+   * Creates a read that {@link #start} runs.
+   *
+   * @param plan called again in each round, since roles and logs may have changed
+   * @param read starts the read; returns an action that cancels it, or null if it has completed
+   */
   PrefetchedRead(
       Background background,
       Supplier<Prefetch> plan,

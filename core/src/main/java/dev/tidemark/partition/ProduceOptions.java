@@ -1,6 +1,6 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 
 /**
  * What all batches of one Produce request have in common.
@@ -15,8 +15,8 @@ public record ProduceOptions(
     short acks,
     boolean allowsInternalTopics,
     boolean allowsZstd,
-    InflationBudget onShard,
-    InflationBudget inBackground) {
+    DecompressionBudget onShard,
+    DecompressionBudget inBackground) {
   boolean waitsForIsr() {
     return acks == -1;
   }

@@ -1,7 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -38,8 +38,8 @@ final class RecordDeletion {
     DelayedDeleteRecords waiting = new DelayedDeleteRecords(timers, () -> done.accept(response));
     for (DeleteRecordsTopic topic : data.topics()) {
       DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
-      for (DeleteRecordsPartition asked : topic.partitions()) {
-        result.partitions().add(delete(topic.name(), asked, waiting));
+      for (DeleteRecordsPartition requested : topic.partitions()) {
+        result.partitions().add(delete(topic.name(), requested, waiting));
       }
       response.topics().add(result);
     }
@@ -48,23 +48,23 @@ final class RecordDeletion {
   }
 
   private DeleteRecordsPartitionResult delete(
-      String topic, DeleteRecordsPartition asked, DelayedDeleteRecords waiting) {
+      String topic, DeleteRecordsPartition requested, DelayedDeleteRecords waiting) {
     DeleteRecordsPartitionResult result =
         new DeleteRecordsPartitionResult()
-            .setPartitionIndex(asked.partitionIndex())
+            .setPartitionIndex(requested.partitionIndex())
             .setLowWatermark(-1);
-    PartitionLeader partition = partitions.serving(topic, asked.partitionIndex());
+    PartitionLeader partition = partitions.serving(topic, requested.partitionIndex());
     if (partition == null || partition.isStopped()) {
-      return result.setErrorCode(partitions.missing(topic, asked.partitionIndex()).code());
+      return result.setErrorCode(partitions.missing(topic, requested.partitionIndex()).code());
     }
     if (Topic.isInternal(topic)) {
       return result.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
-    if (!partition.log().settings().delete()) {
+    if (!partition.log().config().delete()) {
       return result.setErrorCode(Errors.POLICY_VIOLATION.code());
     }
     long highWatermark = partition.highWatermark();
-    long newStart = asked.offset() == TO_HIGH_WATERMARK ? highWatermark : asked.offset();
+    long newStart = requested.offset() == TO_HIGH_WATERMARK ? highWatermark : requested.offset();
     if (newStart < 0) {
       return result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
     }
@@ -76,15 +76,15 @@ final class RecordDeletion {
             "[Log partition={}, dir={}] Incremented log start offset to {} due to client delete"
                 + " records request",
             partition.log().id(),
-            partition.log().folder().path(),
+            partition.log().dir().path(),
             partition.log().logStartOffset());
       }
       waiting.add(partition, newStart, result);
       return result;
-    } catch (OffsetOutOfRange e) {
+    } catch (LogOffsetOutOfRangeException e) {
       return result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
     } catch (IOException e) {
-      partition.log().faults().tell("DeleteRecords", e);
+      partition.log().failureLog().warn("DeleteRecords", e);
       return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
     }
   }

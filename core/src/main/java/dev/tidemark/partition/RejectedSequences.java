@@ -1,6 +1,6 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import java.nio.ByteBuffer;
@@ -12,11 +12,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the rejected batches of idempotent producers (KIP-98) until they are retried, to keep later batches from overtaking them.
+ * Remembers the rejected batches of idempotent producers (KIP-98) until they are retried, to keep
+ * later batches from overtaking them.
  *
- * <p>A log accepts any sequence from an unknown producer, because it may have expired that producer's state. Suppose that a producer's first batches are in flight and only the first is rejected, because the partition was under min ISR or had no leader yet. The second would be accepted as the producer's start, and the retried first batch would be written after it. So the second is rejected too, and the producer resends both in order.
+ * <p>A log accepts any sequence from an unknown producer, because it may have expired that
+ * producer's state. Suppose that a producer's first batches are in flight and only the first is
+ * rejected, because the partition was under min ISR or had no leader yet. The second would be
+ * accepted as the producer's start, and the retried first batch would be written after it. So the
+ * second is rejected too, and the producer resends both in order.
  *
- * <p>Keeps only the newest {@value #CAPACITY} entries; Kafka's brokers keep none. Owned by one shard.
+ * <p>Keeps only the newest {@value #CAPACITY} entries; Kafka's brokers keep none. Owned by one
+ * shard.
  */
 final class RejectedSequences {
   static final int CAPACITY = 1_000;
@@ -31,25 +37,28 @@ final class RejectedSequences {
   private final BatchHeader header = new BatchHeader();
 
   /**
- * Identifies a producer's writes to a partition.
- *
- * @param topic the name or the id, whichever the producer's requests use
- */
+   * Identifies a producer's writes to a partition.
+   *
+   * @param topic the name or the id, whichever the producer's requests use
+   */
   private record Key(Object topic, int partition, long producerId, short epoch) {}
 
   /** Records a rejected batch that may be retried. */
-  void refused(Object topic, int partition, @Nullable ByteBuffer records, int at) {
-    if (!isOfProducer(records, at) || (topic instanceof String name && !Topic.isValid(name))) {
+  void onRejected(Object topic, int partition, @Nullable ByteBuffer records, int at) {
+    if (!hasProducerId(records, at) || (topic instanceof String name && !Topic.isValid(name))) {
       return; // an invalid topic name may be arbitrarily long
     }
     remember(key(topic, partition), header.baseSequence());
   }
 
-  /** Like {@link #refused}, for another shard, which must not touch the batch's buffer. Null if the batch has no producer id. */
+  /**
+   * Like {@link #onRejected}, for another shard, which must not touch the batch's buffer. Null if
+   * the batch has no producer id.
+   */
   static @Nullable Consumer<RejectedSequences> rejectionOf(ProduceBatch batch) {
     ByteBuffer records = batch.records();
     BatchHeader header = new BatchHeader();
-    if (records == null || !isOfProducer(header, records, records.position())) {
+    if (records == null || !hasProducerId(header, records, records.position())) {
       return null;
     }
     Key key =
@@ -58,9 +67,12 @@ final class RejectedSequences {
     return sequences -> sequences.remember(key, sequence);
   }
 
-  /** Returns the action to run if an appended batch is not acknowledged. A producer's first batch then counts as rejected, because a truncation may remove it together with the producer's state. */
+  /**
+   * Returns the action to run if an appended batch is not acknowledged. A producer's first batch
+   * then counts as rejected, because a truncation may remove it together with the producer's state.
+   */
   Runnable ifUnacknowledged(Object topic, int partition, @Nullable ByteBuffer records, int at) {
-    if (!isOfProducer(records, at) || header.baseSequence() != 0) {
+    if (!hasProducerId(records, at) || header.baseSequence() != 0) {
       return () -> {};
     }
     Key key = key(topic, partition);
@@ -74,25 +86,28 @@ final class RejectedSequences {
     }
   }
 
-  /** Returns the rejection if the log must not accept this batch as its producer's first; otherwise null. */
-  @Nullable RefusedAppend checkOrder(
+  /**
+   * Returns the rejection if the log must not accept this batch as its producer's first; otherwise
+   * null.
+   */
+  @Nullable AppendRejectedException checkOrder(
       Object topic, int partition, @Nullable ByteBuffer records, int at, PartitionLeader leader) {
-    if (!isOfProducer(records, at)
+    if (!hasProducerId(records, at)
         || header.baseSequence() <= 0
         || leader.log().producers().contains(header.producerId())) {
       return null;
     }
-    int refused = lowest.getOrDefault(key(topic, partition), Integer.MAX_VALUE);
-    if (refused < header.baseSequence()) {
-      return new RefusedAppend(
+    int rejectedSequence = lowest.getOrDefault(key(topic, partition), Integer.MAX_VALUE);
+    if (rejectedSequence < header.baseSequence()) {
+      return new AppendRejectedException(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "An earlier batch of this producer for "
               + leader.log().id()
               + " was rejected and has not been retried yet.");
     }
     // Clients retry a batch only after all earlier ones, so a second attempt is in order.
-    if (refused > header.baseSequence() && leader.tookOverWithin(IN_FLIGHT_MS)) {
-      return new RefusedAppend(
+    if (rejectedSequence > header.baseSequence() && leader.tookOverWithin(IN_FLIGHT_MS)) {
+      return new AppendRejectedException(
           Errors.NOT_LEADER_OR_FOLLOWER,
           "The leader of "
               + leader.log().id()
@@ -102,8 +117,8 @@ final class RejectedSequences {
   }
 
   /** Records that a batch was appended or was a duplicate. */
-  void appended(Object topic, int partition, @Nullable ByteBuffer records, int at) {
-    if (!lowest.isEmpty() && isOfProducer(records, at)) {
+  void onAppended(Object topic, int partition, @Nullable ByteBuffer records, int at) {
+    if (!lowest.isEmpty() && hasProducerId(records, at)) {
       lowest.remove(key(topic, partition));
     }
   }
@@ -112,11 +127,11 @@ final class RejectedSequences {
     return lowest.size();
   }
 
-  private boolean isOfProducer(@Nullable ByteBuffer records, int at) {
-    return isOfProducer(header, records, at);
+  private boolean hasProducerId(@Nullable ByteBuffer records, int at) {
+    return hasProducerId(header, records, at);
   }
 
-  private static boolean isOfProducer(BatchHeader header, @Nullable ByteBuffer records, int at) {
+  private static boolean hasProducerId(BatchHeader header, @Nullable ByteBuffer records, int at) {
     return records != null
         && records.limit() - at >= BatchHeader.SIZE
         && header.wrap(records, at).magic() == BatchHeader.MAGIC_V2

@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Appends batches from connections on other shards. Those connections keep sending, so a batch that is validated in the background holds back its connection's later batches here. */
+/**
+ * Appends batches from connections on other shards. Those connections keep sending, so a batch that
+ * is validated in the background holds back its connection's later batches here.
+ */
 final class RemoteAppends {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAppends.class);
 
@@ -94,7 +97,8 @@ final class RemoteAppends {
 
       @Override
       public void onResult(PartitionProduceResponse result, boolean awaitsAck) {
-        long workedNs = draining ? clock.monotonicNs() - startedNs : 0; // 0 if validated in the background
+        long workedNs =
+            draining ? clock.monotonicNs() - startedNs : 0; // 0 if validated in the background
         outbox.add(
             () -> {
               append.listener().onRemoteWork(workedNs);

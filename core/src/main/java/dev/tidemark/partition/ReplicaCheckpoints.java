@@ -16,27 +16,27 @@ record ReplicaCheckpoints(ShardCheckpoint file, Partitions partitions)
         log.id(),
         endOffset,
         failure -> {
-          partitions.noteChanged(log.id()); // even if the truncation is canceled
+          partitions.markChanged(log.id()); // even if the truncation is canceled
           done.accept(failure);
         });
   }
 
   @Override
   public void persistLogStart(PartitionLog log, Runnable done) {
-    partitions.noteChanged(log.id());
+    partitions.markChanged(log.id());
     partitions.checkpointRequests().add(done);
   }
 
   @Override
   public void restore(PartitionLog log, ReplicaMarks marks) {
-    LogDirCheckpoint.Entry known = file.known(log.id());
+    LogDirCheckpoint.Entry known = file.entry(log.id());
     if (known == null) {
       return;
     }
     // After a crash, retention may have moved the start since the checkpoint.
     boolean hasLostStart =
         known.verifiedOffset() < known.logStartOffset()
-            || (file.isOfCleanShutdown()
+            || (file.isFromCleanShutdown()
                 && known.summary() != null
                 && known.logStartOffset() < log.logStartOffset());
     if (hasLostStart) {

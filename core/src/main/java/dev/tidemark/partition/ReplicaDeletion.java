@@ -1,8 +1,8 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.logdir.DirectoryDeletion;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.MetadataView;
@@ -67,7 +67,7 @@ final class ReplicaDeletion {
   void deleteTopic(Uuid topicId, @Nullable TopicImage before) {
     HostedTopic topic = partitions.removeTopic(topicId);
     if (topic != null) {
-      topic.lookAtEach(this::deleteSoon);
+      topic.forEachHosted(this::deleteSoon);
     }
     if (before != null && partitions.hasOffline()) {
       for (int index : new TreeMap<>(before.partitions()).keySet()) {
@@ -111,7 +111,7 @@ final class ReplicaDeletion {
 
   void deleteLostTails(List<Uuid> topicIds) {
     if (!topicIds.isEmpty()) {
-      logs.onlineFolders().forEach(folder -> logs.deletionIn(folder).deleteLostTails(topicIds));
+      logs.onlineLogDirs().forEach(logDir -> logs.deletionIn(logDir).deleteLostTails(topicIds));
     }
   }
 
@@ -120,7 +120,7 @@ final class ReplicaDeletion {
     if (partitions.isOffline(id)) {
       partitions.removeOffline(id);
       damaged.forget(id);
-      forgetAndDelete(id, false, LogSettings.defaults().fileDeleteDelayMs());
+      forgetAndDelete(id, false, LogConfig.defaults().fileDeleteDelayMs());
     }
   }
 
@@ -132,26 +132,29 @@ final class ReplicaDeletion {
     } catch (IOException e) {
       LOG.warn("Failed to close the log of {} before deleting it", id, e);
     }
-    forgetAndDelete(
-        id, partition.log().isFlushing(), partition.log().settings().fileDeleteDelayMs());
+    forgetAndDelete(id, partition.log().isFlushing(), partition.log().config().fileDeleteDelayMs());
   }
 
   /** Files in a missing log directory are found as strays when it returns. */
   private void forgetAndDelete(LogId id, boolean isSyncing, long delayMs) {
     withdrawals.forget(id);
-    LogDirectory folder = logs.holding(id);
-    if (folder != null) {
-      boolean later =
-          logs.moves().deferDeletion(id, home -> deleteLate(home, id, isSyncing, delayMs));
-      if (!later) {
-        logs.failedIn(folder).forget(id, () -> deleteLate(folder, id, isSyncing, delayMs));
+    LogDirectory logDir = logs.logDirOf(id);
+    if (logDir != null) {
+      boolean deferred =
+          logs.moves().deferDeletion(id, home -> deleteDirectory(home, id, isSyncing, delayMs));
+      if (!deferred) {
+        logs.failedIn(logDir).forget(id, () -> deleteDirectory(logDir, id, isSyncing, delayMs));
       }
     }
   }
 
-  /** Deletes the partition directory once no move or reopening uses it. A new log may be waiting for its name. */
-  private void deleteLate(LogDirectory folder, LogId id, boolean isSyncing, long delayMs) {
-    boolean isLeft = view.image().topics().getTopic(id.topicId()) != null;
-    logs.deletionIn(folder).delete(new DirectoryDeletion.Deletion(id, isLeft, isSyncing, delayMs));
+  /**
+   * Deletes the partition directory once no move or reopening uses it. A new log may be waiting for
+   * its name.
+   */
+  private void deleteDirectory(LogDirectory logDir, LogId id, boolean isSyncing, long delayMs) {
+    boolean topicExists = view.image().topics().getTopic(id.topicId()) != null;
+    logs.deletionIn(logDir)
+        .delete(new DirectoryDeletion.Deletion(id, topicExists, isSyncing, delayMs));
   }
 }

@@ -34,20 +34,20 @@ final class ReplicaDescriptions {
   }
 
   PartitionResponse producers(String topic, int index) {
-    PartitionResponse answer = new PartitionResponse().setPartitionIndex(index);
+    PartitionResponse response = new PartitionResponse().setPartitionIndex(index);
     if (!Topic.isValid(topic)) {
-      return answer
+      return response
           .setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code())
           .setErrorMessage("'" + topic + "' is not a topic name.");
     }
     PartitionLeader partition = partitions.find(topic, index);
     if (partition == null) {
-      return answer.setErrorCode(partitions.missing(topic, index).code());
+      return response.setErrorCode(partitions.missing(topic, index).code());
     }
     for (ProducerEntry producer : partition.log().producers().entries()) {
-      answer.activeProducers().add(describe(producer));
+      response.activeProducers().add(describe(producer));
     }
-    return answer;
+    return response;
   }
 
   private static ProducerState describe(ProducerEntry producer) {

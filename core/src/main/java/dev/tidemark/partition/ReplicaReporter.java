@@ -22,7 +22,10 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the {@link ReplicaReport}s for this broker's heartbeats. The controller elects by them under quorum commit, or when ISR and ELR are empty. Owned by the data shard. */
+/**
+ * Collects the {@link ReplicaReport}s for this broker's heartbeats. The controller elects by them
+ * under quorum commit, or when ISR and ELR are empty. Owned by the data shard.
+ */
 public final class ReplicaReporter implements MetadataListener {
   private final HostedLogs logs;
   private final Partitions partitions;
@@ -32,7 +35,9 @@ public final class ReplicaReporter implements MetadataListener {
   private final Set<LogId> awaited =
       new TreeSet<>(Comparator.comparing(LogId::topicId).thenComparingInt(LogId::partition));
 
-  /** Must be created after the logs are open. {@code heartbeat} sends a heartbeat in a later event. */
+  /**
+   * Must be created after the logs are open. {@code heartbeat} sends a heartbeat in a later event.
+   */
   public ReplicaReporter(
       HostedLogs logs, Partitions partitions, MetadataImage image, Runnable heartbeat) {
     this.logs = logs;
@@ -96,8 +101,8 @@ public final class ReplicaReporter implements MetadataListener {
       ReplicaReport.Status status =
           logs.isDamaged(id) ? ReplicaReport.Status.LOST : ReplicaReport.Status.UNAVAILABLE;
       long highWatermark =
-          logs.folders().stream()
-              .mapToLong(folder -> folder.knownHighWatermark(id))
+          logs.logDirs().stream()
+              .mapToLong(logDir -> logDir.checkpointedHighWatermark(id))
               .max()
               .orElse(0);
       return new ReplicaReport(

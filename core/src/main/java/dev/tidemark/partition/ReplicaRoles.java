@@ -1,7 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.PlannedHandovers;
 import dev.tidemark.metadata.CommitConfig;
@@ -19,7 +19,10 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/** Gives this broker's replicas the roles that the cluster metadata assigns. Owned by the data shard. */
+/**
+ * Gives this broker's replicas the roles that the cluster metadata assigns. Owned by the data
+ * shard.
+ */
 public final class ReplicaRoles {
   /** The leaderless state used for a partition that is no longer in the metadata. */
   private static final CommittedPartition GONE =
@@ -29,7 +32,7 @@ public final class ReplicaRoles {
   private final MetadataView view;
   private final TopicConfigs topicConfigs;
   private final RoleListener followers;
-  private final List<Integer> itself;
+  private final List<Integer> onlyThisBroker;
   private @Nullable PlannedHandovers handovers;
 
   ReplicaRoles(int nodeId, MetadataView view, TopicConfigs topicConfigs, RoleListener followers) {
@@ -37,7 +40,7 @@ public final class ReplicaRoles {
     this.view = view;
     this.topicConfigs = topicConfigs;
     this.followers = followers;
-    this.itself = List.of(nodeId);
+    this.onlyThisBroker = List.of(nodeId);
   }
 
   /** The partition's state in the metadata; null if it does not exist. */
@@ -70,7 +73,7 @@ public final class ReplicaRoles {
   int lastLedEpoch(LogId id) {
     PartitionRegistration state = state(id);
     if (state == null) {
-      return LogOpening.ANY_EPOCH;
+      return LogOpenOptions.ANY_EPOCH;
     }
     return state.hasLeader() ? state.leaderEpoch : state.leaderEpoch - 1;
   }
@@ -82,7 +85,7 @@ public final class ReplicaRoles {
   }
 
   /** Creates a replica for an opened log, in the role that the metadata assigns. */
-  HostedReplica begin(PartitionLog log, long knownHighWatermark, ReplicaContext context) {
+  HostedReplica createReplica(PartitionLog log, long knownHighWatermark, ReplicaContext context) {
     HostedReplica replica = new HostedReplica(log, knownHighWatermark, context, followers);
     apply(replica);
     return replica;
@@ -106,9 +109,9 @@ public final class ReplicaRoles {
   private void applyNow(HostedReplica replica) {
     LogId id = replica.log().id();
     PartitionRegistration state = state(id);
-    int floor = topicConfigs.of(view.image(), id.topic()).minInsyncReplicas();
+    int minIsr = topicConfigs.of(view.image(), id.topic()).minInsyncReplicas();
     PartitionReplica unused =
-        replica.apply(state == null ? GONE : committed(state, commitConfig(id)), floor);
+        replica.apply(state == null ? GONE : committed(state, commitConfig(id)), minIsr);
   }
 
   CommitConfig commitConfig(LogId id) {
@@ -138,7 +141,7 @@ public final class ReplicaRoles {
 
   /** Shares one list among the many partitions that have no other replica. */
   private List<Integer> list(int[] brokers) {
-    return brokers.length == 1 && brokers[0] == nodeId ? itself : Replicas.toList(brokers);
+    return brokers.length == 1 && brokers[0] == nodeId ? onlyThisBroker : Replicas.toList(brokers);
   }
 
   /** Whether this broker is in ISR or ELR. */

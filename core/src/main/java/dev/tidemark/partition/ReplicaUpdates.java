@@ -1,11 +1,11 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.logdir.AssignedLog;
+import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.TopicConfigs;
-import dev.tidemark.metadata.TopicSettings;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
@@ -28,7 +28,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /**
  * Applies committed assignments, roles and topic configs to one shard's replicas.
  *
- * <p>A change that ends a role or affects a leader is applied immediately, because the broker acknowledges the metadata offset next. Followers switch to a new leader, or become the leader, in slices. To the rest of the protocol, that looks like metadata arriving late.
+ * <p>A change that ends a role or affects a leader is applied immediately, because the broker
+ * acknowledges the metadata offset next. Followers switch to a new leader, or become the leader, in
+ * slices. To the rest of the protocol, that looks like metadata arriving late.
  */
 final class ReplicaUpdates {
   /** Role changes of followers per event. */
@@ -77,27 +79,30 @@ final class ReplicaUpdates {
                 applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
   }
 
-  /** Applies the metadata changes since {@code before}, which arrived while the logs were being opened. */
-  void catchUp(MetadataImage before, MetadataImage now) {
-    if (now.provenance().equals(before.provenance())) {
+  /**
+   * Applies the metadata changes since {@code before}, which arrived while the logs were being
+   * opened.
+   */
+  void catchUp(MetadataImage before, MetadataImage current) {
+    if (current.provenance().equals(before.provenance())) {
       return;
     }
     leftInSlice = Integer.MAX_VALUE; // nothing is served yet
     List<Uuid> deleted = new ArrayList<>();
     for (TopicImage topic : new TreeMap<>(before.topics().topicsByName()).values()) {
-      if (now.topics().getTopic(topic.id()) == null) {
+      if (current.topics().getTopic(topic.id()) == null) {
         deletion.deleteTopic(topic.id(), topic);
         deleted.add(topic.id());
       }
     }
     deletion.deleteLostTails(deleted);
-    for (TopicImage topic : new TreeMap<>(now.topics().topicsByName()).values()) {
+    for (TopicImage topic : new TreeMap<>(current.topics().topicsByName()).values()) {
       new TreeMap<>(topic.partitions())
           .forEach(
               (index, state) ->
-                  applyPartition(now, new LogId(topic.name(), index, topic.id()), state));
+                  applyPartition(current, new LogId(topic.name(), index, topic.id()), state));
     }
-    partitions.forEachReplica(replica -> applySettings(now, replica));
+    partitions.forEachReplica(replica -> applyConfigs(current, replica));
   }
 
   private void applyPartition(MetadataImage image, LogId id, PartitionRegistration state) {
@@ -116,8 +121,8 @@ final class ReplicaUpdates {
     if (replica != null) {
       applyRole(replica, state);
     } else {
-      LogSettings settings = topicConfigs.of(image, id.topic()).log();
-      partitions.await(new AssignedLog(id, roles.directory(state), settings));
+      LogConfig config = topicConfigs.of(image, id.topic()).log();
+      partitions.addPending(new AssignedLog(id, roles.directory(state), config));
     }
   }
 
@@ -155,24 +160,24 @@ final class ReplicaUpdates {
     deferred.clear();
   }
 
-  void applySettings(MetadataImage image, TopicConfigs.Changed changed) {
+  void applyConfigs(MetadataImage image, TopicConfigs.Changed changed) {
     if (changed.all()) {
-      partitions.forEachReplica(partition -> applySettings(image, partition));
+      partitions.forEachReplica(partition -> applyConfigs(image, partition));
     } else {
       for (String topic : changed.topics()) {
-        partitions.forEachOf(topic, partition -> applySettings(image, partition));
+        partitions.forEachOf(topic, partition -> applyConfigs(image, partition));
       }
     }
   }
 
-  private void applySettings(MetadataImage image, HostedReplica partition) {
-    TopicSettings settings = topicConfigs.of(image, partition.log().id().topic());
+  private void applyConfigs(MetadataImage image, HostedReplica partition) {
+    EffectiveTopicConfig config = topicConfigs.of(image, partition.log().id().topic());
     PartitionReplica role = partition.role();
     if (role != null) {
-      role.updateSettings(settings.log());
+      role.updateConfig(config.log());
     }
     if (role instanceof PartitionLeader leader) {
-      leader.onMinInSyncReplicas(settings.minInsyncReplicas());
+      leader.onMinInSyncReplicas(config.minInsyncReplicas());
     } else if (role != null && roles.isLed(partition.log().id())) {
       roles.apply(partition); // it becomes leader after a truncation, and must use this min ISR
     }

@@ -15,7 +15,12 @@ import java.util.Map;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Removes replicas that cannot serve or may have lost records from ISR and ELR, and keeps them offline until the metadata shows the removal. An offline replica does no harm even if it is elected meanwhile. Owned by the data shard. See docs/decisions/0022-which-replicas-stay-eligible.md. */
+/**
+ * Removes replicas that cannot serve or may have lost records from ISR and ELR, and keeps them
+ * offline until the metadata shows the removal. An offline replica does no harm even if it is
+ * elected meanwhile. Owned by the data shard. See
+ * docs/decisions/0022-which-replicas-stay-eligible.md.
+ */
 final class ReplicaWithdrawals {
   private static final long RETRY_MS = 500;
   private static final int MAX_PER_REQUEST = 5_000;
@@ -35,13 +40,18 @@ final class ReplicaWithdrawals {
     /** The leader of this epoch may remember the replica as caught up. */
     int fetchedEpoch = -1;
 
-    /** The replica cannot serve reads either, so it withdraws even if no other replica is eligible. */
+    /**
+     * The replica cannot serve reads either, so it withdraws even if no other replica is eligible.
+     */
     boolean isOffline;
 
     /** The controller keeps the replica eligible, because it would elect no other. */
     boolean isIrreplaceable;
 
-    /** The log failed while open, so its end offset is known, and there is no sign yet that it has lost records. */
+    /**
+     * The log failed while open, so its end offset is known, and there is no sign yet that it has
+     * lost records.
+     */
     boolean mayBeIntact;
   }
 
@@ -113,7 +123,7 @@ final class ReplicaWithdrawals {
 
   /** Throws if a log that was just opened must stay offline for now. */
   void admit(PartitionLog log) throws IOException {
-    long expectedEnd = ExpectedEndMarker.read(log.folder());
+    long expectedEnd = ExpectedEndMarker.read(log.dir());
     Withdrawal withdrawal = pending.get(log.id());
     boolean isShort = log.logEndOffset() < expectedEnd;
     if (isShort && withdrawal != null) {
@@ -129,7 +139,7 @@ final class ReplicaWithdrawals {
               .formatted(log.logEndOffset()));
     }
     if (expectedEnd > 0) {
-      ExpectedEndMarker.delete(log.folder());
+      ExpectedEndMarker.delete(log.dir());
     }
   }
 

@@ -11,7 +11,7 @@ import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.fetch.ServedSession;
+import dev.tidemark.replica.fetch.ReplicaFetchSession;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class ShardPartitions {
   private final RemoteAppends remoteAppends;
   private final RejectedSequences sequences = new RejectedSequences();
   private final ConsumerReads reads;
-  private final FollowerSessions followers;
+  private final ReplicaFetchSessions followers;
   private final OffsetLookups offsets;
   private final RecordDeletion deletion;
   private final ReplicaDescriptions descriptions;
@@ -53,12 +53,12 @@ public final class ShardPartitions {
       Partitions partitions,
       ReplicaSelector selector,
       ReadGates gates,
-      Supplier<ServedSession> newFollowerSession) {
+      Supplier<ReplicaFetchSession> newFollowerSession) {
     this.shard = shard;
     this.partitions = partitions;
     this.remoteAppends = new RemoteAppends(this::append, shard.clock());
     this.reads = new ConsumerReads(shard, partitions, selector, gates);
-    this.followers = new FollowerSessions(newFollowerSession);
+    this.followers = new ReplicaFetchSessions(newFollowerSession);
     this.offsets = new OffsetLookups(partitions, gates, shard.background());
     this.deletion = new RecordDeletion(partitions, shard.timers());
     this.descriptions = new ReplicaDescriptions(partitions);

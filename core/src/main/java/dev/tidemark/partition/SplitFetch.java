@@ -19,12 +19,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer's fetch whose partitions belong to several shards. Runs on the connection's shard.
  *
- * <p>In each round every owner waits for its share of the missing bytes; the total cannot be reached before one of them has its share. The first result ends the others' waits. Then the fetch completes, or the records are released and the next round starts.
+ * <p>In each round every owner waits for its share of the missing bytes; the total cannot be
+ * reached before one of them has its share. The first result ends the others' waits. Then the fetch
+ * completes, or the records are released and the next round starts.
  *
- * <p>Each owner reads up to the whole fetch's size limit. From the first partition whose records do not fit, a separate fetch reads the partitions again within the remaining bytes.
+ * <p>Each owner reads up to the whole fetch's size limit. From the first partition whose records do
+ * not fit, a separate fetch reads the partitions again within the remaining bytes.
  */
 final class SplitFetch {
-  /** Each reread leaves less than a batch of the limit unused, so a further one rarely adds anything. */
+  /**
+   * Each reread leaves less than a batch of the limit unused, so a further one rarely adds
+   * anything.
+   */
   private static final int MAX_REREADS = 4;
 
   private final ShardCalls<ShardPartitions> shards;
@@ -100,7 +106,9 @@ final class SplitFetch {
     }
   }
 
-  /** This shard's own result may arrive within a leader's notification, or within the loop above. */
+  /**
+   * This shard's own result may arrive within a leader's notification, or within the loop above.
+   */
   private void afterEvent(Part part, Runnable step) {
     if (part.owner != shards.here()) {
       step.run();
@@ -126,7 +134,7 @@ final class SplitFetch {
     } else if (--missingResults == 0) {
       endRound();
     } else if (missingResults == parts.size() - 1) {
-      forEachRunning(PartialFetch::hurry);
+      forEachRunning(PartialFetch::completeNow);
     }
   }
 

@@ -1,4 +1,6 @@
-/** The replicas of one data shard: opens, fails, moves and deletes them as the metadata requires. */
+/**
+ * The replicas of one data shard: opens, fails, moves and deletes them as the metadata requires.
+ */
 @NullMarked
 package dev.tidemark.partition;
 

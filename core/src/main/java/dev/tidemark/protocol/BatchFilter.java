@@ -17,9 +17,15 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes records from stored batches for compaction. Retained records keep their offsets, so batches can have gaps, and a batch that loses records is rewritten with its own codec. A batch that retains tombstones, or the marker of an empty transaction, gets its delete horizon in the base timestamp (KIP-534).
+ * Removes records from stored batches for compaction. Retained records keep their offsets, so
+ * batches can have gaps, and a batch that loses records is rewritten with its own codec. A batch
+ * that retains tombstones, or the marker of an empty transaction, gets its delete horizon in the
+ * base timestamp (KIP-534).
  *
- * <p>The header of each leader epoch's first batch is always retained, because followers and recovery derive an epoch's start offset from the batches. With a later start, a leader would miss that a replica has diverged; with an earlier one, it would truncate committed records and report their tokens as lost.
+ * <p>The header of each leader epoch's first batch is always retained, because followers and
+ * recovery derive an epoch's start offset from the batches. With a later start, a leader would miss
+ * that a replica has diverged; with an earlier one, it would truncate committed records and report
+ * their tokens as lost.
  */
 public final class BatchFilter {
   private final Rules rules;
@@ -28,31 +34,31 @@ public final class BatchFilter {
 
   /** Decides what to retain. Called first for a batch, then for each of its records. */
   public interface Rules {
-    Fate fateOf(Batch batch);
+    Disposition dispositionOf(Batch batch);
 
-    boolean keeps(Batch batch, long offset, @Nullable ByteBuffer key, boolean isTombstone);
+    boolean shouldRetain(Batch batch, long offset, @Nullable ByteBuffer key, boolean isTombstone);
   }
 
   /** Whether a batch is deleted or retained. */
-  public enum Fate {
+  public enum Disposition {
     /** Deletes the batch with all its records. */
-    GOES,
+    DELETE,
     /** Deletes the batch if no record is retained. */
-    GOES_IF_EMPTY,
+    DELETE_IF_EMPTY,
     /** Retains the header even if no record is retained. */
-    STAYS_IF_EMPTY,
+    RETAIN_HEADER,
     /** Retains the marker of an empty transaction, and sets its delete horizon. */
-    STAYS_AS_EMPTY_MARKER,
+    RETAIN_MARKER,
     /** Like {@code RETAIN_MARKER}, and also retains the header once the marker is deleted. */
-    STAYS_IF_EMPTY_AS_EMPTY_MARKER
+    RETAIN_MARKER_AND_HEADER
   }
 
   /**
- * The header fields that the rules need.
- *
- * @param commit whether a transaction marker is a commit; null for all other batches
- * @param deleteHorizonMs when its tombstones or its marker may be deleted, on the wall clock
- */
+   * The header fields that the rules need.
+   *
+   * @param commit whether a transaction marker is a commit; null for all other batches
+   * @param deleteHorizonMs when its tombstones or its marker may be deleted, on the wall clock
+   */
   public record Batch(
       long baseOffset,
       long lastOffset,
@@ -70,11 +76,11 @@ public final class BatchFilter {
   }
 
   /**
- * Filters complete batches, which must follow those of the previous call.
- *
- * @param deleteRetentionMs how long from now tombstones are retained
- * @return the retained batches, valid until the next call
- */
+   * Filters complete batches, which must follow those of the previous call.
+   *
+   * @param deleteRetentionMs how long from now tombstones are retained
+   * @return the retained batches, valid until the next call
+   */
   public ByteBuffer filter(ByteBuffer batches, long nowMs, long deleteRetentionMs) {
     target.clear();
     Adapter adapter = new Adapter(nowMs, deleteRetentionMs);
@@ -113,7 +119,7 @@ public final class BatchFilter {
     }
   }
 
-  private static Batch facts(RecordBatch batch) {
+  private static Batch describe(RecordBatch batch) {
     Boolean commit = null;
     Iterator<Record> records = batch.isControlBatch() ? batch.iterator() : null;
     if (records != null && records.hasNext()) {
@@ -149,12 +155,12 @@ public final class BatchFilter {
 
     @Override
     protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
-      Batch facts = facts(batch);
-      Fate fate = rules.fateOf(facts);
-      current = fate == Fate.GOES ? null : facts;
+      Batch info = describe(batch);
+      Disposition disposition = rules.dispositionOf(info);
+      current = disposition == Disposition.DELETE ? null : info;
       boolean startsEpoch = batch.partitionLeaderEpoch() > lastLeaderEpoch;
       lastLeaderEpoch = batch.partitionLeaderEpoch();
-      BatchRetentionResult result = retentionOf(fate);
+      BatchRetentionResult result = retentionOf(disposition);
       if (startsEpoch && result.batchRetention != BatchRetention.RETAIN_EMPTY) {
         keptForEpoch.add(batch.baseOffset());
         return new BatchRetentionResult(
@@ -163,21 +169,22 @@ public final class BatchFilter {
       return result;
     }
 
-    private static BatchRetentionResult retentionOf(Fate fate) {
-      return switch (fate) {
-        case GOES -> new BatchRetentionResult(BatchRetention.DELETE, false);
-        case GOES_IF_EMPTY -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, false);
-        case STAYS_IF_EMPTY -> new BatchRetentionResult(BatchRetention.RETAIN_EMPTY, false);
-        case STAYS_AS_EMPTY_MARKER -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, true);
-        case STAYS_IF_EMPTY_AS_EMPTY_MARKER ->
+    private static BatchRetentionResult retentionOf(Disposition disposition) {
+      return switch (disposition) {
+        case DELETE -> new BatchRetentionResult(BatchRetention.DELETE, false);
+        case DELETE_IF_EMPTY -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, false);
+        case RETAIN_HEADER -> new BatchRetentionResult(BatchRetention.RETAIN_EMPTY, false);
+        case RETAIN_MARKER -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, true);
+        case RETAIN_MARKER_AND_HEADER ->
             new BatchRetentionResult(BatchRetention.RETAIN_EMPTY, true);
       };
     }
 
     @Override
     protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-      Batch facts = current;
-      return facts != null && rules.keeps(facts, record.offset(), record.key(), !record.hasValue());
+      Batch info = current;
+      return info != null
+          && rules.shouldRetain(info, record.offset(), record.key(), !record.hasValue());
     }
   }
 }

@@ -21,17 +21,17 @@ public final class BatchRecords {
   private BatchRecords() {}
 
   /** A record's timestamp and offset. */
-  public record Found(long timestampMs, long offset) {}
+  public record TimestampAndOffset(long timestampMs, long offset) {}
 
   /**
- * A transaction's commit or abort marker.
- *
- * @param commit false for an abort
- */
+   * A transaction's commit or abort marker.
+   *
+   * @param commit false for an abort
+   */
   public record EndMarker(boolean commit, int coordinatorEpoch) {}
 
   /** Returns the first record at or after both bounds in the batch at {@code position}, or null. */
-  public static @Nullable Found firstAtOrAfter(
+  public static @Nullable TimestampAndOffset firstAtOrAfter(
       ByteBuffer buffer, int position, long timestampMs, long startOffset) throws IOException {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
     String unavailable = CodecAvailability.failure(header.compressionId());
@@ -43,7 +43,7 @@ public final class BatchRecords {
         long recordMs = recordTimestampMs(header, cursor);
         long offset = header.baseOffset() + cursor.offsetDelta();
         if (recordMs >= timestampMs && offset >= startOffset) {
-          return new Found(recordMs, offset);
+          return new TimestampAndOffset(recordMs, offset);
         }
       }
     }
@@ -77,9 +77,9 @@ public final class BatchRecords {
   /** Like {@link #forEachKey}, but visits whole records. */
   public static void forEachRecord(ByteBuffer buffer, int position, RecordVisitor visitor) {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
-    ByteBuffer one =
+    ByteBuffer slice =
         buffer.duplicate().limit(position + (int) header.sizeInBytes()).position(position).slice();
-    MutableRecordBatch batch = MemoryRecords.readableRecords(one).batches().iterator().next();
+    MutableRecordBatch batch = MemoryRecords.readableRecords(slice).batches().iterator().next();
     try (CloseableIterator<Record> records = batch.streamingIterator(Codecs.buffers())) {
       while (records.hasNext()) {
         Record record = records.next();
@@ -120,7 +120,10 @@ public final class BatchRecords {
     return new EndMarker(type == 1, value.getInt(value.position() + 2));
   }
 
-  /** Re-encodes a validated batch with consecutive offsets, and with the topic's codec if it has one. */
+  /**
+   * Re-encodes a validated batch with consecutive offsets, and with the topic's codec if it has
+   * one.
+   */
   public static ByteBuffer rebuild(ByteBuffer records, BatchRules rules) {
     BatchHeader header = new BatchHeader().wrap(records, records.position());
     int compressionId = rules.compressionId() < 0 ? header.compressionId() : rules.compressionId();
@@ -143,9 +146,9 @@ public final class BatchRecords {
             false,
             header.leaderEpoch(),
             Integer.MAX_VALUE);
-    try (CloseableIterator<Record> records2 = batch.streamingIterator(Codecs.buffers())) {
-      while (records2.hasNext()) {
-        builder.append(new SimpleRecord(records2.next()));
+    try (CloseableIterator<Record> iterator = batch.streamingIterator(Codecs.buffers())) {
+      while (iterator.hasNext()) {
+        builder.append(new SimpleRecord(iterator.next()));
       }
     }
     return builder.build().buffer();

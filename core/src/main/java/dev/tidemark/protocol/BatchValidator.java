@@ -6,7 +6,12 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Validates a client's records for one partition before they are appended, as strictly as Kafka does. They must be exactly one complete batch in format v2, with a valid CRC and a header that matches its records. The cost is one pass for the CRC and a few bytes per record; keys and values are skipped. A valid batch is modified in place only if the topic's rules require it. */
+/**
+ * Validates a client's records for one partition before they are appended, as strictly as Kafka
+ * does. They must be exactly one complete batch in format v2, with a valid CRC and a header that
+ * matches its records. The cost is one pass for the CRC and a few bytes per record; keys and values
+ * are skipped. A valid batch is modified in place only if the topic's rules require it.
+ */
 public final class BatchValidator {
   /** Limits the listed records, to keep the response small. */
   private static final int MAX_RECORD_ERRORS = 100;
@@ -18,18 +23,22 @@ public final class BatchValidator {
   private final BatchHeader header = new BatchHeader();
   private final PlainRecords plain = new PlainRecords();
   private long maxTimestampMs;
-  private long inflatedBytes;
+  private long decompressedBytes;
   private boolean irregular;
 
-  /** Validates {@code records} from position to limit. Returns null if they are valid, after setting the header's timestamp as the topic requires. */
+  /**
+   * Validates {@code records} from position to limit. Returns null if they are valid, after setting
+   * the header's timestamp as the topic requires.
+   */
   public @Nullable BatchViolation check(ByteBuffer records, BatchRules rules, long nowMs) {
-    return check(records, rules, nowMs, InflationBudget.of(InflationBudget.MAX_OF_BATCH));
+    return check(
+        records, rules, nowMs, DecompressionBudget.of(DecompressionBudget.MAX_BATCH_BYTES));
   }
 
-  /** Also returns {@link BatchViolation#INFLATES_TOO_FAR} if the budget is exhausted. */
+  /** Also returns {@link BatchViolation#EXCEEDS_BUDGET} if the budget is exhausted. */
   public @Nullable BatchViolation check(
-      ByteBuffer records, BatchRules rules, long nowMs, InflationBudget budget) {
-    inflatedBytes = 0;
+      ByteBuffer records, BatchRules rules, long nowMs, DecompressionBudget budget) {
+    decompressedBytes = 0;
     irregular = false;
     BatchViolation violation = checkFrame(records, rules);
     if (violation == null) {
@@ -53,8 +62,8 @@ public final class BatchValidator {
   }
 
   /** The decompressed size of the last validated batch; 0 if it is uncompressed. */
-  public long inflatedBytes() {
-    return inflatedBytes;
+  public long decompressedBytes() {
+    return decompressedBytes;
   }
 
   private @Nullable BatchViolation checkFrame(ByteBuffer records, BatchRules rules) {
@@ -76,7 +85,12 @@ public final class BatchValidator {
     }
     if (size > remaining) {
       return invalid(
-          rules, "is truncated: its length is " + size + " bytes, but only " + remaining + " were received");
+          rules,
+          "is truncated: its length is "
+              + size
+              + " bytes, but only "
+              + remaining
+              + " were received");
     }
     if (size < BatchHeader.SIZE) {
       return corrupt(rules, "has the length " + size + ", which is less than its header");
@@ -93,7 +107,8 @@ public final class BatchValidator {
               + ".");
     }
     if (remaining - size >= BatchHeader.LENGTH_OVERHEAD) {
-      return invalid(rules, "is followed by another; exactly one record batch per partition is accepted");
+      return invalid(
+          rules, "is followed by another; exactly one record batch per partition is accepted");
     }
     records.limit(records.position() + (int) size); // drops padding, as Kafka does
 
@@ -114,7 +129,10 @@ public final class BatchValidator {
     if (header.lastOffsetDelta() != count - 1) {
       return invalid(
           rules,
-          "has " + count + " records, which does not match its last offset delta " + header.lastOffsetDelta());
+          "has "
+              + count
+              + " records, which does not match its last offset delta "
+              + header.lastOffsetDelta());
     }
     if (header.isControl()) {
       return invalid(rules, "is a control batch, which clients must not write");
@@ -153,17 +171,17 @@ public final class BatchValidator {
   }
 
   private @Nullable BatchViolation checkRecords(
-      ByteBuffer records, BatchRules rules, long nowMs, InflationBudget budget) {
+      ByteBuffer records, BatchRules rules, long nowMs, DecompressionBudget budget) {
     if (!budget.admit(header)) {
-      return BatchViolation.INFLATES_TOO_FAR;
+      return BatchViolation.EXCEEDS_BUDGET;
     }
     if (header.compressionId() == 0 && plain.areWellFormed(records, header)) {
-      boolean timesFit =
+      boolean timestampsValid =
           rules.logAppendTime()
               || plain.newestMs() == NO_TIMESTAMP
               || !(outOfRange(plain.oldestMs(), rules, nowMs)
                   || outOfRange(plain.newestMs(), rules, nowMs));
-      if (timesFit && (plain.allKeyed() || !rules.keysRequired())) {
+      if (timestampsValid && (plain.allKeyed() || !rules.keysRequired())) {
         maxTimestampMs = plain.newestMs();
         return null;
       }
@@ -172,26 +190,26 @@ public final class BatchValidator {
   }
 
   private @Nullable BatchViolation checkEachRecord(
-      ByteBuffer records, BatchRules rules, long nowMs, InflationBudget budget) {
+      ByteBuffer records, BatchRules rules, long nowMs, DecompressionBudget budget) {
     int count = header.recordCount();
     long baseTimestampMs = header.baseTimestampMs();
     boolean checkTime = !rules.logAppendTime();
-    long newestMs = NO_TIMESTAMP;
-    List<BatchViolation.AtRecord> errors = List.of();
+    long largestTimestampMs = NO_TIMESTAMP;
+    List<BatchViolation.RecordError> errors = List.of();
     boolean timeError = false;
-    try (RecordCursor cursor = RecordCursor.over(records, header, budget.ofBatch())) {
+    try (RecordCursor cursor = RecordCursor.over(records, header, budget.nextBatchLimit())) {
       if (header.compressionId() != 0) {
         cursor.limitRecordBytes(rules.maxDecompressedRecordBytes());
       }
       for (int i = 0; i < count; i++) {
         if (!cursor.next()) {
-          return spent(cursor, budget)
-              ? BatchViolation.INFLATES_TOO_FAR
+          return chargeAndCheckExceeded(cursor, budget)
+              ? BatchViolation.EXCEEDS_BUDGET
               : invalid(rules, "is malformed at record " + i + ": " + cursor.fault());
         }
         irregular |= cursor.offsetDelta() != i || cursor.sawIrregularNull();
         long timestampMs = baseTimestampMs + cursor.timestampDelta();
-        newestMs = Math.max(newestMs, timestampMs);
+        largestTimestampMs = Math.max(largestTimestampMs, timestampMs);
         if (rules.keysRequired() && !cursor.hasKey()) {
           errors = add(errors, i, "A compacted topic does not accept a record without a key.");
         }
@@ -203,22 +221,22 @@ public final class BatchValidator {
         }
       }
       boolean atEnd = cursor.atEnd();
-      if (spent(cursor, budget)) {
-        return BatchViolation.INFLATES_TOO_FAR;
+      if (chargeAndCheckExceeded(cursor, budget)) {
+        return BatchViolation.EXCEEDS_BUDGET;
       }
       if (!atEnd) {
-        String fault = cursor.fault();
-        return invalid(rules, fault != null ? fault : "has bytes after its last record");
+        String failure = cursor.fault();
+        return invalid(rules, failure != null ? failure : "has bytes after its last record");
       }
     }
-    maxTimestampMs = newestMs;
+    maxTimestampMs = largestTimestampMs;
     return errors.isEmpty() ? null : recordErrors(rules, errors, timeError);
   }
 
-  private boolean spent(RecordCursor cursor, InflationBudget budget) {
-    inflatedBytes = cursor.inflatedBytes();
-    budget.spend(inflatedBytes);
-    return cursor.inflatesTooFar();
+  private boolean chargeAndCheckExceeded(RecordCursor cursor, DecompressionBudget budget) {
+    decompressedBytes = cursor.decompressedBytes();
+    budget.spend(decompressedBytes);
+    return cursor.exceedsBudget();
   }
 
   private static boolean outOfRange(long timestampMs, BatchRules rules, long nowMs) {
@@ -238,19 +256,19 @@ public final class BatchValidator {
         + " ms after (message.timestamp.before.max.ms, message.timestamp.after.max.ms).";
   }
 
-  private static List<BatchViolation.AtRecord> add(
-      List<BatchViolation.AtRecord> errors, int index, String message) {
-    List<BatchViolation.AtRecord> list = errors.isEmpty() ? new ArrayList<>() : errors;
+  private static List<BatchViolation.RecordError> add(
+      List<BatchViolation.RecordError> errors, int index, String message) {
+    List<BatchViolation.RecordError> list = errors.isEmpty() ? new ArrayList<>() : errors;
     if (list.size() < MAX_RECORD_ERRORS) {
-      list.add(new BatchViolation.AtRecord(index, message));
+      list.add(new BatchViolation.RecordError(index, message));
     }
     return list;
   }
 
   private static BatchViolation recordErrors(
-      BatchRules rules, List<BatchViolation.AtRecord> errors, boolean timeError) {
+      BatchRules rules, List<BatchViolation.RecordError> errors, boolean timeError) {
     StringBuilder shown = new StringBuilder();
-    for (BatchViolation.AtRecord error :
+    for (BatchViolation.RecordError error :
         errors.subList(0, Math.min(SHOWN_RECORD_ERRORS, errors.size()))) {
       shown.append(" Record ").append(error.index()).append(": ").append(error.message());
     }
@@ -260,15 +278,15 @@ public final class BatchValidator {
         errors);
   }
 
-  private static BatchViolation invalid(BatchRules rules, String what) {
-    return new BatchViolation(Errors.INVALID_RECORD, text(rules, what));
+  private static BatchViolation invalid(BatchRules rules, String problem) {
+    return new BatchViolation(Errors.INVALID_RECORD, text(rules, problem));
   }
 
-  private static BatchViolation corrupt(BatchRules rules, String what) {
-    return new BatchViolation(Errors.CORRUPT_MESSAGE, text(rules, what));
+  private static BatchViolation corrupt(BatchRules rules, String problem) {
+    return new BatchViolation(Errors.CORRUPT_MESSAGE, text(rules, problem));
   }
 
-  private static String text(BatchRules rules, String what) {
-    return "The record batch for " + rules.partition() + " " + what + ".";
+  private static String text(BatchRules rules, String problem) {
+    return "The record batch for " + rules.partition() + " " + problem + ".";
   }
 }

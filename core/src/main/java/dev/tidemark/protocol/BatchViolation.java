@@ -8,19 +8,20 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param records the invalid records, if the error is specific to some
  */
-public record BatchViolation(Errors error, String message, List<AtRecord> records) {
+public record BatchViolation(Errors error, String message, List<RecordError> records) {
   /** Decompressing the batch would exceed the budget. It may or may not be valid otherwise. */
-  public static final BatchViolation INFLATES_TOO_FAR =
-      new BatchViolation(Errors.MESSAGE_TOO_LARGE, "The record batch is too large when decompressed.");
+  public static final BatchViolation EXCEEDS_BUDGET =
+      new BatchViolation(
+          Errors.MESSAGE_TOO_LARGE, "The record batch is too large when decompressed.");
 
   public BatchViolation {
     records = List.copyOf(records);
   }
 
-  /** True for {@link #INFLATES_TOO_FAR}. */
+  /** True for {@link #EXCEEDS_BUDGET}. */
   @SuppressWarnings("ReferenceEquality") // a singleton
-  public boolean inflatesTooFar() {
-    return this == INFLATES_TOO_FAR;
+  public boolean exceedsBudget() {
+    return this == EXCEEDS_BUDGET;
   }
 
   BatchViolation(Errors error, String message) {
@@ -28,9 +29,9 @@ public record BatchViolation(Errors error, String message, List<AtRecord> record
   }
 
   /**
- * An invalid record.
- *
- * @param index its position in the batch, from 0
- */
-  public record AtRecord(int index, String message) {}
+   * An invalid record.
+   *
+   * @param index its position in the batch, from 0
+   */
+  public record RecordError(int index, String message) {}
 }

@@ -10,13 +10,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks whether a codec's native library loads. Kafka's codecs throw the same exception for a missing library as for a malformed batch, so each is tried once on known input. */
+/**
+ * Checks whether a codec's native library loads. Kafka's codecs throw the same exception for a
+ * missing library as for a malformed batch, so each is tried once on known input.
+ */
 final class CodecAvailability {
   private static final Logger LOG = LoggerFactory.getLogger(CodecAvailability.class);
 
   private CodecAvailability() {}
 
-  /** Returns why the codec is unavailable in this process, or null if it works. Only snappy and zstd need a native library. */
+  /**
+   * Returns why the codec is unavailable in this process, or null if it works. Only snappy and zstd
+   * need a native library.
+   */
   static @Nullable String failure(int id) {
     if (id == CompressionType.SNAPPY.id) {
       return Snappy.FAILURE;

@@ -28,7 +28,7 @@ final class Codecs {
     };
   }
 
-  static InputStream inflate(int id, ByteBuffer payload) {
+  static InputStream decompress(int id, ByteBuffer payload) {
     Compression codec = Compression.of(CompressionType.forId(id)).build();
     return codec.wrapForInput(payload, BatchHeader.MAGIC_V2, BUFFERS.get());
   }

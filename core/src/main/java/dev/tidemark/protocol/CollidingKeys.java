@@ -7,7 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the distinct keys in one request that have the same {@code hashCode}. Java's hash maps compare each such key with all the others unless they are {@code Comparable}, which Kafka's {@code TopicPartition} is not. A slice is too small for this to matter. */
+/**
+ * Limits the distinct keys in one request that have the same {@code hashCode}. Java's hash maps
+ * compare each such key with all the others unless they are {@code Comparable}, which Kafka's
+ * {@code TopicPartition} is not. A slice is too small for this to matter.
+ */
 final class CollidingKeys {
   /** The most colliding pairs that one slice can have. */
   private static final long BASE_PAIRS = 500_000;
@@ -23,10 +27,10 @@ final class CollidingKeys {
   private long pairsLeft = BASE_PAIRS;
 
   /**
- * Adds the first field of an array entry. Throws {@link RequestLimitException}.
- *
- * @param outer the first field of the enclosing entry, such as a partition's topic
- */
+   * Adds the first field of an array entry. Throws {@link RequestLimitException}.
+   *
+   * @param outer the first field of the enclosing entry, such as a partition's topic
+   */
   void add(@Nullable Object outer, Object key) {
     if (outer != null && key instanceof Integer partition) {
       add(new Key(outer.toString(), partition), 31 * (31 + partition) + outer.hashCode());

@@ -6,10 +6,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Readable;
 
-/** Reads a large request and limits the number of its fields. A field of one byte takes dozens of bytes on the heap and many more in the response, so a limit on the size is not enough. Declared array lengths are checked against the number of fields that remain. */
+/**
+ * Reads a large request and limits the number of its fields. A field of one byte takes dozens of
+ * bytes on the heap and many more in the response, so a limit on the size is not enough. Declared
+ * array lengths are checked against the number of fields that remain.
+ */
 final class CountedReadable implements Readable {
   /** Smaller requests cannot hold enough fields to matter. */
-  static final int FROM_BYTES = 2 * KeyHashes.MAX_EQUAL;
+  static final int MIN_REQUEST_BYTES = 2 * KeyHashes.MAX_EQUAL;
 
   /** Fewer fields cannot hold too many equal keys, so most requests are read only once. */
   private static final int UNCHECKED_FIELDS = 2 * KeyHashes.MAX_EQUAL;
@@ -20,7 +24,7 @@ final class CountedReadable implements Readable {
   private final ByteBufferAccessor bytes;
   private final Runnable check;
   private final int checkedAfterFields;
-  private int left = MAX_FIELDS;
+  private int remainingFields = MAX_FIELDS;
   private int longestText;
 
   CountedReadable(ApiKeys api, short version, ByteBuffer buffer) {
@@ -31,17 +35,17 @@ final class CountedReadable implements Readable {
   }
 
   private static int checkedAfterFields(ApiKeys api) {
-    if (RequestShape.of(api).isOfBrokers()) {
+    if (RequestShape.of(api).isInterBroker()) {
       return Integer.MAX_VALUE; // only brokers send these, and MAX_FIELDS bounds their entries
     }
     return RepeatedKeys.KEYED_APIS.contains(api) ? UNCHECKED_FIELDS : RepeatedKeys.MAX_ENTRIES;
   }
 
   private void count() {
-    if (--left < 0) {
+    if (--remainingFields < 0) {
       throw tooManyFields();
     }
-    if (MAX_FIELDS - left == checkedAfterFields) {
+    if (MAX_FIELDS - remainingFields == checkedAfterFields) {
       check.run();
     }
   }
@@ -95,7 +99,8 @@ final class CountedReadable implements Readable {
 
   /** True if the fields read so far could exceed the limit of {@link RequestText#excess}. */
   boolean mayRepeatLongText() {
-    return longestText > RequestText.ORDINARY_LENGTH && MAX_FIELDS - left > UNCHECKED_FIELDS;
+    return longestText > RequestText.ORDINARY_LENGTH
+        && MAX_FIELDS - remainingFields > UNCHECKED_FIELDS;
   }
 
   @Override
@@ -125,7 +130,7 @@ final class CountedReadable implements Readable {
   /** Kafka's generated readers check an array's length against this before they allocate it. */
   @Override
   public int remaining() {
-    return Math.min(bytes.remaining(), left);
+    return Math.min(bytes.remaining(), remainingFields);
   }
 
   @Override

@@ -6,7 +6,11 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/** Leaves a Produce request's records in its frame while the rest is copied and sliced, since a frame may be larger than the free heap. In the copy, each partition's records are replaced by their position and length. */
+/**
+ * Leaves a Produce request's records in its frame while the rest is copied and sliced, since a
+ * frame may be larger than the free heap. In the copy, each partition's records are replaced by
+ * their position and length.
+ */
 final class DetachedRecords {
   private static final int REFERENCE_BYTES = 2 * Integer.BYTES;
 
@@ -38,7 +42,9 @@ final class DetachedRecords {
     rest.put(frame.slice(copied, body.end() - copied)).flip();
   }
 
-  /** Skips a partition's index and returns the length of its records, which is negative for null. */
+  /**
+   * Skips a partition's index and returns the length of its records, which is negative for null.
+   */
   private static int readLength(ByteBuffer partition, boolean flexible) {
     partition.position(partition.position() + Integer.BYTES);
     return flexible ? ByteUtils.readUnsignedVarint(partition) - 1 : partition.getInt();

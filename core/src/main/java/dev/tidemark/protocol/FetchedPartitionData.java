@@ -8,7 +8,11 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Accessors for a partition in a Fetch response between replicas: the records as bytes, and Tidemark's tagged fields such as the leader's log end offset, which Kafka's brokers and clients skip. */
+/**
+ * Accessors for a partition in a Fetch response between replicas: the records as bytes, and
+ * Tidemark's tagged fields such as the leader's log end offset, which Kafka's brokers and clients
+ * skip.
+ */
 public final class FetchedPartitionData {
   /** The tag of the leader's log end offset: eight bytes, big-endian. */
   static final int LOG_END_OFFSET_TAG = 10_000;
@@ -48,7 +52,9 @@ public final class FetchedPartitionData {
     return -1;
   }
 
-  /** Marks that the leader verified the follower's last epoch although it has deleted those records. */
+  /**
+   * Marks that the leader verified the follower's last epoch although it has deleted those records.
+   */
   public static void markEpochVerified(PartitionData data) {
     data.unknownTaggedFields().add(new RawTaggedField(EPOCH_VERIFIED_TAG, new byte[0]));
   }

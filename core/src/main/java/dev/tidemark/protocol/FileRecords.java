@@ -11,7 +11,10 @@ import org.apache.kafka.common.record.internal.RecordsSend;
 import org.apache.kafka.common.record.internal.TransferableRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Record batches that are sent directly from a file. {@link ResponseEncoder} extracts the file slice; Kafka's own send path is never used. */
+/**
+ * Record batches that are sent directly from a file. {@link ResponseEncoder} extracts the file
+ * slice; Kafka's own send path is never used.
+ */
 public final class FileRecords implements TransferableRecords {
   private final FileSlice slice;
 

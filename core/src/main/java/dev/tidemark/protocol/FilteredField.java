@@ -4,24 +4,28 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Message;
 
-/** The tagged field of Metadata and ListTransactions that reports whether ACLs hide entries from the caller. For Metadata it covers all topics, not only the requested ones. A response has the field only if the request does and the node has an authorizer. */
+/**
+ * The tagged field of Metadata and ListTransactions that reports whether ACLs hide entries from the
+ * caller. For Metadata it covers all topics, not only the requested ones. A response has the field
+ * only if the request does and the node has an authorizer.
+ */
 public final class FilteredField {
   private static final int TAG = 10_100;
 
   private FilteredField() {}
 
-  public static <T extends Message> T ask(T request) {
+  public static <T extends Message> T request(T request) {
     TaggedLong.put(request, TAG, 0);
     return request;
   }
 
-  public static boolean isAsked(Message request) {
+  public static boolean isRequested(Message request) {
     return isFiltered(request).isPresent();
   }
 
   /** Adds the field to {@code response} if {@code request} has it. */
   public static void respond(Message request, Message response, BooleanSupplier isFiltered) {
-    if (isAsked(request)) {
+    if (isRequested(request)) {
       TaggedLong.put(response, TAG, isFiltered.getAsBoolean() ? 1 : 0);
     }
   }

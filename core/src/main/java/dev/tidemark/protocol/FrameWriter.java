@@ -28,11 +28,11 @@ final class FrameWriter implements Writable {
       throw new IllegalStateException(
           "the computed size of a response is " + buffer.remaining() + " bytes too large");
     }
-    cut();
+    endPart();
     return parts;
   }
 
-  private void cut() {
+  private void endPart() {
     int end = buffer.position();
     if (end > partStart) {
       parts.add(new OutboundFrame.Bytes(buffer.slice(partStart, end - partStart)));
@@ -43,13 +43,13 @@ final class FrameWriter implements Writable {
   @Override
   public void writeRecords(BaseRecords records) {
     if (records instanceof FileRecords file) {
-      cut();
+      endPart();
       parts.add(new OutboundFrame.Slice(file.slice()));
     } else if (records instanceof MemoryRecords memory) {
-      cut();
+      endPart();
       parts.add(new OutboundFrame.Bytes(memory.buffer()));
     } else if (records instanceof UnalignedMemoryRecords memory) {
-      cut();
+      endPart();
       parts.add(new OutboundFrame.Bytes(memory.buffer()));
     } else {
       throw new IllegalArgumentException("cannot send records of " + records.getClass());
@@ -94,7 +94,7 @@ final class FrameWriter implements Writable {
   @Override
   public void writeByteBuffer(ByteBuffer value) {
     if (value.hasRemaining()) { // Kafka treats it as zero-copy, so the buffer has no space for it
-      cut();
+      endPart();
       parts.add(new OutboundFrame.Bytes(value.duplicate()));
     }
   }

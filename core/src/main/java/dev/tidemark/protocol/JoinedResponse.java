@@ -11,7 +11,11 @@ import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Joins the encoded responses to {@link RequestSlices}. Entries keep their order, and a topic or group that spans slices gets one entry. The other fields come from the first slice that failed, or else from the last slice, which has the latest throttle time. */
+/**
+ * Joins the encoded responses to {@link RequestSlices}. Entries keep their order, and a topic or
+ * group that spans slices gets one entry. The other fields come from the first slice that failed,
+ * or else from the last slice, which has the latest throttle time.
+ */
 public final class JoinedResponse {
   private final List<JoinedResponse> entries = new ArrayList<>();
   // Clients choose these keys, and a hash map compares colliding buffers one by one.

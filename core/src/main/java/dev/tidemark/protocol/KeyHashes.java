@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bounds the work that one request's keys cause in Kafka's keyed collections, in both the request and its response.
+ * Bounds the work that one request's keys cause in Kafka's keyed collections, in both the request
+ * and its response.
  *
- * <p>Those collections are hash tables with linear probing. They grow by removing each entry, and a removal reinserts the rest of its run of occupied slots. A run thus costs the square of its length, or the cube if its keys collide: a few kilobytes would block a shard for minutes.
+ * <p>Those collections are hash tables with linear probing. They grow by removing each entry, and a
+ * removal reinserts the rest of its run of occupied slots. A run thus costs the square of its
+ * length, or the cube if its keys collide: a few kilobytes would block a shard for minutes.
  */
 final class KeyHashes {
   /** The limit on entries with the same hash in one array. */
@@ -26,7 +29,9 @@ final class KeyHashes {
 
   private static final int SMALLEST_TABLE = 5;
 
-  /** Each entry adds to the allowance, so that names whose hashes collide by chance are accepted. */
+  /**
+   * Each entry adds to the allowance, so that names whose hashes collide by chance are accepted.
+   */
   private long equalPairsLeft = (long) MAX_EQUAL * MAX_EQUAL;
 
   private long maxSteps = BASE_STEPS;
@@ -94,7 +99,7 @@ final class KeyHashes {
       for (int slot = table.next(table.remove(entry));
           table.isTaken(slot);
           slot = table.next(slot)) {
-        table.reseat(slot);
+        table.reinsert(slot);
         checkSteps(array);
       }
     }
@@ -103,7 +108,7 @@ final class KeyHashes {
   private Table fill(String array, int[] hashes, int count, int slots) {
     Table table = new Table(hashes, count, slots);
     for (int entry = 0; entry < count; entry++) {
-      table.seat(entry);
+      table.insert(entry);
       checkSteps(array);
     }
     return table;
@@ -129,7 +134,7 @@ final class KeyHashes {
       entries = new int[slots];
     }
 
-    void seat(int entry) {
+    void insert(int entry) {
       int slot = homes[entry];
       for (steps++; isTaken(slot); steps++) {
         slot = next(slot);
@@ -144,13 +149,13 @@ final class KeyHashes {
       return slotOf[entry];
     }
 
-    void reseat(int slot) {
+    void reinsert(int slot) {
       int entry = entries[slot] - 1;
       if (homes[entry] == slot) {
         steps++;
       } else {
         entries[slot] = 0;
-        seat(entry);
+        insert(entry);
       }
     }
 

@@ -6,7 +6,7 @@ import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 /** Avoids the growth of Kafka's keyed collections, whose cost {@link KeyHashes} describes. */
 public final class KeyedCollections {
   /** Numbered names form long runs in a table that is half full. */
-  private static final int ROOM_PER_ENTRY = 4;
+  private static final int CAPACITY_PER_ENTRY = 4;
 
   private KeyedCollections() {}
 
@@ -14,7 +14,7 @@ public final class KeyedCollections {
   public static <E extends ImplicitLinkedHashCollection.Element> void reserve(
       ImplicitLinkedHashCollection<E> collection, int total) {
     List<E> entries = List.copyOf(collection);
-    collection.clear(ROOM_PER_ENTRY * (total + 1));
+    collection.clear(CAPACITY_PER_ENTRY * (total + 1));
     for (E entry : entries) {
       entry.setPrev(ImplicitLinkedHashCollection.INVALID_INDEX);
       entry.setNext(ImplicitLinkedHashCollection.INVALID_INDEX);
@@ -24,6 +24,6 @@ public final class KeyedCollections {
 
   /** The slots of a table after {@link #reserve}. */
   static int slotsFor(int total) {
-    return 2 * ROOM_PER_ENTRY * (total + 1) + 1;
+    return 2 * CAPACITY_PER_ENTRY * (total + 1) + 1;
   }
 }

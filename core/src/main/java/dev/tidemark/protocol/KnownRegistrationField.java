@@ -2,7 +2,11 @@ package dev.tidemark.protocol;
 
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 
-/** The tagged field of BrokerRegistration with the broker's latest epoch in its own copy of the metadata. It lets the controller distinguish a new incarnation from an old one whose request was delayed. */
+/**
+ * The tagged field of BrokerRegistration with the broker's latest epoch in its own copy of the
+ * metadata. It lets the controller distinguish a new incarnation from an old one whose request was
+ * delayed.
+ */
 public final class KnownRegistrationField {
   private static final int TAG = 10_002;
 

@@ -18,14 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps large requests from blocking a shard.
  *
- * <p>A shard parses only small frames; large ones are parsed in the background. A request with independent entries is split into {@link RequestSlices}, which pass through the access rule and the handler in order, as if the client had sent them separately. This also keeps Kafka's hash tables small ({@link KeyHashes}). A request that takes effect atomically has a lower limit on its entries instead ({@link RequestShape}).
+ * <p>A shard parses only small frames; large ones are parsed in the background. A request with
+ * independent entries is split into {@link RequestSlices}, which pass through the access rule and
+ * the handler in order, as if the client had sent them separately. This also keeps Kafka's hash
+ * tables small ({@link KeyHashes}). A request that takes effect atomically has a lower limit on its
+ * entries instead ({@link RequestShape}).
  */
 public final class LargeRequests {
   /** The background queue for clients. There is one per shard, so it uses at most one core. */
   public static final String QUEUE = "large-requests";
 
   /** A separate queue for other nodes, so that clients cannot delay replication. */
-  public static final String QUEUE_OF_NODES = "large-node-requests";
+  public static final String NODE_QUEUE = "large-node-requests";
 
   /** After the API key, its version and the correlation id. */
   private static final int CLIENT_ID_AT = 8;
@@ -39,7 +43,7 @@ public final class LargeRequests {
 
   /** True if the frame must be parsed with {@link #read}. Scans at most one slice's entries. */
   public static boolean isLarge(ByteBuffer frame) {
-    if (frame.remaining() < CountedReadable.FROM_BYTES || !isKnown(frame)) {
+    if (frame.remaining() < CountedReadable.MIN_REQUEST_BYTES || !isSupported(frame)) {
       return false;
     }
     int maxEntries = RequestShape.of(apiOf(frame)).sliceEntries();
@@ -68,11 +72,14 @@ public final class LargeRequests {
         : StandardCharsets.UTF_8.decode(frame.slice(at, length)).toString();
   }
 
-  /** Throws if the header has too many tagged fields for Kafka's reader. This covers unsupported versions, which {@link #isLarge} does not scan. */
+  /**
+   * Throws if the header has too many tagged fields for Kafka's reader. This covers unsupported
+   * versions, which {@link #isLarge} does not scan.
+   */
   static void checkHeader(ByteBuffer frame) {
     if (frame.remaining() > RequestSlices.MAX_ENTRIES
         && ApiKeys.hasId(frame.getShort(frame.position()))
-        && !isKnown(frame)) {
+        && !isSupported(frame)) {
       var unused = afterHeader(frame.duplicate());
     }
   }
@@ -80,7 +87,7 @@ public final class LargeRequests {
   /** True for a Produce request with acks=0. Reads only the fields before its topics. */
   public static boolean hasNoAcks(ByteBuffer frame) {
     try {
-      if (!isKnown(frame) || apiOf(frame) != ApiKeys.PRODUCE) {
+      if (!isSupported(frame) || apiOf(frame) != ApiKeys.PRODUCE) {
         return false;
       }
       ByteBuffer fields = frame.duplicate();
@@ -92,7 +99,10 @@ public final class LargeRequests {
     }
   }
 
-  /** Like {@link ReceivedRequest#parse}, for a large frame. Must run in the background. If the result has slices, its body is the first slice. */
+  /**
+   * Like {@link ReceivedRequest#parse}, for a large frame. Must run in the background. If the
+   * result has slices, its body is the first slice.
+   */
   public static ReceivedRequest read(ByteBuffer frame) {
     int sizeInBytes = frame.remaining();
     try {
@@ -115,12 +125,12 @@ public final class LargeRequests {
     int maxEntries = shape.maxEntries();
     var reader =
         new OutlineReader(body.duplicate(), shape.maxEntriesRead(), RequestSlices.MAX_BYTES);
-    (shape.isOfBrokers() ? reader : reader.checkingKeys()).skipStruct(schemaOf(header));
+    (shape.isInterBroker() ? reader : reader.checkingKeys()).skipStruct(schemaOf(header));
     if (reader.entries() <= maxEntries) {
       return ReceivedRequest.parseBody(header, body, sizeInBytes);
     }
     RequestLimitException excess = RequestLimitException.tooManyEntries(maxEntries);
-    throw excess.answering(header, () -> ReceivedRequest.parseBody(header, body, sizeInBytes));
+    throw excess.withResponse(header, () -> ReceivedRequest.parseBody(header, body, sizeInBytes));
   }
 
   private static ReceivedRequest readSlices(
@@ -136,7 +146,7 @@ public final class LargeRequests {
     }
     if (!RepeatedKeys.KEYED_APIS.contains(header.apiKey())) {
       // Remove duplicates across all slices. A request without keys is parsed in linear time.
-      var data = ReceivedRequest.withoutRepetitions(header, frameBody);
+      var data = ReceivedRequest.withoutDuplicates(header, frameBody);
       var distinct = MessageUtil.toByteBufferAccessor(data, header.apiVersion()).buffer();
       body = outline(header, distinct);
     }
@@ -222,7 +232,7 @@ public final class LargeRequests {
     return reader;
   }
 
-  private static boolean isKnown(ByteBuffer frame) {
+  private static boolean isSupported(ByteBuffer frame) {
     return ApiKeys.hasId(frame.getShort(frame.position()))
         && apiOf(frame).isVersionSupported(versionOf(frame));
   }

@@ -15,9 +15,12 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tagged field that carries lost-tail commands and their results. Reads use DescribeLogDirs and changes use AlterReplicaLogDirs. Kafka's brokers and clients skip the field, and the enclosing request names no log directory, so a broker that skips it changes nothing.
+ * The tagged field that carries lost-tail commands and their results. Reads use DescribeLogDirs and
+ * changes use AlterReplicaLogDirs. Kafka's brokers and clients skip the field, and the enclosing
+ * request names no log directory, so a broker that skips it changes nothing.
  *
- * <p>A command is text: words separated by spaces. A result is a status byte (0 for success, 1 for failure) followed by the requested content or an error message.
+ * <p>A command is text: words separated by spaces. A result is a status byte (0 for success, 1 for
+ * failure) followed by the requested content or an error message.
  */
 public final class LostTailField {
   /** The same in requests and responses. */
@@ -39,55 +42,58 @@ public final class LostTailField {
     }
 
     /** Encodes a command as a request frame, including the length prefix. */
-    public ByteBuffer frame(String question, String clientId, int correlationId) {
+    public ByteBuffer frame(String command, String clientId, int correlationId) {
       ApiMessage body =
           this == READ ? new DescribeLogDirsRequestData() : new AlterReplicaLogDirsRequestData();
-      ask(body, question);
+      putCommand(body, command);
       OutboundFrame frame = RequestEncoder.encode(api, version, correlationId, clientId, body);
       return ((OutboundFrame.Bytes) frame.parts().get(0)).buffer();
     }
 
     /** Parses a response frame without its length prefix. Returns null if it lacks the field. */
-    public @Nullable Answer parseResult(ByteBuffer frame) {
+    public @Nullable Result parseResult(ByteBuffer frame) {
       ResponseHeader unused = ResponseHeader.parse(frame, api.responseHeaderVersion(version));
-      return answerIn(
+      return resultIn(
           AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data());
     }
   }
 
   /**
- * The result of a command.
- *
- * @param content the requested content, or an error message in UTF-8
- */
-  public record Answer(boolean done, ByteBuffer content) {
+   * The result of a command.
+   *
+   * @param content the requested content, or an error message in UTF-8
+   */
+  public record Result(boolean succeeded, ByteBuffer content) {
     public String text() {
       return StandardCharsets.UTF_8.decode(content.duplicate()).toString();
     }
   }
 
-  public static void ask(ApiMessage request, String question) {
-    put(request, question.getBytes(StandardCharsets.UTF_8));
+  public static void putCommand(ApiMessage request, String command) {
+    put(request, command.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns null if the response lacks the field. */
-  public static @Nullable Answer answerIn(ApiMessage response) {
-    byte[] told = of(response);
-    return told == null || told.length == 0
+  public static @Nullable Result resultIn(ApiMessage response) {
+    byte[] bytes = of(response);
+    return bytes == null || bytes.length == 0
         ? null
-        : new Answer(told[0] == 0, ByteBuffer.wrap(told, 1, told.length - 1).slice());
+        : new Result(bytes[0] == 0, ByteBuffer.wrap(bytes, 1, bytes.length - 1).slice());
   }
 
   /** Returns null if the request lacks the field. */
-  public static @Nullable String questionIn(ApiMessage request) {
-    byte[] told = of(request);
-    return told == null ? null : new String(told, StandardCharsets.UTF_8);
+  public static @Nullable String commandIn(ApiMessage request) {
+    byte[] bytes = of(request);
+    return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
   }
 
-  public static void answer(ApiMessage response, boolean done, byte[] content) {
+  public static void putResult(ApiMessage response, boolean succeeded, byte[] content) {
     put(
         response,
-        ByteBuffer.allocate(1 + content.length).put((byte) (done ? 0 : 1)).put(content).array());
+        ByteBuffer.allocate(1 + content.length)
+            .put((byte) (succeeded ? 0 : 1))
+            .put(content)
+            .array());
   }
 
   private static void put(ApiMessage message, byte[] bytes) {

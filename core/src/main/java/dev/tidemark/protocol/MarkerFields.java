@@ -4,7 +4,10 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.jspecify.annotations.Nullable;
 
-/** Tagged fields of WriteTxnMarkers that let a leader recognize a request that arrives after its own retry. Before transaction version 2, its markers would end the producer's next transaction. */
+/**
+ * Tagged fields of WriteTxnMarkers that let a leader recognize a request that arrives after its own
+ * retry. Before transaction version 2, its markers would end the producer's next transaction.
+ */
 public final class MarkerFields {
   private static final int BROKER_ID_TAG = 10_090;
   private static final int BROKER_EPOCH_TAG = 10_091;

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The position of a struct in an encoded message, and the entries of the one array at which it can be split or joined. Positions are absolute in {@code bytes}; ends are exclusive.
+ * The position of a struct in an encoded message, and the entries of the one array at which it can
+ * be split or joined. Positions are absolute in {@code bytes}; ends are exclusive.
  *
  * @param arrayStart the position of the array's length; {@code end} without such an array
  * @param children empty without such an array

@@ -11,7 +11,10 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Scans an encoded message by its schema. Unlike Kafka's readers, it fills no hash table, so its work is linear in the size. Like them, it throws if the message is malformed. */
+/**
+ * Scans an encoded message by its schema. Unlike Kafka's readers, it fills no hash table, so its
+ * work is linear in the size. Like them, it throws if the message is malformed.
+ */
 final class OutlineReader {
   private final ByteBuffer bytes;
   private final int maxEntries;
@@ -20,7 +23,9 @@ final class OutlineReader {
   private int entries;
   private long chars;
 
-  /** The reader advances {@code bytes}, and throws {@link RequestLimitException} at either limit. */
+  /**
+   * The reader advances {@code bytes}, and throws {@link RequestLimitException} at either limit.
+   */
   OutlineReader(ByteBuffer bytes, int maxEntries, long maxChars) {
     this.bytes = bytes;
     this.maxEntries = maxEntries;

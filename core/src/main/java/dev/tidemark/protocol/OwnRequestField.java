@@ -2,7 +2,11 @@ package dev.tidemark.protocol;
 
 import org.apache.kafka.common.message.EnvelopeRequestData;
 
-/** Marks an Envelope that carries the broker's own request, such as the creation of an internal topic. The broker cannot name its principal, since it does not know how the controller maps its identity. */
+/**
+ * Marks an Envelope that carries the broker's own request, such as the creation of an internal
+ * topic. The broker cannot name its principal, since it does not know how the controller maps its
+ * identity.
+ */
 public final class OwnRequestField {
   private static final int TAG = 10_100;
 

@@ -21,7 +21,7 @@ final class PeerAuthentication {
   private static final short AUTHENTICATE_VERSION = 2;
 
   /** Leaves time for requests that the peer has received but not yet started. */
-  private static final double RENEW_AT_SHARE = 0.8;
+  private static final double REAUTH_LIFETIME_FRACTION = 0.8;
 
   /** The connection; it ignores all calls once it has ended. */
   interface Channel {
@@ -29,14 +29,14 @@ final class PeerAuthentication {
 
     void onAuthenticated();
 
-    void onRejected(String why);
+    void onRejected(String reason);
   }
 
   private final SaslDialer dialer;
   private final String host;
   private final Channel channel;
   private boolean running;
-  private long renewAtMs = Long.MIN_VALUE;
+  private long reauthAtMs = Long.MIN_VALUE;
   private @Nullable SaslClient client; // used by one background step at a time
 
   PeerAuthentication(SaslDialer dialer, String host, Channel channel) {
@@ -45,9 +45,12 @@ final class PeerAuthentication {
     this.channel = channel;
   }
 
-  /** Returns true if a request may be sent now. Otherwise starts an authentication, unless one is in progress. */
+  /**
+   * Returns true if a request may be sent now. Otherwise starts an authentication, unless one is in
+   * progress.
+   */
   boolean ensureAuthenticated() {
-    if (!running && dialer.clock().monotonicMs() >= renewAtMs) {
+    if (!running && dialer.clock().monotonicMs() >= reauthAtMs) {
       running = true;
       client = null;
       channel.exchange(
@@ -117,9 +120,9 @@ final class PeerAuthentication {
 
   private void succeed(long lifetimeMs) {
     running = false;
-    renewAtMs =
+    reauthAtMs =
         lifetimeMs > 0
-            ? dialer.clock().monotonicMs() + (long) (lifetimeMs * RENEW_AT_SHARE)
+            ? dialer.clock().monotonicMs() + (long) (lifetimeMs * REAUTH_LIFETIME_FRACTION)
             : Long.MAX_VALUE;
     channel.onAuthenticated();
   }

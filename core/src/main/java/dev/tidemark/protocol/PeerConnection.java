@@ -19,15 +19,20 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Sends this node's requests to another node over one connection, which is opened on the first request and reopened on the next one after a disconnect. Responses arrive in request order, so a late one blocks all others: its timeout closes the connection and fails every request in flight. With a {@link SaslDialer}, requests wait while the connection authenticates. Owned by one shard. */
+/**
+ * Sends this node's requests to another node over one connection, which is opened on the first
+ * request and reopened on the next one after a disconnect. Responses arrive in request order, so a
+ * late one blocks all others: its timeout closes the connection and fails every request in flight.
+ * With a {@link SaslDialer}, requests wait while the connection authenticates. Owned by one shard.
+ */
 public final class PeerConnection implements AutoCloseable {
   private final Dialer dialer;
   private final Timers timers;
   private final String clientId;
   private final String host;
   private final int port;
-  private final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
-  private @Nullable Line line;
+  private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
+  private @Nullable Link link;
   private Runnable whenLost = () -> {};
   private int correlationId;
   private boolean closed;
@@ -52,7 +57,7 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /** Receives a request's outcome. Exactly one method is called, never from within {@code send}. */
-  public interface Answer {
+  public interface ResponseHandler {
     /** Receives the response. Its records are valid only during this call. */
     void onResponse(ApiMessage response);
 
@@ -68,22 +73,26 @@ public final class PeerConnection implements AutoCloseable {
     this.port = port;
   }
 
-  /** Sets the action to run when an established connection is lost, even an idle one, but not when this side closes it. The action runs after the requests in flight have failed. */
+  /**
+   * Sets the action to run when an established connection is lost, even an idle one, but not when
+   * this side closes it. The action runs after the requests in flight have failed.
+   */
   public void whenLost(Runnable action) {
     whenLost = action;
   }
 
   /** The number of requests that await a response. */
-  public int unanswered() {
-    return unanswered.size();
+  public int inFlight() {
+    return inFlight.size();
   }
 
   /**
- * Sends a request in the given API version.
- *
- * @param timeoutMs measured from now, at least 1
- */
-  public void send(ApiKeys api, short version, ApiMessage request, long timeoutMs, Answer answer) {
+   * Sends a request in the given API version.
+   *
+   * @param timeoutMs measured from now, at least 1
+   */
+  public void send(
+      ApiKeys api, short version, ApiMessage request, long timeoutMs, ResponseHandler handler) {
     if (closed) {
       throw new IllegalStateException("The connection to " + host + ":" + port + " is closed");
     }
@@ -92,33 +101,35 @@ public final class PeerConnection implements AutoCloseable {
     try {
       frame = RequestEncoder.encode(api, version, id, clientId, request);
     } catch (RuntimeException e) {
-      failUnencodable(new Sent(id, api, version, OutboundFrame.of(List.of()), answer), e);
+      failUnencodable(
+          new InFlightRequest(id, api, version, OutboundFrame.of(List.of()), handler), e);
       return;
     }
-    Sent sent = new Sent(id, api, version, frame, answer);
-    unanswered.add(sent);
-    sent.timer = timers.schedule(timeoutMs, () -> onTimedOut(sent));
-    Line current = line;
+    InFlightRequest pending = new InFlightRequest(id, api, version, frame, handler);
+    inFlight.add(pending);
+    pending.timer = timers.schedule(timeoutMs, () -> onTimedOut(pending));
+    Link current = link;
     if (current == null) {
-      line = new Line();
-      dialer.connect(host, port, timeoutMs, line);
+      link = new Link();
+      dialer.connect(host, port, timeoutMs, link);
     } else {
-      current.send(sent);
+      current.send(pending);
     }
   }
 
   /** Fails the request through its callback, since an exception would leave the sender waiting. */
-  private void failUnencodable(Sent sent, RuntimeException cause) {
-    sent.written = true;
-    unanswered.add(sent);
+  private void failUnencodable(InFlightRequest pending, RuntimeException cause) {
+    pending.written = true;
+    inFlight.add(pending);
     timers.schedule(
         0,
         () -> {
-          if (unanswered.contains(sent)) {
+          if (inFlight.contains(pending)) {
             failAll(Failure.UNREADABLE);
           }
           throw new ContainedException(
-              "could not encode a %s request to %s:%d".formatted(sent.api.name, host, port), cause);
+              "could not encode a %s request to %s:%d".formatted(pending.api.name, host, port),
+              cause);
         });
   }
 
@@ -126,10 +137,10 @@ public final class PeerConnection implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    for (Sent sent : takeUnanswered()) {
-      sent.cancelTimer();
+    for (InFlightRequest pending : drainInFlight()) {
+      pending.cancelTimer();
     }
-    hangUp();
+    disconnect();
   }
 
   /** Closes the connection and fails the requests in flight with {@code DISCONNECTED}. */
@@ -139,55 +150,55 @@ public final class PeerConnection implements AutoCloseable {
     failAll(Failure.DISCONNECTED);
   }
 
-  private void hangUp() {
-    Line current = line;
-    line = null;
+  private void disconnect() {
+    Link current = link;
+    link = null;
     if (current != null) {
       current.end();
     }
   }
 
-  private List<Sent> takeUnanswered() {
-    List<Sent> all = new ArrayList<>(unanswered);
-    unanswered.clear();
+  private List<InFlightRequest> drainInFlight() {
+    List<InFlightRequest> all = new ArrayList<>(inFlight);
+    inFlight.clear();
     return all;
   }
 
-  private void onTimedOut(Sent late) {
-    if (unanswered.contains(late)) {
+  private void onTimedOut(InFlightRequest timedOut) {
+    if (inFlight.contains(timedOut)) {
       failAll(Failure.TIMED_OUT);
     }
   }
 
   /** Disconnects first, so that a request sent from a failure callback opens a new connection. */
   private void failAll(Failure failure) {
-    List<Sent> failed = takeUnanswered();
-    boolean stood = line != null && line.stood;
-    hangUp();
-    for (Sent sent : failed) {
-      sent.cancelTimer();
+    List<InFlightRequest> failed = drainInFlight();
+    boolean established = link != null && link.established;
+    disconnect();
+    for (InFlightRequest pending : failed) {
+      pending.cancelTimer();
     }
-    for (Sent sent : failed) {
-      sent.answer.onFailed(failure);
+    for (InFlightRequest pending : failed) {
+      pending.handler.onFailed(failure);
     }
-    if (stood) {
+    if (established) {
       whenLost.run();
     }
   }
 
-  private void onAnswer(ByteBuffer frame) {
-    Sent sent = unanswered.peek();
+  private void completeOldest(ByteBuffer frame) {
+    InFlightRequest pending = inFlight.peek();
     ApiMessage response =
-        sent == null || !sent.written
+        pending == null || !pending.written
             ? null
-            : parse(sent.api, sent.version, sent.correlationId, frame);
-    if (sent == null || response == null) {
+            : parse(pending.api, pending.version, pending.correlationId, frame);
+    if (pending == null || response == null) {
       failAll(Failure.UNREADABLE);
       return;
     }
-    unanswered.remove();
-    sent.cancelTimer();
-    sent.answer.onResponse(response);
+    inFlight.remove();
+    pending.cancelTimer();
+    pending.handler.onResponse(response);
   }
 
   private static @Nullable ApiMessage parse(
@@ -198,27 +209,33 @@ public final class PeerConnection implements AutoCloseable {
         return null;
       }
       return AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data();
-    } catch (RuntimeException e) { // Kafka's generated readers throw various exceptions on bad input
+    } catch (
+        RuntimeException e) { // Kafka's generated readers throw various exceptions on bad input
       return null;
     }
   }
 
   /** A request that awaits its response. */
-  private static final class Sent {
+  private static final class InFlightRequest {
     private final int correlationId;
     private final ApiKeys api;
     private final short version;
     private final OutboundFrame frame;
-    private final Answer answer;
+    private final ResponseHandler handler;
     private Timers.@Nullable Timer timer;
     private boolean written;
 
-    Sent(int correlationId, ApiKeys api, short version, OutboundFrame frame, Answer answer) {
+    InFlightRequest(
+        int correlationId,
+        ApiKeys api,
+        short version,
+        OutboundFrame frame,
+        ResponseHandler handler) {
       this.correlationId = correlationId;
       this.api = api;
       this.version = version;
       this.frame = frame;
-      this.answer = answer;
+      this.handler = handler;
     }
 
     void cancelTimer() {
@@ -228,26 +245,28 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** One connection, starting with the attempt to open it. It ignores events once it is replaced. */
-  private final class Line
+  /**
+   * One connection, starting with the attempt to open it. It ignores events once it is replaced.
+   */
+  private final class Link
       implements Dialer.Attempt, Connection.Listener, PeerAuthentication.Channel {
     private final @Nullable PeerAuthentication authentication =
         dialer instanceof SaslDialer sasl ? new PeerAuthentication(sasl, host, this) : null;
     private @Nullable Connection connection;
     private @Nullable Consumer<ByteBuffer> onSaslResponse;
-    private boolean stood;
+    private boolean established;
 
     /** Writes the request, or leaves it queued until the connection is open and authenticated. */
-    void send(Sent sent) {
+    void send(InFlightRequest pending) {
       if (connection != null && (authentication == null || authentication.ensureAuthenticated())) {
-        write(sent);
+        write(pending);
       }
     }
 
-    private void write(Sent sent) {
-      if (connection != null && !sent.written) {
-        sent.written = true;
-        connection.send(sent.frame);
+    private void write(InFlightRequest pending) {
+      if (connection != null && !pending.written) {
+        pending.written = true;
+        connection.send(pending.frame);
       }
     }
 
@@ -273,15 +292,15 @@ public final class PeerConnection implements AutoCloseable {
     @Override
     public void onAuthenticated() {
       if (isCurrent()) {
-        stood = true;
-        List.copyOf(unanswered).forEach(this::write);
+        established = true;
+        List.copyOf(inFlight).forEach(this::write);
       }
     }
 
     @Override
-    public void onRejected(String why) {
+    public void onRejected(String reason) {
       if (isCurrent()) {
-        ((SaslDialer) dialer).logFailure(host, port, why);
+        ((SaslDialer) dialer).logFailure(host, port, reason);
         failAll(Failure.DISCONNECTED);
       }
     }
@@ -289,12 +308,12 @@ public final class PeerConnection implements AutoCloseable {
     /** Requests sent before a re-authentication get their responses before it does. */
     private void onResponse(ByteBuffer frame) {
       Consumer<ByteBuffer> sasl = onSaslResponse;
-      Sent oldest = unanswered.peek();
+      InFlightRequest oldest = inFlight.peek();
       if (sasl != null && (oldest == null || !oldest.written)) {
         onSaslResponse = null;
         sasl.accept(frame);
       } else {
-        onAnswer(frame);
+        completeOldest(frame);
       }
     }
 
@@ -305,15 +324,15 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     private boolean isCurrent() {
-      return line == this;
+      return link == this;
     }
 
     @Override
     public Connection.Listener onConnected(Connection opened) {
       connection = opened;
-      stood = authentication == null;
+      established = authentication == null;
       if (isCurrent()) {
-        unanswered.forEach(this::send);
+        inFlight.forEach(this::send);
       } else {
         opened.close();
       }
@@ -331,7 +350,7 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     @Override
-    public void onUnreachable(String why) {
+    public void onUnreachable(String reason) {
       lost(Failure.UNREACHABLE);
     }
 

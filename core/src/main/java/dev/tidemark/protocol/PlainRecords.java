@@ -2,7 +2,11 @@ package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
 
-/** The fast validation path for an uncompressed batch: one loop over the lengths and varints in place. If the records are not well formed, {@link RecordCursor} finds the cause. The state is deliberately kept in locals, since this runs for every produced batch. */
+/**
+ * The fast validation path for an uncompressed batch: one loop over the lengths and varints in
+ * place. If the records are not well formed, {@link RecordCursor} finds the cause. The state is
+ * deliberately kept in locals, since this runs for every produced batch.
+ */
 final class PlainRecords {
   private static final long NO_TIMESTAMP = -1;
   private static final int POSITION_BITS = 32;
@@ -20,7 +24,9 @@ final class PlainRecords {
   private long oldestMs;
   private long newestMs;
 
-  /** True if the batch holds exactly the declared records, complete and with consecutive offsets. */
+  /**
+   * True if the batch holds exactly the declared records, complete and with consecutive offsets.
+   */
   boolean areWellFormed(ByteBuffer buffer, BatchHeader header) {
     int start = header.position() + BatchHeader.SIZE;
     int end = header.position() + (int) header.sizeInBytes();
@@ -74,7 +80,11 @@ final class PlainRecords {
     return at == end;
   }
 
-  /** Decodes a record's length, attributes, timestamp delta and offset delta from its first eight bytes, if each varint takes at most two. The result packs, from the high bits down, the record's size, the encoded timestamp delta and the number of bytes consumed. */
+  /**
+   * Decodes a record's length, attributes, timestamp delta and offset delta from its first eight
+   * bytes, if each varint takes at most two. The result packs, from the high bits down, the
+   * record's size, the encoded timestamp delta and the number of bytes consumed.
+   */
   private static long usualHead(long bigEndian, int index) {
     long word = Long.reverseBytes(bigEndian);
     int length = shortVarint(word);
@@ -105,7 +115,9 @@ final class PlainRecords {
     return 1 + (int) (word >>> 7 & 1);
   }
 
-  /** Decodes the same fields of any record, byte by byte. Returns the position after them, or -1. */
+  /**
+   * Decodes the same fields of any record, byte by byte. Returns the position after them, or -1.
+   */
   private int readHead(ByteBuffer buffer, int start, int end, int index) {
     long read = varint(buffer, start);
     int length = (int) (read >> POSITION_BITS);
@@ -177,7 +189,9 @@ final class PlainRecords {
     return at;
   }
 
-  /** Returns the varint's value in the upper 32 bits, and the position after it in the lower ones. */
+  /**
+   * Returns the varint's value in the upper 32 bits, and the position after it in the lower ones.
+   */
   private static long varint(ByteBuffer buffer, int start) {
     int at = start;
     byte b = buffer.get(at++);

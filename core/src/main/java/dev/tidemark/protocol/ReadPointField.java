@@ -47,7 +47,9 @@ public record ReadPointField(
     return null;
   }
 
-  /** The client library cannot send tagged fields, so it requests read points through its client id. */
+  /**
+   * The client library cannot send tagged fields, so it requests read points through its client id.
+   */
   public static boolean isImpliedBy(@Nullable String clientId) {
     return clientId != null && clientId.endsWith("-read-points");
   }

@@ -21,10 +21,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parsed request. Any records in the body refer to the frame's memory.
  *
- * @param unsupportedVersion true for an ApiVersions request in an unsupported version, which gets a version 0 response with the supported versions (KIP-35); for other APIs, parsing throws {@link UnsupportedVersionException}
+ * @param unsupportedVersion true for an ApiVersions request in an unsupported version, which gets a
+ *     version 0 response with the supported versions (KIP-35); for other APIs, parsing throws
+ *     {@link UnsupportedVersionException}
  * @param sizeInBytes the size of the whole frame
  * @param excess the error to respond with if the request exceeds a limit
- * @param slices set if the request is handled in several events; {@code body} is then the first slice
+ * @param slices set if the request is handled in several events; {@code body} is then the first
+ *     slice
  */
 public record ReceivedRequest(
     RequestHeader header,
@@ -44,11 +47,11 @@ public record ReceivedRequest(
   }
 
   /**
- * Parses a frame without its length prefix.
- *
- * @throws InvalidRequestException if the frame is malformed, so that no response is possible
- * @throws UnsupportedVersionException if the API is known but the version is not
- */
+   * Parses a frame without its length prefix.
+   *
+   * @throws InvalidRequestException if the frame is malformed, so that no response is possible
+   * @throws UnsupportedVersionException if the API is known but the version is not
+   */
   public static ReceivedRequest parse(ByteBuffer frame) {
     int sizeInBytes = frame.remaining();
     RequestHeader header = parseHeader(frame);
@@ -75,7 +78,7 @@ public record ReceivedRequest(
     int start = bytes.position();
     try {
       Readable fields =
-          sizeInBytes < CountedReadable.FROM_BYTES
+          sizeInBytes < CountedReadable.MIN_REQUEST_BYTES
               ? new ByteBufferAccessor(bytes)
               : new CountedReadable(api, version, bytes);
       // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
@@ -92,10 +95,10 @@ public record ReceivedRequest(
   }
 
   /** Parses a request that is about to be sliced, and removes its duplicate entries. */
-  static ApiMessage withoutRepetitions(RequestHeader header, ByteBuffer body) {
+  static ApiMessage withoutDuplicates(RequestHeader header, ByteBuffer body) {
     ApiMessage data = header.apiKey().messageType.newRequest();
     data.read(new CountedReadable(header.apiKey(), header.apiVersion(), body), header.apiVersion());
-    RequestedKeys.removeRepetitions(data);
+    RequestedKeys.removeDuplicates(data);
     return data;
   }
 
@@ -120,7 +123,7 @@ public record ReceivedRequest(
 
   static RuntimeException unreadable(RequestHeader header, RuntimeException cause) {
     return cause instanceof RequestLimitException limit
-        ? limit.answering(header)
+        ? limit.withResponse(header)
         : unreadable(
             "the body of %s version %d".formatted(header.apiKey().name, header.apiVersion()),
             cause);

@@ -6,7 +6,11 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the records of one batch and validates their structure, skipping keys and values. An uncompressed batch is read in place. A compressed one is streamed through a small buffer, so memory use does not depend on its decompressed size. Nothing is allocated per record. */
+/**
+ * Iterates over the records of one batch and validates their structure, skipping keys and values.
+ * An uncompressed batch is read in place. A compressed one is streamed through a small buffer, so
+ * memory use does not depend on its decompressed size. Nothing is allocated per record.
+ */
 final class RecordCursor implements AutoCloseable {
   private static final int WINDOW_BYTES = 8192;
   private static final int MAX_VARINT_SHIFT = 28;
@@ -15,14 +19,14 @@ final class RecordCursor implements AutoCloseable {
   private final ByteBuffer window;
   private final int compressionId;
   private final @Nullable ByteBuffer payload;
-  private final long maxInflatedBytes;
-  private @Nullable InputStream inflated;
+  private final long maxDecompressedBytes;
+  private @Nullable InputStream decompressed;
   private int maxRecordBytes = Integer.MAX_VALUE;
   private int at;
   private int end;
   private long consumedBefore;
   private @Nullable String fault;
-  private boolean inflatesTooFar;
+  private boolean exceedsBudget;
 
   private boolean sawIrregularNull;
   private boolean hasKey;
@@ -36,8 +40,8 @@ final class RecordCursor implements AutoCloseable {
       int end,
       int compressionId,
       @Nullable ByteBuffer payload,
-      long maxInflatedBytes) {
-    this.maxInflatedBytes = maxInflatedBytes;
+      long maxDecompressedBytes) {
+    this.maxDecompressedBytes = maxDecompressedBytes;
     this.window = window;
     this.at = at;
     this.end = end;
@@ -48,11 +52,11 @@ final class RecordCursor implements AutoCloseable {
 
   /** Returns a cursor over the batch at {@code header}, all of which must be in {@code buffer}. */
   static RecordCursor over(ByteBuffer buffer, BatchHeader header) {
-    return over(buffer, header, InflationBudget.MAX_OF_BATCH);
+    return over(buffer, header, DecompressionBudget.MAX_BATCH_BYTES);
   }
 
   /** Returns a cursor that fails if the records decompress to more than the given size. */
-  static RecordCursor over(ByteBuffer buffer, BatchHeader header, long maxInflatedBytes) {
+  static RecordCursor over(ByteBuffer buffer, BatchHeader header, long maxDecompressedBytes) {
     int start = header.position() + BatchHeader.SIZE;
     int end = header.position() + (int) header.sizeInBytes();
     if (header.compressionId() == 0) {
@@ -60,7 +64,12 @@ final class RecordCursor implements AutoCloseable {
     }
     ByteBuffer payload = buffer.duplicate().limit(end).position(start).slice();
     return new RecordCursor(
-        ByteBuffer.allocate(WINDOW_BYTES), 0, 0, header.compressionId(), payload, maxInflatedBytes);
+        ByteBuffer.allocate(WINDOW_BYTES),
+        0,
+        0,
+        header.compressionId(),
+        payload,
+        maxDecompressedBytes);
   }
 
   /** Rejects any record that declares a greater length, before decompressing it. */
@@ -114,25 +123,25 @@ final class RecordCursor implements AutoCloseable {
     return fault == null;
   }
 
-  private void skip(int size, boolean nullable, String what) throws IOException {
+  private void skip(int size, boolean nullable, String description) throws IOException {
     if (fault != null) {
       return;
     }
     sawIrregularNull |= size < -1;
     if (size < 0 && !nullable) {
-      fail("a record has the invalid " + what + " length " + size);
+      fail("a record has the invalid " + description + " length " + size);
       return;
     }
-    int left = Math.max(size, 0);
-    while (left > end - at) {
-      left -= end - at;
+    int remaining = Math.max(size, 0);
+    while (remaining > end - at) {
+      remaining -= end - at;
       at = end;
       if (!refill()) {
-        fail("a record's " + what + " extends beyond the batch");
+        fail("a record's " + description + " extends beyond the batch");
         return;
       }
     }
-    at += left;
+    at += remaining;
   }
 
   /** True when no byte is left after the last record. */
@@ -149,13 +158,13 @@ final class RecordCursor implements AutoCloseable {
   }
 
   private @Nullable InputStream stream() throws IOException {
-    if (inflated == null && payload != null) {
+    if (decompressed == null && payload != null) {
       if (compressionId == Codecs.SNAPPY_ID && !SnappyLengths.arePossible(payload)) {
         throw new IOException("a snappy block declares an impossible size");
       }
-      inflated = Codecs.inflate(compressionId, payload);
+      decompressed = Codecs.decompress(compressionId, payload);
     }
-    return inflated;
+    return decompressed;
   }
 
   private boolean refill() throws IOException {
@@ -166,9 +175,9 @@ final class RecordCursor implements AutoCloseable {
     consumedBefore += at;
     at = 0;
     end = 0;
-    if (consumedBefore >= maxInflatedBytes) {
-      inflatesTooFar = true;
-      fail("its records decompress to more than " + maxInflatedBytes + " bytes");
+    if (consumedBefore >= maxDecompressedBytes) {
+      exceedsBudget = true;
+      fail("its records decompress to more than " + maxDecompressedBytes + " bytes");
       return false;
     }
     int read = stream.read(window.array(), window.arrayOffset(), WINDOW_BYTES);
@@ -218,9 +227,9 @@ final class RecordCursor implements AutoCloseable {
     return (raw >>> 1) ^ -(raw & 1);
   }
 
-  private boolean fail(String what) {
+  private boolean fail(String description) {
     if (fault == null) {
-      fault = what;
+      fault = description;
     }
     return false;
   }
@@ -231,12 +240,12 @@ final class RecordCursor implements AutoCloseable {
   }
 
   /** True if decompression stopped at the limit. The records may or may not be valid. */
-  boolean inflatesTooFar() {
-    return inflatesTooFar;
+  boolean exceedsBudget() {
+    return exceedsBudget;
   }
 
   /** The bytes decompressed so far; 0 for an uncompressed batch. */
-  long inflatedBytes() {
+  long decompressedBytes() {
     return payload == null ? 0 : consumedBefore + end;
   }
 
@@ -259,8 +268,8 @@ final class RecordCursor implements AutoCloseable {
 
   @Override
   public void close() {
-    if (inflated != null) {
-      Codecs.close(inflated);
+    if (decompressed != null) {
+      Codecs.close(decompressed);
     }
   }
 }

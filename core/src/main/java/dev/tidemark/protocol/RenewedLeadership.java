@@ -7,9 +7,13 @@ import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The tagged field of AlterPartition with which a leader requests a new leader epoch, because its log was closed and may have lost unsynced records. Kafka's controllers skip it. With an empty ISR, the request comes from any replica that has lost its records, and removes that replica from the ISR and the ELR.
+ * The tagged field of AlterPartition with which a leader requests a new leader epoch, because its
+ * log was closed and may have lost unsynced records. Kafka's controllers skip it. With an empty
+ * ISR, the request comes from any replica that has lost its records, and removes that replica from
+ * the ISR and the ELR.
  *
- * <p>Two more fields qualify the request. A controller that skips them treats the sender's log as incomplete and keeps its followers electable, which is equally safe.
+ * <p>Two more fields qualify the request. A controller that skips them treats the sender's log as
+ * incomplete and keeps its followers electable, which is equally safe.
  */
 public final class RenewedLeadership {
   private static final int TAG = 10_000;
@@ -19,16 +23,19 @@ public final class RenewedLeadership {
   private RenewedLeadership() {}
 
   /** Marks the request as one for a new leader epoch rather than an ISR change, and returns it. */
-  public static PartitionData ask(PartitionData request) {
+  public static PartitionData mark(PartitionData request) {
     request.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
     return request;
   }
 
-  public static boolean isAskedFor(PartitionData request) {
+  public static boolean isRequested(PartitionData request) {
     return has(request, TAG);
   }
 
-  /** Marks that no record is known to be lost: for a renewal, the log has reopened complete; for a withdrawal, it still may. */
+  /**
+   * Marks that no record is known to be lost: for a renewal, the log has reopened complete; for a
+   * withdrawal, it still may.
+   */
   public static void markIntact(PartitionData request) {
     request.unknownTaggedFields().add(new RawTaggedField(INTACT_TAG, new byte[0]));
   }

@@ -72,7 +72,10 @@ final class RepeatedKeys {
     new RepeatedKeys(api, body).skipStruct(api.messageType.requestSchemas()[version]);
   }
 
-  /** Returns the hash of the struct's key: its first field, or its first two if the first is a resource type. */
+  /**
+   * Returns the hash of the struct's key: its first field, or its first two if the first is a
+   * resource type.
+   */
   private @Nullable Integer skipStruct(Schema schema) {
     BoundField[] all = schema.fields();
     int keyFields = all.length > 1 && all[0].def.type == Type.INT8 ? 2 : 1;
@@ -118,7 +121,9 @@ final class RepeatedKeys {
     return null;
   }
 
-  /** Skips the tagged fields, which have no keys. Kafka's schema would collect them without a limit. */
+  /**
+   * Skips the tagged fields, which have no keys. Kafka's schema would collect them without a limit.
+   */
   private void skipTaggedFields() {
     for (int left = ByteUtils.readUnsignedVarint(body); left > 0; left--) {
       countField();

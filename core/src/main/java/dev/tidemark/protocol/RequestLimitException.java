@@ -15,7 +15,11 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown for a request so large that building an error for each entry would block a shard as long as handling it. The client gets one top-level error if the response has such a field; otherwise its connection is closed. */
+/**
+ * Thrown for a request so large that building an error for each entry would block a shard as long
+ * as handling it. The client gets one top-level error if the response has such a field; otherwise
+ * its connection is closed.
+ */
 public final class RequestLimitException extends InvalidRequestException {
   private static final long serialVersionUID = 1L;
 
@@ -35,7 +39,9 @@ public final class RequestLimitException extends InvalidRequestException {
         "the request's arrays have more than " + limit + " entries; send several requests");
   }
 
-  /** The response to a frame that was rejected during parsing; null to close the connection instead. */
+  /**
+   * The response to a frame that was rejected during parsing; null to close the connection instead.
+   */
   public @Nullable OutboundFrame response() {
     return response;
   }
@@ -46,26 +52,26 @@ public final class RequestLimitException extends InvalidRequestException {
   }
 
   /** Returns a copy with a {@link #response}, if the API has a top-level error. */
-  RequestLimitException answering(RequestHeader header) {
-    return response == null ? answering(header, asOneError(header)) : this;
+  RequestLimitException withResponse(RequestHeader header) {
+    return response == null ? withResponse(header, asTopLevelError(header)) : this;
   }
 
   /** Falls back to an error in each entry, and must therefore run in the background. */
-  RequestLimitException answering(RequestHeader header, Supplier<ReceivedRequest> request) {
-    ApiMessage error = asOneError(header);
+  RequestLimitException withResponse(RequestHeader header, Supplier<ReceivedRequest> request) {
+    ApiMessage error = asTopLevelError(header);
     if (error != null) {
-      return answering(header, error);
+      return withResponse(header, error);
     }
     try {
       AbstractRequest body = request.get().body();
       RequestedKeys.checkErrorResponse(body.data());
-      return answering(header, body.getErrorResponse(0, forEachEntry()).data());
+      return withResponse(header, body.getErrorResponse(0, forEachEntry()).data());
     } catch (RuntimeException e) {
       return this; // the request exceeds another limit too
     }
   }
 
-  private RequestLimitException answering(RequestHeader header, @Nullable ApiMessage error) {
+  private RequestLimitException withResponse(RequestHeader header, @Nullable ApiMessage error) {
     return error == null
         ? this
         : new RequestLimitException(
@@ -75,7 +81,7 @@ public final class RequestLimitException extends InvalidRequestException {
   }
 
   /** Returns a response with only a top-level error, or null if clients would not see one. */
-  public @Nullable ApiMessage asOneError(RequestHeader header) {
+  public @Nullable ApiMessage asTopLevelError(RequestHeader header) {
     ApiKeys api = header.apiKey();
     short version = header.apiVersion();
     Schema schema = api.messageType.responseSchemas()[version];

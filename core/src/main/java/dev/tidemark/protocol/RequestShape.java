@@ -5,7 +5,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * How much of an API's request a shard handles in one event.
  *
- * @param sliceDepth how many levels of nested arrays hold independent entries, such as 2 for topics and their partitions; 0 if the request takes effect atomically
+ * @param sliceDepth how many levels of nested arrays hold independent entries, such as 2 for topics
+ *     and their partitions; 0 if the request takes effect atomically
  * @param sliceEntries the most entries in a slice; a request with more is large
  * @param maxEntries the most array entries in a part that cannot be split
  */
@@ -20,7 +21,7 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
   private static final int COMMITTED_PER_SLICE = 4_000;
 
   /** For lists of users, filters, listeners and configs. */
-  private static final int FEW = 5_000;
+  private static final int DEFAULT_MAX_ENTRIES = 5_000;
 
   /** The controller derives keys for each credential. */
   private static final int CREDENTIALS = 2_000;
@@ -35,7 +36,8 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
   static RequestShape of(ApiKeys api) {
     return switch (api) {
       case CREATE_TOPICS -> new RequestShape(1, CONFIGURED_PER_SLICE, PARTITIONS);
-      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> new RequestShape(1, ALTERED_PER_SLICE, FEW);
+      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
+          new RequestShape(1, ALTERED_PER_SLICE, DEFAULT_MAX_ENTRIES);
       case CREATE_PARTITIONS -> new RequestShape(1, PARTITIONS);
       case METADATA,
           FIND_COORDINATOR,
@@ -46,7 +48,7 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
           DESCRIBE_TRANSACTIONS,
           DESCRIBE_CONFIGS,
           ALTER_CLIENT_QUOTAS ->
-          new RequestShape(1, FEW);
+          new RequestShape(1, DEFAULT_MAX_ENTRIES);
       case PRODUCE,
           LIST_OFFSETS,
           OFFSET_FOR_LEADER_EPOCH,
@@ -56,9 +58,11 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
           ELECT_LEADERS,
           ALTER_PARTITION_REASSIGNMENTS,
           LIST_PARTITION_REASSIGNMENTS ->
-          new RequestShape(2, FEW);
-      case OFFSET_FETCH, ADD_PARTITIONS_TO_TXN, ALTER_REPLICA_LOG_DIRS -> new RequestShape(3, FEW);
-      case OFFSET_COMMIT, TXN_OFFSET_COMMIT -> new RequestShape(2, COMMITTED_PER_SLICE, FEW);
+          new RequestShape(2, DEFAULT_MAX_ENTRIES);
+      case OFFSET_FETCH, ADD_PARTITIONS_TO_TXN, ALTER_REPLICA_LOG_DIRS ->
+          new RequestShape(3, DEFAULT_MAX_ENTRIES);
+      case OFFSET_COMMIT, TXN_OFFSET_COMMIT ->
+          new RequestShape(2, COMMITTED_PER_SLICE, DEFAULT_MAX_ENTRIES);
       case CONSUMER_GROUP_HEARTBEAT,
           SYNC_GROUP,
           LEAVE_GROUP,
@@ -73,12 +77,12 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
       // next.
       case CREATE_ACLS, DELETE_ACLS -> new RequestShape(0, LargeRequests.MAX_CHANGES);
       case ALTER_USER_SCRAM_CREDENTIALS -> new RequestShape(0, CREDENTIALS);
-      default -> new RequestShape(0, FEW);
+      default -> new RequestShape(0, DEFAULT_MAX_ENTRIES);
     };
   }
 
   /** True if only the limit on fields applies, so that replication is never blocked. */
-  boolean isOfBrokers() {
+  boolean isInterBroker() {
     return maxEntries == CountedReadable.MAX_FIELDS;
   }
 

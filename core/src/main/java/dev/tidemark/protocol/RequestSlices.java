@@ -8,12 +8,20 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** A large request split into several requests of the same API, which keep the order of its entries and refer to its frame. Immutable, so any thread may read it. */
+/**
+ * A large request split into several requests of the same API, which keep the order of its entries
+ * and refer to its frame. Immutable, so any thread may read it.
+ */
 public final class RequestSlices {
-  /** The most entries that a shard handles in one event, unless {@link RequestShape} overrides it. */
+  /**
+   * The most entries that a shard handles in one event, unless {@link RequestShape} overrides it.
+   */
   public static final int MAX_ENTRIES = 1_000;
 
-  /** The size limit for a request without its records, since the heap holds several copies of that part. */
+  /**
+   * The size limit for a request without its records, since the heap holds several copies of that
+   * part.
+   */
   static final int MAX_BYTES = 16 << 20;
 
   private final RequestHeader header;
@@ -43,7 +51,7 @@ public final class RequestSlices {
   /** Throws {@link RequestLimitException}. Only Produce has {@code records}. */
   static RequestSlices of(RequestHeader header, Outline body, @Nullable DetachedRecords records) {
     List<Piece> slices =
-        cut(body, RequestShape.of(header.apiKey()).sliceEntries(), header.headerVersion() >= 2);
+        split(body, RequestShape.of(header.apiKey()).sliceEntries(), header.headerVersion() >= 2);
     long repeatedBytes = slices.stream().mapToLong(one -> one.bytes).sum() - body.all().remaining();
     if (repeatedBytes > MAX_BYTES) {
       throw new RequestLimitException(
@@ -85,7 +93,7 @@ public final class RequestSlices {
     return excess == null ? received : received.failingWith(excess);
   }
 
-  private static List<Piece> cut(Outline struct, int maxEntries, boolean flexible) {
+  private static List<Piece> split(Outline struct, int maxEntries, boolean flexible) {
     Piece whole = new Piece();
     whole.append(struct.all(), true);
     whole.entries = struct.entries();
@@ -96,7 +104,7 @@ public final class RequestSlices {
     List<Piece> pieces = new ArrayList<>();
     Piece run = new Piece();
     for (Outline child : struct.children()) {
-      for (Piece next : cut(child, maxEntries, flexible)) {
+      for (Piece next : split(child, maxEntries, flexible)) {
         if (run.length > 0 && run.entries + next.entries > maxEntries) {
           pieces.add(run.within(struct, ownEntries, flexible));
           run = new Piece();
@@ -123,13 +131,13 @@ public final class RequestSlices {
     }
 
     /** Merges adjacent ranges, so that a slice takes little memory until it is read. */
-    void append(ByteBuffer part, boolean isOfFrame) {
-      if (isOfFrame && part.position() == frameEnd) {
+    void append(ByteBuffer part, boolean isFrameRange) {
+      if (isFrameRange && part.position() == frameEnd) {
         parts.get(parts.size() - 1).limit(part.limit());
       } else {
         parts.add(part);
       }
-      frameEnd = isOfFrame ? part.limit() : -1;
+      frameEnd = isFrameRange ? part.limit() : -1;
       bytes += part.remaining();
     }
 

@@ -28,7 +28,9 @@ public final class RequestText {
         || Utils.utf8Length(text) <= Short.MAX_VALUE;
   }
 
-  /** An invalid UTF-8 byte is decoded as U+FFFD, which takes three bytes when it is encoded again. */
+  /**
+   * An invalid UTF-8 byte is decoded as U+FFFD, which takes three bytes when it is encoded again.
+   */
   static String encodable(String text) {
     if (text.indexOf('\uFFFD') >= 0 && !fits(text)) {
       throw new RequestLimitException(
@@ -38,7 +40,11 @@ public final class RequestText {
     return text;
   }
 
-  /** Returns an error if long names or ids would be copied too often, or null. Each is copied once per nested entry, as a group id is for each offset. Consumes {@code body}, which must be well-formed. */
+  /**
+   * Returns an error if long names or ids would be copied too often, or null. Each is copied once
+   * per nested entry, as a group id is for each offset. Consumes {@code body}, which must be
+   * well-formed.
+   */
   static @Nullable InvalidRequestException excess(ApiKeys api, short version, ByteBuffer body) {
     RequestText text = new RequestText();
     long unused = text.countEntries(api.messageType.requestSchemas()[version].read(body));

@@ -36,7 +36,12 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Removes duplicate entries from a parsed request before any access rule or handler sees it. This covers the lists that are keyed in the response but not in the request (see {@link KeyHashes}), and those whose entries are expensive to serve. Error responses are built from the same lists, so they are covered too. */
+/**
+ * Removes duplicate entries from a parsed request before any access rule or handler sees it. This
+ * covers the lists that are keyed in the response but not in the request (see {@link KeyHashes}),
+ * and those whose entries are expensive to serve. Error responses are built from the same lists, so
+ * they are covered too.
+ */
 public final class RequestedKeys {
   /** Each name takes a few hundred bytes in a response. */
   static final int MAX_NAMES = 100_000;
@@ -55,7 +60,7 @@ public final class RequestedKeys {
   }
 
   /** Skips the hash check, since the keys of a sliced request never share one table. */
-  static void removeRepetitions(ApiMessage request) {
+  static void removeDuplicates(ApiMessage request) {
     new RequestedKeys((array, keys) -> {}).normalizeAny(request);
   }
 
@@ -112,17 +117,20 @@ public final class RequestedKeys {
     } else if (request instanceof DescribeProducersRequestData data) {
       data.topics().forEach(topic -> removeSeen(seen, topic.name(), topic.partitionIndexes()));
     } else if (request instanceof OffsetFetchRequestData data) {
-      orNone(data.topics()).forEach(one -> removeSeen(seen, one.name(), one.partitionIndexes()));
+      orEmpty(data.topics()).forEach(one -> removeSeen(seen, one.name(), one.partitionIndexes()));
       for (var group : data.groups()) {
         Map<String, Set<Integer>> ofGroup = new HashMap<>();
-        orNone(group.topics())
+        orEmpty(group.topics())
             .forEach(
                 one -> removeSeen(ofGroup, one.name() + one.topicId(), one.partitionIndexes()));
       }
     }
   }
 
-  /** Throws {@link RequestLimitException} if a response would have too many entries for topic ids without a name, which all have the same key. */
+  /**
+   * Throws {@link RequestLimitException} if a response would have too many entries for topic ids
+   * without a name, which all have the same key.
+   */
   public static void checkUnnamed(long topicIds) {
     if (topicIds > KeyHashes.MAX_EQUAL) {
       throw new RequestLimitException(
@@ -134,7 +142,7 @@ public final class RequestedKeys {
   /** Checks the size of an error response, in which topics requested by id have no name. */
   public static void checkErrorResponse(ApiMessage request) {
     if (request instanceof MetadataRequestData data) {
-      checkUnnamed(orNone(data.topics()).stream().filter(one -> isEmpty(one.name())).count());
+      checkUnnamed(orEmpty(data.topics()).stream().filter(one -> isEmpty(one.name())).count());
     } else if (request instanceof DeleteTopicsRequestData data) {
       checkUnnamed(data.topics().stream().filter(one -> isEmpty(one.name())).count());
     } else if (request instanceof DescribeTopicPartitionsRequestData data
@@ -149,11 +157,11 @@ public final class RequestedKeys {
 
   private static List<String> names(List<String> names) {
     List<String> distinct = new ArrayList<>(new LinkedHashSet<>(names));
-    checkNumber(distinct.size());
+    checkCount(distinct.size());
     return distinct;
   }
 
-  private static void checkNumber(int names) {
+  private static void checkCount(int names) {
     if (names > MAX_NAMES) {
       throw new RequestLimitException(
           "the request has %d names, the limit is %d; send several requests"
@@ -178,7 +186,7 @@ public final class RequestedKeys {
         }
       }
     }
-    checkNumber(kept.size());
+    checkCount(kept.size());
     hashes.accept("topics", names);
     return kept;
   }
@@ -223,7 +231,7 @@ public final class RequestedKeys {
     return seen.computeIfAbsent(topic, unused -> new HashSet<>());
   }
 
-  private static <T> List<T> orNone(@Nullable List<T> list) {
+  private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return Objects.requireNonNullElse(list, List.of());
   }
 }

@@ -9,7 +9,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/** Encodes a response as a frame: one buffer of exactly the required size, including the length prefix, which is split wherever file records are inserted. */
+/**
+ * Encodes a response as a frame: one buffer of exactly the required size, including the length
+ * prefix, which is split wherever file records are inserted.
+ */
 public final class ResponseEncoder {
   private static final int LENGTH_BYTES = 4;
 

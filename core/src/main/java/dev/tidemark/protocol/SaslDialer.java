@@ -6,7 +6,10 @@ import dev.tidemark.env.Dialer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A dialer for a SASL listener. It opens unauthenticated connections, which {@link PeerConnection} then authenticates, because only that class can fit a re-authentication between its requests. */
+/**
+ * A dialer for a SASL listener. It opens unauthenticated connections, which {@link PeerConnection}
+ * then authenticates, because only that class can fit a re-authentication between its requests.
+ */
 public final class SaslDialer implements Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(SaslDialer.class);
   private static final long LOG_INTERVAL_MS = 10_000;
@@ -43,7 +46,7 @@ public final class SaslDialer implements Dialer {
   }
 
   /** Callers retry several times a second, so most failures are not logged. */
-  void logFailure(String host, int port, String why) {
+  void logFailure(String host, int port, String reason) {
     if (clock.monotonicMs() >= nextLogMs) {
       nextLogMs = clock.monotonicMs() + LOG_INTERVAL_MS;
       LOG.warn(
@@ -51,7 +54,7 @@ public final class SaslDialer implements Dialer {
           host,
           port,
           login.mechanism(),
-          why);
+          reason);
     }
   }
 }

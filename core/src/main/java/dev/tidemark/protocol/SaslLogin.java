@@ -7,7 +7,10 @@ import javax.security.sasl.SaslException;
 public interface SaslLogin extends AutoCloseable {
   String mechanism();
 
-  /** Starts an exchange with the node at {@code host}. This method and the client's methods may block. */
+  /**
+   * Starts an exchange with the node at {@code host}. This method and the client's methods may
+   * block.
+   */
   SaslClient newClient(String host) throws SaslException;
 
   /** Stops refreshing the credentials. */

@@ -2,7 +2,11 @@ package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
 
-/** Checks the uncompressed size that snappy data declares, because the decoder allocates that much without checking. Snappy data expands at most about 21 times, so a larger size is invalid. Handles both formats that clients send: one raw block, and snappy-java's framing. */
+/**
+ * Checks the uncompressed size that snappy data declares, because the decoder allocates that much
+ * without checking. Snappy data expands at most about 21 times, so a larger size is invalid.
+ * Handles both formats that clients send: one raw block, and snappy-java's framing.
+ */
 final class SnappyLengths {
   private static final long FRAMING_MAGIC = 0x82534E4150505900L;
   private static final int FRAMING_HEADER_BYTES = 16;

@@ -15,11 +15,11 @@ public final class StoredRecords {
   private StoredRecords() {}
 
   /**
- * A stored record.
- *
- * @param control whether it is a transaction marker
- * @param sequence null unless an idempotent producer wrote it
- */
+   * A stored record.
+   *
+   * @param control whether it is a transaction marker
+   * @param sequence null unless an idempotent producer wrote it
+   */
   public record Stored(
       long offset,
       int leaderEpoch,
@@ -77,7 +77,9 @@ public final class StoredRecords {
     return from == null ? null : ByteBuffer.allocate(from.remaining()).put(from.duplicate()).flip();
   }
 
-  /** The offset after the last complete batch, which compaction may have emptied; -1 without one. */
+  /**
+   * The offset after the last complete batch, which compaction may have emptied; -1 without one.
+   */
   public static long nextOffset(ByteBuffer batches) {
     long next = -1;
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {

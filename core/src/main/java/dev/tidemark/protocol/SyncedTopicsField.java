@@ -9,7 +9,11 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** The tagged field of BrokerRegistration that lists the topics which lost no records in an unclean shutdown, because the broker synced them before acknowledging. It refers to the incarnation that {@link KnownRegistrationField} names. */
+/**
+ * The tagged field of BrokerRegistration that lists the topics which lost no records in an unclean
+ * shutdown, because the broker synced them before acknowledging. It refers to the incarnation that
+ * {@link KnownRegistrationField} names.
+ */
 public final class SyncedTopicsField {
   private static final int TAG = 10_011;
   private static final int UUID_BYTES = 2 * Long.BYTES;
@@ -23,7 +27,10 @@ public final class SyncedTopicsField {
     request.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
   }
 
-  /** The field is present, possibly empty, only if the log directories are those of the last incarnation. */
+  /**
+   * The field is present, possibly empty, only if the log directories are those of the last
+   * incarnation.
+   */
   public static boolean isPresent(BrokerRegistrationRequestData request) {
     return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
   }

@@ -1,4 +1,7 @@
-/** Kafka's wire format. Only this package uses the kafka-clients classes that move between minor versions. */
+/**
+ * Kafka's wire format. Only this package uses the kafka-clients classes that move between minor
+ * versions.
+ */
 @NullMarked
 package dev.tidemark.protocol;
 

@@ -9,7 +9,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** The records that {@code format} leaves for the first active controller of a new cluster to append: the initial SCRAM credentials. They are stored as one record batch, in a file beside {@code meta.properties}. */
+/**
+ * The records that {@code format} leaves for the first active controller of a new cluster to
+ * append: the initial SCRAM credentials. They are stored as one record batch, in a file beside
+ * {@code meta.properties}.
+ */
 public final class BootstrapRecords {
   private static final String FILE = "bootstrap-records";
 

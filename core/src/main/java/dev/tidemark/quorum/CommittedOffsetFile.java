@@ -9,24 +9,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lower bound of the metadata log's high watermark that survives a reopen or restart, after which kafka-raft has no high watermark.
+ * A lower bound of the metadata log's high watermark that survives a reopen or restart, after which
+ * kafka-raft has no high watermark.
  *
- * <p>The file holds the offset and its complement. It is overwritten in place and synced only once per opening: an older value is still a lower bound, and a torn one counts as 0.
+ * <p>The file holds the offset and its complement. It is overwritten in place and synced only once
+ * per opening: an older value is still a lower bound, and a torn one counts as 0.
  */
 final class CommittedOffsetFile {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedOffsetFile.class);
   private static final String FILE = "tidemark-committed-offset";
   private static final int BYTES = 2 * Long.BYTES;
 
-  private final Directory folder;
+  private final Directory dir;
   private long offset;
   private boolean synced;
   private boolean failing;
 
   /** Reads the file. {@code knownOffset} is the value from before this process reopened the log. */
-  CommittedOffsetFile(Directory folder, long knownOffset, long logEndOffset) throws IOException {
-    this.folder = folder;
-    ByteBuffer stored = ByteBuffer.wrap(folder.exists(FILE) ? folder.readAll(FILE) : new byte[0]);
+  CommittedOffsetFile(Directory dir, long knownOffset, long logEndOffset) throws IOException {
+    this.dir = dir;
+    ByteBuffer stored = ByteBuffer.wrap(dir.exists(FILE) ? dir.readAll(FILE) : new byte[0]);
     boolean valid = stored.remaining() == BYTES && stored.getLong(0) == ~stored.getLong(Long.BYTES);
     this.offset = Math.min(logEndOffset, Math.max(knownOffset, valid ? stored.getLong(0) : 0));
   }
@@ -41,17 +43,17 @@ final class CommittedOffsetFile {
       return;
     }
     offset = highWatermark;
-    try (LogFile file = folder.open(FILE, OpenMode.READ_WRITE)) {
+    try (LogFile file = dir.open(FILE, OpenMode.READ_WRITE)) {
       file.write(ByteBuffer.allocate(BYTES).putLong(offset).putLong(~offset).flip(), 0);
       if (!synced) {
         file.sync();
-        folder.sync();
+        dir.sync();
         synced = true;
       }
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.warn("Cannot write {}/{}: {}", folder.path(), FILE, e.getMessage());
+        LOG.warn("Cannot write {}/{}: {}", dir.path(), FILE, e.getMessage());
       }
       failing = true;
     }

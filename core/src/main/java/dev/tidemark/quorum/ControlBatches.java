@@ -13,7 +13,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Makes leader change records deterministic. Raft lists the voters in set order, which differs between processes; this class sorts them by id. */
+/**
+ * Makes leader change records deterministic. Raft lists the voters in set order, which differs
+ * between processes; this class sorts them by id.
+ */
 final class ControlBatches {
   private static final Comparator<LeaderChangeMessage.Voter> BY_ID =
       Comparator.comparingInt(LeaderChangeMessage.Voter::voterId);
@@ -26,17 +29,17 @@ final class ControlBatches {
   private ControlBatches() {}
 
   /** Sorts the voter lists of leader change records in place, and updates the CRC. */
-  static void settle(ByteBuffer batches) {
+  static void sortVoters(ByteBuffer batches) {
     int at = batches.position();
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {
-      if (batch.isControlBatch() && settleRecords(batch)) {
+      if (batch.isControlBatch() && sortVotersInBatch(batch)) {
         writeCrc(batches, at, batch.sizeInBytes());
       }
       at += batch.sizeInBytes();
     }
   }
 
-  private static boolean settleRecords(MutableRecordBatch batch) {
+  private static boolean sortVotersInBatch(MutableRecordBatch batch) {
     boolean changed = false;
     for (Record record : batch) {
       if (ControlRecordType.parse(record.key()) == ControlRecordType.LEADER_CHANGE) {

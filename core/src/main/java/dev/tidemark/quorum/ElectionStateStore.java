@@ -14,19 +14,19 @@ import org.apache.kafka.server.common.KRaftVersion;
 final class ElectionStateStore extends NamedQuorumStateStore {
   private static final short DATA_VERSION = 1;
 
-  private final Directory folder;
+  private final Directory dir;
   private final int nodeId;
 
-  ElectionStateStore(Directory folder, int nodeId) {
+  ElectionStateStore(Directory dir, int nodeId) {
     super(QuorumStateFile.FILE);
-    this.folder = folder;
+    this.dir = dir;
     this.nodeId = nodeId;
   }
 
   @Override
   public Optional<ElectionState> readElectionState() {
     try {
-      return QuorumStateFile.read(folder)
+      return QuorumStateFile.read(dir)
           .map(this::withoutFailedCandidacy)
           .map(
               content ->
@@ -58,7 +58,7 @@ final class ElectionStateStore extends NamedQuorumStateStore {
     QuorumStateData data = state.toQuorumStateData(DATA_VERSION);
     try {
       QuorumStateFile.write(
-          folder,
+          dir,
           new QuorumStateFile.Content(
               data.leaderId(), data.leaderEpoch(), data.votedId(), data.votedDirectoryId()));
     } catch (IOException e) {
@@ -69,8 +69,8 @@ final class ElectionStateStore extends NamedQuorumStateStore {
   @Override
   public void clear() {
     try {
-      folder.delete(QuorumStateFile.FILE);
-      folder.sync();
+      dir.delete(QuorumStateFile.FILE);
+      dir.sync();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

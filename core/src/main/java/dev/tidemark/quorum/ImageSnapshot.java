@@ -10,30 +10,33 @@ import org.apache.kafka.snapshot.SnapshotWriter;
 final class ImageSnapshot implements ImageWriter {
   private static final int RECORDS_PER_BATCH = 1000;
 
-  private final SnapshotWriter<ApiMessageAndVersion> to;
-  private final List<ApiMessageAndVersion> gathered = new ArrayList<>();
+  private final SnapshotWriter<ApiMessageAndVersion> writer;
+  private final List<ApiMessageAndVersion> buffered = new ArrayList<>();
   private boolean closed;
 
-  ImageSnapshot(SnapshotWriter<ApiMessageAndVersion> to) {
-    this.to = to;
+  ImageSnapshot(SnapshotWriter<ApiMessageAndVersion> writer) {
+    this.writer = writer;
   }
 
   @Override
   public void write(ApiMessageAndVersion record) {
-    gathered.add(record);
-    if (gathered.size() == RECORDS_PER_BATCH) {
-      writeGathered();
+    buffered.add(record);
+    if (buffered.size() == RECORDS_PER_BATCH) {
+      writeBuffered();
     }
   }
 
-  private void writeGathered() {
-    if (!gathered.isEmpty()) {
-      to.append(List.copyOf(gathered));
-      gathered.clear();
+  private void writeBuffered() {
+    if (!buffered.isEmpty()) {
+      writer.append(List.copyOf(buffered));
+      buffered.clear();
     }
   }
 
-  /** Freezes the snapshot if {@code complete}, and otherwise discards it. Further calls have no effect. */
+  /**
+   * Freezes the snapshot if {@code complete}, and otherwise discards it. Further calls have no
+   * effect.
+   */
   @Override
   public void close(boolean complete) {
     if (closed) {
@@ -42,11 +45,11 @@ final class ImageSnapshot implements ImageWriter {
     closed = true;
     try {
       if (complete) {
-        writeGathered();
-        to.freeze();
+        writeBuffered();
+        writer.freeze();
       }
     } finally {
-      to.close();
+      writer.close();
     }
   }
 }

@@ -13,7 +13,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * Polls all other controllers for the current leader while a Fetch response is overdue.
  *
- * <p>Raft has one request in flight, and after its timeout tries a random bootstrap server, which may be the unresponsive one again. Only voters are notified of an election, so a broker might find the new leader only after its session there has expired.
+ * <p>Raft has one request in flight, and after its timeout tries a random bootstrap server, which
+ * may be the unresponsive one again. Only voters are notified of an election, so a broker might
+ * find the new leader only after its session there has expired.
  */
 final class LeaderSearch {
   /** The interval between requests to one controller. */
@@ -27,10 +29,10 @@ final class LeaderSearch {
   private Timers.Timer timer;
 
   /**
- * Starts sending copies of {@code fetch} after {@code delayMs}, until the search is canceled.
- *
- * @param connect called when the search starts; the search owns the connections that it returns
- */
+   * Starts sending copies of {@code fetch} after {@code delayMs}, until the search is canceled.
+   *
+   * @param connect called when the search starts; the search owns the connections that it returns
+   */
   LeaderSearch(
       Timers timers,
       FetchRequestData fetch,
@@ -47,18 +49,23 @@ final class LeaderSearch {
             delayMs,
             () -> {
               peers.addAll(connect.get());
-              ask();
+              sendFetches();
             });
   }
 
-  private void ask() {
+  private void sendFetches() {
     FetchRequestData copy = fetch.duplicate().setMaxWaitMs(0);
     for (PeerConnection peer : peers) {
-      if (peer.unanswered() == 0) {
-        peer.send(ApiKeys.FETCH, RaftApis.sentVersion(ApiKeys.FETCH), copy, timeoutMs, new Asked());
+      if (peer.inFlight() == 0) {
+        peer.send(
+            ApiKeys.FETCH,
+            RaftApis.sentVersion(ApiKeys.FETCH),
+            copy,
+            timeoutMs,
+            new FetchCallback());
       }
     }
-    timer = timers.schedule(INTERVAL_MS, this::ask);
+    timer = timers.schedule(INTERVAL_MS, this::sendFetches);
   }
 
   void cancel() {
@@ -66,7 +73,7 @@ final class LeaderSearch {
     peers.forEach(PeerConnection::close);
   }
 
-  private final class Asked implements PeerConnection.Answer {
+  private final class FetchCallback implements PeerConnection.ResponseHandler {
     @Override
     public void onResponse(ApiMessage response) {
       onResponse.accept(response);

@@ -5,7 +5,8 @@ package dev.tidemark.quorum;
  *
  * @param leaderId {@link #NONE} while no leader is known
  * @param epoch the current quorum epoch
- * @param isActive whether this node is the leader and has received all records committed before its epoch, so that it may act as the active controller
+ * @param isActive whether this node is the leader and has received all records committed before its
+ *     epoch, so that it may act as the active controller
  */
 public record Leadership(int leaderId, int epoch, boolean isActive) {
   /** No leader is known. */

@@ -1,7 +1,7 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -68,9 +68,12 @@ final class MetadataBatches {
     return builder.build().buffer();
   }
 
-  /** Passes each data batch to the listener. Returns the ids in the last VotersRecord, or null if there is none. */
-  static @Nullable List<Integer> decode(String path, ByteBuffer batches, MetadataLog.Listener to)
-      throws IOException {
+  /**
+   * Passes each data batch to the listener. Returns the ids in the last VotersRecord, or null if
+   * there is none.
+   */
+  static @Nullable List<Integer> decode(
+      String path, ByteBuffer batches, MetadataLog.Listener listener) throws IOException {
     List<Integer> voters = null;
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
       batch.ensureValid();
@@ -78,7 +81,7 @@ final class MetadataBatches {
         List<Integer> named = voterIds(batch);
         voters = named == null ? voters : named;
       } else {
-        to.onCommit(
+        listener.onCommit(
             new MetadataBatch(
                 batch.baseOffset(),
                 batch.lastOffset(),
@@ -108,17 +111,17 @@ final class MetadataBatches {
   }
 
   /**
- * The content of a snapshot.
- *
- * @param voters the voter ids; null if the snapshot has no VotersRecord
- */
+   * The content of a snapshot.
+   *
+   * @param voters the voter ids; null if the snapshot has no VotersRecord
+   */
   record Snapshot(List<ApiMessageAndVersion> records, @Nullable List<Integer> voters) {}
 
   /**
- * Decodes all records of a snapshot.
- *
- * @throws CorruptLog if it is damaged or incomplete
- */
+   * Decodes all records of a snapshot.
+   *
+   * @throws CorruptLogException if it is damaged or incomplete
+   */
   static Snapshot decodeSnapshot(String path, ByteBuffer file) throws IOException {
     List<ApiMessageAndVersion> all = new ArrayList<>();
     List<Integer> voters = readSnapshot(path, file, batch -> all.addAll(records(path, batch)));
@@ -126,48 +129,48 @@ final class MetadataBatches {
   }
 
   /** Receives the data batches of a snapshot. */
-  private interface BatchTaker {
-    void take(MutableRecordBatch batch) throws IOException;
+  private interface BatchConsumer {
+    void accept(MutableRecordBatch batch) throws IOException;
   }
 
   private static @Nullable List<Integer> readSnapshot(
-      String path, ByteBuffer file, BatchTaker taker) throws IOException {
+      String path, ByteBuffer file, BatchConsumer consumer) throws IOException {
     List<Integer> voters = null;
     int bytes = 0;
-    boolean begun = false;
-    boolean ended = false;
+    boolean hasHeader = false;
+    boolean hasFooter = false;
     try {
       for (MutableRecordBatch batch : MemoryRecords.readableRecords(file).batches()) {
         batch.ensureValid();
         bytes += batch.sizeInBytes();
         if (batch.isControlBatch()) {
-          begun |= holds(batch, ControlRecordType.SNAPSHOT_HEADER);
-          ended |= holds(batch, ControlRecordType.SNAPSHOT_FOOTER);
+          hasHeader |= contains(batch, ControlRecordType.SNAPSHOT_HEADER);
+          hasFooter |= contains(batch, ControlRecordType.SNAPSHOT_FOOTER);
           List<Integer> named = voterIds(batch);
           voters = named == null ? voters : named;
         } else {
-          taker.take(batch);
+          consumer.accept(batch);
         }
       }
     } catch (CorruptRecordException e) {
-      throw new CorruptLog(path + " is damaged: " + e.getMessage());
+      throw new CorruptLogException(path + " is damaged: " + e.getMessage());
     }
-    if (!begun || !ended || bytes != file.limit()) {
-      throw new CorruptLog(path + " is an incomplete snapshot");
+    if (!hasHeader || !hasFooter || bytes != file.limit()) {
+      throw new CorruptLogException(path + " is an incomplete snapshot");
     }
     return voters;
   }
 
   /**
- * Validates a snapshot without decoding its records.
- *
- * @throws CorruptLog if it is damaged or incomplete
- */
-  static void requireWholeSnapshot(String path, ByteBuffer file) throws IOException {
+   * Validates a snapshot without decoding its records.
+   *
+   * @throws CorruptLogException if it is damaged or incomplete
+   */
+  static void validateSnapshot(String path, ByteBuffer file) throws IOException {
     var unused = readSnapshot(path, file, batch -> {});
   }
 
-  private static boolean holds(MutableRecordBatch batch, ControlRecordType type) {
+  private static boolean contains(MutableRecordBatch batch, ControlRecordType type) {
     for (Record record : batch) {
       if (ControlRecordType.parse(record.key()) == type) {
         return true;
@@ -215,10 +218,10 @@ final class MetadataBatches {
   }
 
   /**
- * The control batch that starts a leader's epoch.
- *
- * @param voterDirectoryId non-null to add a VotersRecord, for a log that has none yet
- */
+   * The control batch that starts a leader's epoch.
+   *
+   * @param voterDirectoryId non-null to add a VotersRecord, for a log that has none yet
+   */
   static ByteBuffer leaderChange(
       int nodeId, @Nullable Uuid voterDirectoryId, long baseOffset, int epoch, long nowMs) {
     // Version 0, as kafka-raft writes it, has no directory ids.
@@ -330,7 +333,8 @@ final class MetadataBatches {
       ByteBuffer bytes = ByteBuffer.allocate(slice.length());
       while (bytes.hasRemaining()) {
         if (slice.read(bytes, bytes.position()) <= 0) {
-          throw new IOException("Unexpected end of file while reading " + slice.length() + " bytes");
+          throw new IOException(
+              "Unexpected end of file while reading " + slice.length() + " bytes");
         }
       }
       return bytes.flip();

@@ -7,16 +7,31 @@ import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster metadata log. Owned by the control shard, where all calls and callbacks run. An appended record is not guaranteed to commit; its completion reports the outcome. */
+/**
+ * The cluster metadata log. Owned by the control shard, where all calls and callbacks run. An
+ * appended record is not guaranteed to commit; its completion reports the outcome.
+ */
 public interface MetadataLog extends AutoCloseable {
-  /** Joins the quorum. The listener gets the latest snapshot as one batch, and then every later committed batch in order. A log with one voter delivers all its records and becomes leader before this method returns. Call once, before any other method. */
+  /**
+   * Joins the quorum. The listener gets the latest snapshot as one batch, and then every later
+   * committed batch in order. A log with one voter delivers all its records and becomes leader
+   * before this method returns. Call once, before any other method.
+   */
   void start(Listener listener) throws IOException;
 
-  /** Appends records as one atomic batch, which must fit KRaft's maximum batch size. If this node is not the active controller, or stops being it, {@code completion} gets a {@link org.apache.kafka.common.errors.NotControllerException}. The completion is called after the listener has received the batch, possibly before this method returns. */
+  /**
+   * Appends records as one atomic batch, which must fit KRaft's maximum batch size. If this node is
+   * not the active controller, or stops being it, {@code completion} gets a {@link
+   * org.apache.kafka.common.errors.NotControllerException}. The completion is called after the
+   * listener has received the batch, possibly before this method returns.
+   */
   void append(List<ApiMessageAndVersion> records, Completion completion);
 
-  /** Whether {@link #start} delivers all committed records. A log with other voters learns its committed offset only later. */
-  default boolean tellsAllAtStart() {
+  /**
+   * Whether {@link #start} delivers all committed records. A log with other voters learns its
+   * committed offset only later.
+   */
+  default boolean replaysDuringStart() {
     return true;
   }
 
@@ -25,17 +40,21 @@ public interface MetadataLog extends AutoCloseable {
     return null;
   }
 
-  /** Resigns, so that another voter takes over without waiting for a timeout. Has no effect on a node that is not the leader, or that is the only voter. */
+  /**
+   * Resigns, so that another voter takes over without waiting for a timeout. Has no effect on a
+   * node that is not the leader, or that is the only voter.
+   */
   default void resign() {}
 
   /** Whether enough bytes or time have accumulated since the last snapshot. */
   boolean isSnapshotDue();
 
   /**
- * Takes a snapshot at the last batch delivered to the listener, and deletes the log prefix that is not needed for recovery. Blocks until the snapshot is durable.
- *
- * @param content writes all records of the image as of that batch; it may close the writer
- */
+   * Takes a snapshot at the last batch delivered to the listener, and deletes the log prefix that
+   * is not needed for recovery. Blocks until the snapshot is durable.
+   *
+   * @param content writes all records of the image as of that batch; it may close the writer
+   */
   void takeSnapshot(Consumer<ImageWriter> content) throws IOException;
 
   /** The state for DescribeQuorum. */
@@ -44,7 +63,9 @@ public interface MetadataLog extends AutoCloseable {
   @Override
   void close() throws IOException;
 
-  /** The number of small records that one append is tested to hold. Only the batch size is enforced. */
+  /**
+   * The number of small records that one append is tested to hold. Only the batch size is enforced.
+   */
   int MAX_RECORDS = 20_000;
 
   /** Receives committed records and leader changes. */
@@ -52,9 +73,12 @@ public interface MetadataLog extends AutoCloseable {
   interface Listener {
     void onCommit(MetadataBatch batch);
 
-    /** Replaces all metadata delivered so far. Called at startup, and when this node has fallen behind the leader's log start offset. The default is correct only at startup. */
-    default void onSnapshot(MetadataBatch everything) {
-      onCommit(everything);
+    /**
+     * Replaces all metadata delivered so far. Called at startup, and when this node has fallen
+     * behind the leader's log start offset. The default is correct only at startup.
+     */
+    default void onSnapshot(MetadataBatch snapshot) {
+      onCommit(snapshot);
     }
 
     /** The leader or the epoch has changed. All pending appends have failed. */

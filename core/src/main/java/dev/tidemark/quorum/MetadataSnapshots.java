@@ -12,28 +12,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The snapshot files in the metadata log's directory. Two are kept: if the latest is damaged, the older one and the log give the same state. */
+/**
+ * The snapshot files in the metadata log's directory. Two are kept: if the latest is damaged, the
+ * older one and the log give the same state.
+ */
 final class MetadataSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataSnapshots.class);
   static final int KEPT = 2;
 
-  private final Directory folder;
+  private final Directory dir;
 
-  MetadataSnapshots(Directory folder) {
-    this.folder = folder;
+  MetadataSnapshots(Directory dir) {
+    this.dir = dir;
   }
 
   record Loaded(SnapshotId id, MetadataBatches.Snapshot content) {}
 
-  /** Loads the latest valid snapshot that ends at or above {@code logStartOffset}; null if there is none. Also deletes partially written snapshots. */
+  /**
+   * Loads the latest valid snapshot that ends at or above {@code logStartOffset}; null if there is
+   * none. Also deletes partially written snapshots.
+   */
   @Nullable Loaded load(long logStartOffset) throws IOException {
     List<SnapshotId> ids = new ArrayList<>();
-    for (String name : folder.list()) {
+    for (String name : dir.list()) {
       SnapshotId id = SnapshotId.parse(name);
       if (id != null) {
         ids.add(id);
       } else if (name.endsWith(SnapshotId.PART_SUFFIX)) {
-        folder.delete(name);
+        dir.delete(name);
       }
     }
     Collections.sort(ids, Collections.reverseOrder());
@@ -41,9 +47,9 @@ final class MetadataSnapshots {
       if (id.endOffset() < logStartOffset) {
         break;
       }
-      String path = folder.path() + "/" + id.fileName();
+      String path = dir.path() + "/" + id.fileName();
       try {
-        ByteBuffer file = ByteBuffer.wrap(folder.readAll(id.fileName()));
+        ByteBuffer file = ByteBuffer.wrap(dir.readAll(id.fileName()));
         return new Loaded(id, MetadataBatches.decodeSnapshot(path, file));
       } catch (IOException | RuntimeException e) {
         LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
@@ -52,24 +58,26 @@ final class MetadataSnapshots {
     return null;
   }
 
-  /** The snapshots up to the latest valid one, ascending. Also deletes partially written snapshots. */
-  NavigableSet<SnapshotId> listWhole() throws IOException {
-    for (String name : folder.list()) {
+  /**
+   * The snapshots up to the latest valid one, ascending. Also deletes partially written snapshots.
+   */
+  NavigableSet<SnapshotId> listValid() throws IOException {
+    for (String name : dir.list()) {
       if (name.endsWith(SnapshotId.PART_SUFFIX)) {
-        folder.delete(name);
+        dir.delete(name);
       }
     }
     NavigableSet<SnapshotId> ids = new TreeSet<>(list());
-    while (!ids.isEmpty() && !isWhole(ids.last())) {
+    while (!ids.isEmpty() && !isValid(ids.last())) {
       ids.pollLast();
     }
     return ids;
   }
 
-  private boolean isWhole(SnapshotId id) {
-    String path = folder.path() + "/" + id.fileName();
+  private boolean isValid(SnapshotId id) {
+    String path = dir.path() + "/" + id.fileName();
     try {
-      MetadataBatches.requireWholeSnapshot(path, ByteBuffer.wrap(folder.readAll(id.fileName())));
+      MetadataBatches.validateSnapshot(path, ByteBuffer.wrap(dir.readAll(id.fileName())));
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
@@ -80,7 +88,7 @@ final class MetadataSnapshots {
   /** All snapshots, ascending. */
   List<SnapshotId> list() throws IOException {
     List<SnapshotId> ids = new ArrayList<>();
-    for (String name : folder.list()) {
+    for (String name : dir.list()) {
       SnapshotId id = SnapshotId.parse(name);
       if (id != null) {
         ids.add(id);
@@ -90,7 +98,10 @@ final class MetadataSnapshots {
     return ids;
   }
 
-  /** Deletes all but the latest {@link #KEPT} snapshots. Returns the offset below which the log can be deleted; 0 while there are fewer snapshots. */
+  /**
+   * Deletes all but the latest {@link #KEPT} snapshots. Returns the offset below which the log can
+   * be deleted; 0 while there are fewer snapshots.
+   */
   long deleteOld() throws IOException {
     List<SnapshotId> ids = list();
     int old = Math.max(0, ids.size() - KEPT);
@@ -101,6 +112,6 @@ final class MetadataSnapshots {
   }
 
   void delete(SnapshotId id) throws IOException {
-    folder.delete(id.fileName());
+    dir.delete(id.fileName());
   }
 }

@@ -4,7 +4,10 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.util.List;
 
-/** Writes a voter's bootstrap snapshot (offset 0, epoch 0), which holds the initial voter set (KIP-853). */
+/**
+ * Writes a voter's bootstrap snapshot (offset 0, epoch 0), which holds the initial voter set
+ * (KIP-853).
+ */
 public final class QuorumBootstrap {
   /** The suffix of messages about a controller that may have been formatted wrongly. */
   public static final String SEE_RUNBOOK =
@@ -15,20 +18,20 @@ public final class QuorumBootstrap {
   private QuorumBootstrap() {}
 
   /**
- * Writes the snapshot durably, unless it exists. All initial voters must get the same one.
- *
- * @param dataFolder the log directory that holds the metadata log
- * @param listenerName the controller listener
- * @param nowMs wall clock time
- */
+   * Writes the snapshot durably, unless it exists. All initial voters must get the same one.
+   *
+   * @param logDir the log directory that holds the metadata log
+   * @param listenerName the controller listener
+   * @param nowMs wall clock time
+   */
   public static void write(
-      Directory dataFolder, List<QuorumVoter> voters, String listenerName, long nowMs)
+      Directory logDir, List<QuorumVoter> voters, String listenerName, long nowMs)
       throws IOException {
-    Directory folder = dataFolder.directory(SingleVoterLog.LOG_ID.folderName());
-    folder.create();
-    if (!folder.exists(ID.fileName())) {
+    Directory dir = logDir.directory(SingleVoterLog.LOG_ID.dirName());
+    dir.create();
+    if (!dir.exists(ID.fileName())) {
       byte[] snapshot = MetadataBatches.bootstrapSnapshot(voters, listenerName, nowMs).array();
-      folder.writeAtomically(ID.fileName(), snapshot);
+      dir.writeAtomically(ID.fileName(), snapshot);
     }
   }
 }

@@ -22,24 +22,24 @@ final class QuorumStateFile {
   private QuorumStateFile() {}
 
   /**
- * The file's fields. An id is -1 if there is no leader or no vote.
- *
- * @param votedDirectoryId the zero id if unknown
- */
+   * The file's fields. An id is -1 if there is no leader or no vote.
+   *
+   * @param votedDirectoryId the zero id if unknown
+   */
   record Content(int leaderId, int epoch, int votedId, Uuid votedDirectoryId) {}
 
   /** The file's content; empty if the file does not exist. */
-  static Optional<Content> read(Directory folder) throws IOException {
-    if (!folder.exists(FILE)) {
+  static Optional<Content> read(Directory dir) throws IOException {
+    if (!dir.exists(FILE)) {
       return Optional.empty();
     }
     try {
-      Map<String, String> fields = parse(folder.readAll(FILE));
+      Map<String, String> fields = parse(dir.readAll(FILE));
       String epoch = fields.get("leaderEpoch");
       if (epoch == null) {
         throw new IOException(
             "%s/%s is damaged: it has no leaderEpoch; restore it from a backup"
-                .formatted(folder.path(), FILE));
+                .formatted(dir.path(), FILE));
       }
       String directoryId = fields.get("votedDirectoryId");
       return Optional.of(
@@ -49,15 +49,15 @@ final class QuorumStateFile {
               idOf(fields.get("votedId")),
               directoryId == null ? Uuid.ZERO_UUID : Uuid.fromString(directoryId)));
     } catch (JsonProcessingException e) {
-      throw damaged(folder, "it is not valid JSON", e);
+      throw damaged(dir, "it is not valid JSON", e);
     } catch (IllegalArgumentException e) {
-      throw damaged(folder, e.getMessage(), e);
+      throw damaged(dir, e.getMessage(), e);
     }
   }
 
-  private static IOException damaged(Directory folder, @Nullable String reason, Exception cause) {
+  private static IOException damaged(Directory dir, @Nullable String reason, Exception cause) {
     return new IOException(
-        "%s/%s is damaged (%s); restore it from a backup".formatted(folder.path(), FILE, reason),
+        "%s/%s is damaged (%s); restore it from a backup".formatted(dir.path(), FILE, reason),
         cause);
   }
 
@@ -81,16 +81,16 @@ final class QuorumStateFile {
   }
 
   /** The last epoch; 0 if the file does not exist. */
-  static int readEpoch(Directory folder) throws IOException {
-    return read(folder).map(Content::epoch).orElse(0);
+  static int readEpoch(Directory dir) throws IOException {
+    return read(dir).map(Content::epoch).orElse(0);
   }
 
   /** Replaces the file; durable when this returns. */
-  static void write(Directory folder, Content content) throws IOException {
+  static void write(Directory dir, Content content) throws IOException {
     String text =
         "{\"leaderId\":%d,\"leaderEpoch\":%d,\"votedId\":%d,\"votedDirectoryId\":\"%s\",\"data_version\":1}"
             .formatted(
                 content.leaderId(), content.epoch(), content.votedId(), content.votedDirectoryId());
-    folder.writeAtomically(FILE, text.getBytes(StandardCharsets.UTF_8));
+    dir.writeAtomically(FILE, text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -3,9 +3,13 @@ package dev.tidemark.quorum;
 /**
  * The timeouts of a quorum node, in milliseconds.
  *
- * @param electionTimeoutMs controller.quorum.election.timeout.ms: how long a voter waits without a leader before it starts an election
- * @param electionBackoffMaxMs controller.quorum.election.backoff.max.ms: the longest backoff between elections
- * @param fetchTimeoutMs controller.quorum.fetch.timeout.ms: how long a follower waits without a successful Fetch before it starts an election; a leader resigns after 1.5 times this long without Fetch requests from a majority
+ * @param electionTimeoutMs controller.quorum.election.timeout.ms: how long a voter waits without a
+ *     leader before it starts an election
+ * @param electionBackoffMaxMs controller.quorum.election.backoff.max.ms: the longest backoff
+ *     between elections
+ * @param fetchTimeoutMs controller.quorum.fetch.timeout.ms: how long a follower waits without a
+ *     successful Fetch before it starts an election; a leader resigns after 1.5 times this long
+ *     without Fetch requests from a majority
  * @param requestTimeoutMs controller.quorum.request.timeout.ms
  * @param retryBackoffMs controller.quorum.retry.backoff.ms
  * @param fetchMaxWaitMs how long the leader holds a Fetch request that finds no records

@@ -17,7 +17,10 @@ import org.apache.kafka.raft.RaftUtil;
 
 /** Raft's APIs, the version that a node sends of each, and checks of their responses. */
 final class RaftApis {
-  /** Nodes may run different releases, so a version is raised only in the release after the first one that supports it. */
+  /**
+   * Nodes may run different releases, so a version is raised only in the release after the first
+   * one that supports it.
+   */
   private static final Map<ApiKeys, Short> SENT =
       Map.of(
           ApiKeys.VOTE, (short) 2,
@@ -31,7 +34,7 @@ final class RaftApis {
           ApiKeys.API_VERSIONS, (short) 4);
 
   /** The APIs that Raft handles itself. */
-  static final List<ApiKeys> ANSWERED =
+  static final List<ApiKeys> HANDLED =
       List.of(
           ApiKeys.FETCH,
           ApiKeys.VOTE,
@@ -58,12 +61,12 @@ final class RaftApis {
   }
 
   /** The response to a request that Raft did not handle. */
-  static ApiMessage refusal(ApiMessage request, Errors error) {
+  static ApiMessage errorResponse(ApiMessage request, Errors error) {
     return RaftUtil.errorResponse(ApiKeys.forId(request.apiKey()), error);
   }
 
   /** Whether this is a failed Fetch that names no leader, or only the known one. */
-  static boolean tellsNothingNew(ApiMessage response, LeaderAndEpoch known) {
+  static boolean isErrorWithoutNewLeader(ApiMessage response, LeaderAndEpoch known) {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()
             .flatMap(topic -> topic.partitions().stream())
@@ -75,7 +78,9 @@ final class RaftApis {
                                 && part.currentLeader().leaderEpoch() == known.epoch())));
   }
 
-  /** Whether this is a Fetch response with a later epoch, or with a leader that is not known yet. */
+  /**
+   * Whether this is a Fetch response with a later epoch, or with a leader that is not known yet.
+   */
   static boolean revealsElection(ApiMessage response, LeaderAndEpoch known) {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()
@@ -90,12 +95,12 @@ final class RaftApis {
   }
 
   /** Copies a response's records out of its network frame. */
-  static void keep(ApiMessage response) {
+  static void copyRecords(ApiMessage response) {
     if (response instanceof FetchResponseData fetched) {
       fetched
           .responses()
           .forEach(
-              topic -> topic.partitions().forEach(part -> part.setRecords(kept(part.records()))));
+              topic -> topic.partitions().forEach(part -> part.setRecords(copyOf(part.records()))));
     } else if (response instanceof FetchSnapshotResponseData snapshot) {
       snapshot
           .topics()
@@ -103,11 +108,11 @@ final class RaftApis {
               topic ->
                   topic
                       .partitions()
-                      .forEach(part -> part.setUnalignedRecords(kept(part.unalignedRecords()))));
+                      .forEach(part -> part.setUnalignedRecords(copyOf(part.unalignedRecords()))));
     }
   }
 
-  private static BaseRecords kept(BaseRecords records) {
+  private static BaseRecords copyOf(BaseRecords records) {
     if (records instanceof MemoryRecords memory) {
       return MemoryRecords.readableRecords(copy(memory.buffer()));
     }

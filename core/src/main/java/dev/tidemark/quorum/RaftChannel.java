@@ -28,9 +28,13 @@ import org.apache.kafka.raft.RaftUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends Raft's requests to other nodes. Raft has one request in flight per node, so a new request means that it has abandoned the previous one. The connection is then reopened, or a Vote could wait behind a Fetch that the peer is holding.
+ * Sends Raft's requests to other nodes. Raft has one request in flight per node, so a new request
+ * means that it has abandoned the previous one. The connection is then reopened, or a Vote could
+ * wait behind a Fetch that the peer is holding.
  *
- * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A response that names no new leader is therefore delayed by the retry backoff. A Fetch request that gets no response at all starts a {@link LeaderSearch}.
+ * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A
+ * response that names no new leader is therefore delayed by the retry backoff. A Fetch request that
+ * gets no response at all starts a {@link LeaderSearch}.
  */
 final class RaftChannel implements NetworkChannel {
   /** A Fetch response is overdue this long after it could have been sent. */
@@ -44,13 +48,13 @@ final class RaftChannel implements NetworkChannel {
   private final String clientId;
   private final long timeoutMs;
   private final long retryMs;
-  private final QuorumSettings settings;
+  private final QuorumNodeConfig config;
   private final Map<String, PeerConnection> peers = new LinkedHashMap<>();
   private final Set<Integer> destinations = new TreeSet<>();
   private Predicate<ApiMessage> isDropped = response -> false;
   private Supplier<List<QuorumVoter>> voters = List::of;
   private @Nullable LeaderSearch search;
-  private @Nullable LeaderSearch inquiry;
+  private @Nullable LeaderSearch bootstrapPoll;
   private int correlationId;
 
   RaftChannel(
@@ -58,16 +62,16 @@ final class RaftChannel implements NetworkChannel {
       Timers timers,
       RaftOutbox outbox,
       Supplier<LeaderAndEpoch> knownLeader,
-      QuorumSettings settings) {
+      QuorumNodeConfig config) {
     this.knownLeader = knownLeader;
-    this.settings = settings;
+    this.config = config;
     this.dialer = dialer;
     this.timers = timers;
     this.outbox = outbox;
-    this.listenerName = ListenerName.normalised(settings.listenerName());
-    this.clientId = "raft-" + settings.nodeId();
-    this.timeoutMs = settings.timeouts().requestTimeoutMs();
-    this.retryMs = settings.timeouts().retryBackoffMs();
+    this.listenerName = ListenerName.normalised(config.listenerName());
+    this.clientId = "raft-" + config.nodeId();
+    this.timeoutMs = config.timeouts().requestTimeoutMs();
+    this.retryMs = config.timeouts().retryBackoffMs();
   }
 
   /** Reports matching responses to Raft as failed requests. */
@@ -97,16 +101,16 @@ final class RaftChannel implements NetworkChannel {
 
   @Override
   public CompletionStage<RaftResponse.Inbound> send(RaftRequest.Outbound request) {
-    CompletableFuture<RaftResponse.Inbound> answered = new CompletableFuture<>();
+    CompletableFuture<RaftResponse.Inbound> future = new CompletableFuture<>();
     destinations.add(request.destination().id());
-    outbox.request(request.destination().id(), () -> leave(request, answered));
-    return answered;
+    outbox.request(request.destination().id(), () -> sendNow(request, future));
+    return future;
   }
 
-  private void leave(
-      RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> answered) {
+  private void sendNow(
+      RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {
     cancelSearch();
-    Call call = new Call(request, answered);
+    Call call = new Call(request, future);
     if (request.data() instanceof FetchRequestData fetch) {
       // Only the leader holds a Fetch, and a bootstrap server may be the unresponsive node.
       long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
@@ -117,31 +121,33 @@ final class RaftChannel implements NetworkChannel {
   }
 
   /** Polls the bootstrap servers for one request timeout, unless such a poll is already running. */
-  void askBootstrapServers(FetchRequestData fetch, Consumer<ApiMessage> onResponse) {
-    if (inquiry == null) {
-      Supplier<List<PeerConnection>> all = () -> connect(settings.bootstrapServers().stream());
-      inquiry = new LeaderSearch(timers, fetch, 0, timeoutMs, all, onResponse);
-      var unused = timers.schedule(timeoutMs, this::endInquiry);
+  void pollBootstrapServers(FetchRequestData fetch, Consumer<ApiMessage> onResponse) {
+    if (bootstrapPoll == null) {
+      Supplier<List<PeerConnection>> all = () -> connect(config.bootstrapServers().stream());
+      bootstrapPoll = new LeaderSearch(timers, fetch, 0, timeoutMs, all, onResponse);
+      var unused = timers.schedule(timeoutMs, this::endBootstrapPoll);
     }
   }
 
-  private void endInquiry() {
-    if (inquiry != null) {
-      inquiry.cancel();
-      inquiry = null;
+  private void endBootstrapPoll() {
+    if (bootstrapPoll != null) {
+      bootstrapPoll.cancel();
+      bootstrapPoll = null;
     }
   }
 
-  private List<PeerConnection> connectToAllBut(Node silent) {
+  private List<PeerConnection> connectToAllBut(Node unresponsive) {
     return connect(
-        Stream.concat(settings.bootstrapServers().stream(), voterAddresses())
-            .filter(address -> !address.equals(new QuorumAddress(silent.host(), silent.port()))));
+        Stream.concat(config.bootstrapServers().stream(), voterAddresses())
+            .filter(
+                address ->
+                    !address.equals(new QuorumAddress(unresponsive.host(), unresponsive.port()))));
   }
 
   private List<PeerConnection> connect(Stream<QuorumAddress> addresses) {
     return addresses
         .distinct()
-        .filter(address -> !address.equals(settings.address()))
+        .filter(address -> !address.equals(config.address()))
         .map(
             address -> new PeerConnection(dialer, timers, clientId, address.host(), address.port()))
         .toList();
@@ -150,7 +156,7 @@ final class RaftChannel implements NetworkChannel {
   private Stream<QuorumAddress> voterAddresses() {
     return voters.get().stream()
         .flatMap(voter -> Stream.ofNullable(voter.address()))
-        .filter(address -> !address.equals(settings.address()));
+        .filter(address -> !address.equals(config.address()));
   }
 
   private void cancelSearch() {
@@ -161,34 +167,34 @@ final class RaftChannel implements NetworkChannel {
   }
 
   /** One request. Raft gets the first response that completes it. */
-  private final class Call implements PeerConnection.Answer {
+  private final class Call implements PeerConnection.ResponseHandler {
     private final RaftRequest.Outbound request;
     private final ApiKeys api;
-    private final CompletableFuture<RaftResponse.Inbound> answered;
+    private final CompletableFuture<RaftResponse.Inbound> future;
     private @Nullable LeaderSearch ownSearch;
 
-    Call(RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> answered) {
+    Call(RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {
       this.request = request;
       this.api = ApiKeys.forId(request.data().apiKey());
-      this.answered = answered;
+      this.future = future;
     }
 
     @Override
     public void onResponse(ApiMessage response) {
-      RaftApis.keep(response);
+      RaftApis.copyRecords(response);
       if (isDropped.test(response)) {
-        end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
-      } else if (RaftApis.tellsNothingNew(response, knownLeader.get())) {
-        var unused = timers.schedule(retryMs, () -> end(response));
+        complete(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
+      } else if (RaftApis.isErrorWithoutNewLeader(response, knownLeader.get())) {
+        var unused = timers.schedule(retryMs, () -> complete(response));
       } else {
-        end(response);
+        complete(response);
       }
     }
 
     void onSearchResponse(ApiMessage response) {
       if (RaftApis.revealsElection(response, knownLeader.get()) && !isDropped.test(response)) {
-        RaftApis.keep(response);
-        end(response);
+        RaftApis.copyRecords(response);
+        complete(response);
       }
     }
 
@@ -196,20 +202,22 @@ final class RaftChannel implements NetworkChannel {
     public void onFailed(PeerConnection.Failure failure) {
       ApiMessage error = RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE);
       if (request.data() instanceof FetchRequestData fetch
-          && !answered.isDone()
+          && !future.isDone()
           && isBeyondBootstrapServers()) {
         search(fetch, 0);
-        var unused = timers.schedule(OVERDUE_MS, () -> end(error));
+        var unused = timers.schedule(OVERDUE_MS, () -> complete(error));
       } else {
-        end(error);
+        complete(error);
       }
     }
 
-    /** Without a leader, Raft tries only the bootstrap servers, which may all have been replaced. */
+    /**
+     * Without a leader, Raft tries only the bootstrap servers, which may all have been replaced.
+     */
     private boolean isBeyondBootstrapServers() {
       return search == ownSearch
           && knownLeader.get().leaderId().isEmpty()
-          && !voterAddresses().allMatch(settings.bootstrapServers()::contains);
+          && !voterAddresses().allMatch(config.bootstrapServers()::contains);
     }
 
     void search(FetchRequestData fetch, long delayMs) {
@@ -225,11 +233,11 @@ final class RaftChannel implements NetworkChannel {
       search = ownSearch;
     }
 
-    private void end(ApiMessage response) {
+    private void complete(ApiMessage response) {
       if (ownSearch != null) {
         ownSearch.cancel();
       }
-      answered.complete(
+      future.complete(
           new RaftResponse.Inbound(request.correlationId(), response, request.destination()));
     }
   }
@@ -237,7 +245,7 @@ final class RaftChannel implements NetworkChannel {
   private PeerConnection peer(Node node) {
     String address = node.host() + ":" + node.port();
     PeerConnection peer = peers.get(address);
-    if (peer == null || peer.unanswered() > 0) {
+    if (peer == null || peer.inFlight() > 0) {
       if (peer != null) {
         peer.close();
       }
@@ -249,7 +257,7 @@ final class RaftChannel implements NetworkChannel {
 
   @Override
   public void close() {
-    endInquiry();
+    endBootstrapPoll();
     cancelSearch();
     peers.values().forEach(PeerConnection::close);
     peers.clear();

@@ -7,10 +7,14 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.raft.RaftMessage;
 import org.apache.kafka.raft.RaftMessageQueue;
 
-/** Raft's inbound message queue. A poll takes one message and never blocks; it records the timeout instead, and {@link RaftNode} polls again within that time. The size is bounded by the senders: one request per connection, and one response per node. */
+/**
+ * Raft's inbound message queue. A poll takes one message and never blocks; it records the timeout
+ * instead, and {@link RaftNode} polls again within that time. The size is bounded by the senders:
+ * one request per connection, and one response per node.
+ */
 final class RaftInbox implements RaftMessageQueue {
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
-  private final Runnable onNews;
+  private final Runnable onWork;
   private boolean woken;
   private boolean tookOne;
   private long waitMs;
@@ -20,8 +24,8 @@ final class RaftInbox implements RaftMessageQueue {
       implements QueueEntry {}
 
   /** {@code onWork} is called when there is work for another poll. */
-  RaftInbox(Runnable onNews) {
-    this.onNews = onNews;
+  RaftInbox(Runnable onWork) {
+    this.onWork = onWork;
   }
 
   @Override
@@ -38,7 +42,7 @@ final class RaftInbox implements RaftMessageQueue {
   }
 
   /** Whether another poll may have work to do. */
-  boolean hasNews() {
+  boolean hasWork() {
     return woken || tookOne || !entries.isEmpty();
   }
 
@@ -51,7 +55,7 @@ final class RaftInbox implements RaftMessageQueue {
   public CompletionStage<RaftMessage> add(RaftMessage message) {
     Entry entry = new Entry(message, new CompletableFuture<>());
     entries.add(entry);
-    onNews.run();
+    onWork.run();
     return entry.future();
   }
 
@@ -63,6 +67,6 @@ final class RaftInbox implements RaftMessageQueue {
   @Override
   public void wakeup() {
     woken = true;
-    onNews.run();
+    onWork.run();
   }
 }

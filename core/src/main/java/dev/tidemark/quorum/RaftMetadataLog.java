@@ -24,9 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log on kafka-raft: a record is committed once a majority of the voters has synced it. Runs on every node, voter or observer.
+ * The metadata log on kafka-raft: a record is committed once a majority of the voters has synced
+ * it. Runs on every node, voter or observer.
  *
- * <p>On a disk failure the node leaves the quorum: pending appends fail, the listener is notified that no leader is known, and the log is reopened after a backoff. The listener then gets the batches that it has not received yet, and none twice.
+ * <p>On a disk failure the node leaves the quorum: pending appends fail, the listener is notified
+ * that no leader is known, and the log is reopened after a backoff. The listener then gets the
+ * batches that it has not received yet, and none twice.
  */
 public final class RaftMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataLog.class);
@@ -35,59 +38,58 @@ public final class RaftMetadataLog implements MetadataLog {
   private static final int MAX_RECORDS_IN_ONE_EVENT = 1_000;
 
   /** Opening reads the whole log, so a failing disk is retried at most this often. */
-  private static final long REOPEN_PAUSE_MS = 1000;
+  private static final long REOPEN_BACKOFF_MS = 1000;
 
-  private final QuorumSettings settings;
+  private final QuorumNodeConfig config;
   private final Shard shard;
   private final Dialer dialer;
-  private final Directory folder;
+  private final Directory dir;
   private final PendingAppends pending = new PendingAppends();
-  private final SnapshotDue snapshotDue;
+  private final SnapshotTrigger snapshotTrigger;
   private @Nullable Listener listener;
   private @Nullable RaftNode node;
-  private MetadataRaftLog.@Nullable Remains remains;
+  private RaftLogStore.@Nullable ReopenState reopenState;
   private @Nullable Throwable failure;
   private Leadership leadership = Leadership.UNKNOWN;
   private Consumer<String> fatalErrorHandler = LOG::error;
-  private long toldEndOffset;
+  private long deliveredEndOffset;
   private int lastEpoch;
   private long lastTimeMs;
   private boolean closed;
 
   /**
- * Creates the log without starting it.
- *
- * @param dataFolder the log directory that holds the metadata log
- * @param shard the control shard
- * @param dialer connects to other nodes from that shard
- */
-  public RaftMetadataLog(
-      Directory dataFolder, QuorumSettings settings, Shard shard, Dialer dialer) {
-    this.settings = settings;
+   * Creates the log without starting it.
+   *
+   * @param logDir the log directory that holds the metadata log
+   * @param shard the control shard
+   * @param dialer connects to other nodes from that shard
+   */
+  public RaftMetadataLog(Directory logDir, QuorumNodeConfig config, Shard shard, Dialer dialer) {
+    this.config = config;
     this.shard = shard;
     this.dialer = dialer;
-    this.folder = dataFolder.directory(SingleVoterLog.LOG_ID.folderName());
-    this.snapshotDue = new SnapshotDue(settings.snapshots(), shard.clock());
+    this.dir = logDir.directory(SingleVoterLog.LOG_ID.dirName());
+    this.snapshotTrigger = new SnapshotTrigger(config.snapshots(), shard.clock());
   }
 
   @Override
-  public void start(Listener hearer) throws IOException {
+  public void start(Listener commitListener) throws IOException {
     if (listener != null) {
       throw new IllegalStateException("The metadata log is already started");
     }
-    listener = hearer;
-    startNode(MetadataRaftLog.open(folder, shard.clock()));
+    listener = commitListener;
+    startNode(RaftLogStore.open(dir, shard.clock()));
     if (node == null) { // the disk failed during the start, so fail the start instead of retrying
       closed = true;
-      throw new IOException(notThere());
+      throw new IOException(unavailable());
     }
   }
 
-  private void startNode(MetadataRaftLog log) throws IOException {
-    RaftNode started = new RaftNode(settings, log, shard, dialer, new Heard());
+  private void startNode(RaftLogStore log) throws IOException {
+    RaftNode started = new RaftNode(config, log, shard, dialer, new NodeListener());
     node = started;
     try {
-      started.start(folder);
+      started.start(dir);
     } catch (IOException | RuntimeException e) {
       node = null;
       log.close(false);
@@ -95,12 +97,18 @@ public final class RaftMetadataLog implements MetadataLog {
     }
   }
 
-  /** Sets the handler that gets a one-line reason when this node has left the quorum permanently and must stop. */
+  /**
+   * Sets the handler that gets a one-line reason when this node has left the quorum permanently and
+   * must stop.
+   */
   public void onFatalError(Consumer<String> handler) {
     fatalErrorHandler = handler;
   }
 
-  /** Describes how the stored and configured voter addresses differ; null if they match or a leader has been reached. */
+  /**
+   * Describes how the stored and configured voter addresses differ; null if they match or a leader
+   * has been reached.
+   */
   public @Nullable String addressMismatch() {
     RaftNode current = node;
     return current == null || current.hasHighWatermark() ? null : current.addressMismatch();
@@ -111,33 +119,34 @@ public final class RaftMetadataLog implements MetadataLog {
     RaftNode current = node;
     return current != null
         && current.hasHighWatermark()
-        && toldEndOffset >= current.highWatermark();
+        && deliveredEndOffset >= current.highWatermark();
   }
 
   /** The APIs that Raft handles itself, for peers and clients. */
   public static List<ApiKeys> handled() {
-    return RaftApis.ANSWERED;
+    return RaftApis.HANDLED;
   }
 
   /**
- * Passes a request of one of the {@link #handled} APIs to Raft.
- *
- * @param answer gets the response, possibly before this method returns; never called if this node leaves the quorum first
- */
-  public void handle(short version, ApiMessage request, Consumer<ApiMessage> answer) {
-    handle(ListenerName.normalised(settings.listenerName()), version, request, answer);
+   * Passes a request of one of the {@link #handled} APIs to Raft.
+   *
+   * @param onResponse gets the response, possibly before this method returns; never called if this
+   *     node leaves the quorum first
+   */
+  public void handle(short version, ApiMessage request, Consumer<ApiMessage> onResponse) {
+    handle(ListenerName.normalised(config.listenerName()), version, request, onResponse);
   }
 
   /** Passes on a request that arrived on the given controller listener. */
   public void handle(
-      ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
+      ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> onResponse) {
     RaftNode current = node;
     if (current == null) {
-      answer.accept(RaftApis.refusal(request, Errors.BROKER_NOT_AVAILABLE));
+      onResponse.accept(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
     } else if (!current.requestChecks().isValid(request)) {
-      answer.accept(RaftApis.refusal(request, Errors.INVALID_REQUEST));
+      onResponse.accept(RaftApis.errorResponse(request, Errors.INVALID_REQUEST));
     } else {
-      current.handle(listener, version, request, answer);
+      current.handle(listener, version, request, onResponse);
     }
   }
 
@@ -145,7 +154,7 @@ public final class RaftMetadataLog implements MetadataLog {
   public void append(List<ApiMessageAndVersion> records, Completion completion) {
     RaftNode current = node;
     if (current == null) {
-      completion.onFailed(notThere());
+      completion.onFailed(unavailable());
       return;
     }
     if (!leadership.isActive()) {
@@ -169,7 +178,7 @@ public final class RaftMetadataLog implements MetadataLog {
     }
   }
 
-  private Exception notThere() {
+  private Exception unavailable() {
     if (listener == null || closed) {
       return new IllegalStateException("The metadata log is not open");
     }
@@ -190,7 +199,7 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   @Override
-  public boolean tellsAllAtStart() {
+  public boolean replaysDuringStart() {
     return false;
   }
 
@@ -200,7 +209,10 @@ public final class RaftMetadataLog implements MetadataLog {
     return current == null ? null : current.leaderAddress();
   }
 
-  /** The committed voter set, sorted by id; the static voters before one is committed, and empty while the log is offline. */
+  /**
+   * The committed voter set, sorted by id; the static voters before one is committed, and empty
+   * while the log is offline.
+   */
   public List<QuorumVoter> voters() {
     RaftNode current = node;
     return current == null ? List.of() : current.voters();
@@ -210,9 +222,9 @@ public final class RaftMetadataLog implements MetadataLog {
   public void resign() {
     RaftNode current = node;
     if (current != null && leadership.isActive()) {
-      LeaderAndEpoch now = current.leaderAndEpoch();
-      if (now.isLeader(settings.nodeId())) {
-        current.resign(now.epoch());
+      LeaderAndEpoch latest = current.leaderAndEpoch();
+      if (latest.isLeader(config.nodeId())) {
+        current.resign(latest.epoch());
         current.turn();
       }
     }
@@ -220,15 +232,17 @@ public final class RaftMetadataLog implements MetadataLog {
 
   // --- delivery to the listener ---
 
-  /** Forwards the node's events, skipping batches that were delivered before the log was reopened. */
-  private final class Heard implements RaftNode.Hearer {
+  /**
+   * Forwards the node's events, skipping batches that were delivered before the log was reopened.
+   */
+  private final class NodeListener implements RaftNode.Listener {
     @Override
     public void onBatch(MetadataBatch batch, int sizeInBytes) {
-      if (isNews(batch.lastOffset(), batch.epoch(), batch.appendTimeMs())) {
-        snapshotDue.add(sizeInBytes, batch.appendTimeMs());
+      if (advanceIfNew(batch.lastOffset(), batch.epoch(), batch.appendTimeMs())) {
+        snapshotTrigger.add(sizeInBytes, batch.appendTimeMs());
         applyOrStop(
             () -> {
-              told().onCommit(batch);
+              requireListener().onCommit(batch);
               pending.onCommitted(batch.lastOffset(), batch.epoch());
             });
       }
@@ -236,43 +250,46 @@ public final class RaftMetadataLog implements MetadataLog {
 
     @Override
     public void onControlBatch(long lastOffset, int epoch, long appendTimeMs) {
-      boolean unused = isNews(lastOffset, epoch, appendTimeMs);
+      boolean unused = advanceIfNew(lastOffset, epoch, appendTimeMs);
     }
 
     @Override
-    public void onSnapshot(MetadataBatch everything) {
-      if (isNews(everything.lastOffset(), everything.epoch(), everything.appendTimeMs())) {
-        snapshotDue.onTaken();
-        applyOrStop(() -> told().onSnapshot(everything));
+    public void onSnapshot(MetadataBatch snapshot) {
+      if (advanceIfNew(snapshot.lastOffset(), snapshot.epoch(), snapshot.appendTimeMs())) {
+        snapshotTrigger.onTaken();
+        applyOrStop(() -> requireListener().onSnapshot(snapshot));
       }
     }
 
-    private boolean isNews(long lastOffset, int epoch, long appendTimeMs) {
-      if (lastOffset < toldEndOffset) {
+    private boolean advanceIfNew(long lastOffset, int epoch, long appendTimeMs) {
+      if (lastOffset < deliveredEndOffset) {
         return false;
       }
-      toldEndOffset = lastOffset + 1;
+      deliveredEndOffset = lastOffset + 1;
       lastEpoch = epoch;
       lastTimeMs = appendTimeMs;
       return true;
     }
 
     @Override
-    public void onLeaderChange(Leadership now) {
-      if (now.leaderId() == Leadership.NONE) {
-        LOG.info("No active controller is known in epoch {}", now.epoch());
+    public void onLeaderChange(Leadership latest) {
+      if (latest.leaderId() == Leadership.NONE) {
+        LOG.info("No active controller is known in epoch {}", latest.epoch());
       } else {
-        LOG.info("Node {} is the active controller in epoch {}", now.leaderId(), now.epoch());
+        LOG.info("Node {} is the active controller in epoch {}", latest.leaderId(), latest.epoch());
       }
-      leadership = now;
+      leadership = latest;
       applyOrStop(
           () -> {
             pending.failAll(notActive());
-            told().onLeaderChange(now);
+            requireListener().onLeaderChange(latest);
           });
     }
 
-    /** Also rethrows a failure from a separate event, which stops the node. The caller may be a peer's request; failing only that would leave the controller with a half-applied change. */
+    /**
+     * Also rethrows a failure from a separate event, which stops the node. The caller may be a
+     * peer's request; failing only that would leave the controller with a half-applied change.
+     */
     private void applyOrStop(Runnable change) {
       try {
         change.run();
@@ -290,11 +307,11 @@ public final class RaftMetadataLog implements MetadataLog {
           cause instanceof UncheckedIOException wrapped && wrapped.getCause() != null
               ? wrapped.getCause()
               : cause;
-      remains = failed == null ? null : failed.remains();
+      reopenState = failed == null ? null : failed.reopenState();
 
       leadership = new Leadership(Leadership.NONE, leadership.epoch(), false);
       pending.failAll(failure);
-      told().onLeaderChange(leadership);
+      requireListener().onLeaderChange(leadership);
       if (cause instanceof QuorumConflictException) {
         fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
       } else {
@@ -304,25 +321,25 @@ public final class RaftMetadataLog implements MetadataLog {
     }
   }
 
-  private Listener told() {
-    Listener hearer = listener;
-    if (hearer == null) {
+  private Listener requireListener() {
+    Listener commitListener = listener;
+    if (commitListener == null) {
       throw new IllegalStateException("The metadata log is not started");
     }
-    return hearer;
+    return commitListener;
   }
 
   private void reopenLater() {
-    var unused = shard.timers().schedule(REOPEN_PAUSE_MS, this::reopen);
+    var unused = shard.timers().schedule(REOPEN_BACKOFF_MS, this::reopen);
   }
 
   private void reopen() {
-    MetadataRaftLog.Remains left = remains;
-    if (closed || node != null || left == null) {
+    RaftLogStore.ReopenState saved = reopenState;
+    if (closed || node != null || saved == null) {
       return;
     }
     try {
-      startNode(MetadataRaftLog.reopen(folder, left, shard.clock()));
+      startNode(RaftLogStore.reopen(dir, saved, shard.clock()));
       LOG.warn("The metadata log was reopened and has rejoined the quorum");
       failure = null;
     } catch (IOException | RuntimeException e) {
@@ -336,25 +353,25 @@ public final class RaftMetadataLog implements MetadataLog {
 
   @Override
   public boolean isSnapshotDue() {
-    return node != null && snapshotDue.isDue();
+    return node != null && snapshotTrigger.isDue();
   }
 
   @Override
   public void takeSnapshot(Consumer<ImageWriter> content) throws IOException {
     RaftNode current = node;
     if (current == null) {
-      throw new IOException(notThere());
+      throw new IOException(unavailable());
     }
-    snapshotDue.onTry();
-    SnapshotId id = new SnapshotId(toldEndOffset, lastEpoch);
+    snapshotTrigger.onAttempt();
+    SnapshotId id = new SnapshotId(deliveredEndOffset, lastEpoch);
     try {
       SnapshotWriter<ApiMessageAndVersion> writer = current.createSnapshot(id, lastTimeMs);
       if (writer != null) {
         writeSnapshot(content, writer);
         LOG.info("Wrote the metadata snapshot {}", id.fileName());
       }
-      snapshotDue.onTaken();
-      current.shorten();
+      snapshotTrigger.onTaken();
+      current.cleanLog();
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     }
@@ -381,15 +398,15 @@ public final class RaftMetadataLog implements MetadataLog {
       return new QuorumState(
           Leadership.NONE,
           leadership.epoch(),
-          settings.directoryId(),
-          toldEndOffset,
-          toldEndOffset);
+          config.directoryId(),
+          deliveredEndOffset,
+          deliveredEndOffset);
     }
-    LeaderAndEpoch now = current.leaderAndEpoch();
+    LeaderAndEpoch latest = current.leaderAndEpoch();
     return new QuorumState(
-        now.leaderId().orElse(Leadership.NONE),
-        now.epoch(),
-        settings.directoryId(),
+        latest.leaderId().orElse(Leadership.NONE),
+        latest.epoch(),
+        config.directoryId(),
         current.highWatermark(),
         current.logEndOffset());
   }

@@ -4,7 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -43,30 +43,38 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Drives one KafkaRaftClient on the control shard, from the opening of its log until it closes or fails. Each turn polls the client until it is idle, and sets a timer for the next turn. Messages and events from a poll are released only after the poll returns, because only then is the log synced. */
+/**
+ * Drives one KafkaRaftClient on the control shard, from the opening of its log until it closes or
+ * fails. Each turn polls the client until it is idle, and sets a timer for the next turn. Messages
+ * and events from a poll are released only after the poll returns, because only then is the log
+ * synced.
+ */
 final class RaftNode {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   /** The most polls in one turn, so that the shard's other events can run. */
   private static final int MAX_POLLS = 64;
 
-  /** Raft requests an immediate poll after a state change, but also continually in states where it can only wait for a response. After this many idle polls, the node backs off. */
+  /**
+   * Raft requests an immediate poll after a state change, but also continually in states where it
+   * can only wait for a response. After this many idle polls, the node backs off.
+   */
   private static final int MAX_IDLE_POLLS = 8;
 
-  private static final long PAUSE_MS = 10;
+  private static final long IDLE_BACKOFF_MS = 10;
 
   private final Shard shard;
-  private final Hearer hearer;
-  private final MetadataRaftLog log;
+  private final Listener eventListener;
+  private final RaftLogStore log;
   private final KafkaRaftClient<ApiMessageAndVersion> client;
   private final ListenerName listenerName;
   private final RaftOutbox outbox = new RaftOutbox();
-  private final RaftInbox inbox = new RaftInbox(this::onNews);
+  private final RaftInbox inbox = new RaftInbox(this::scheduleTurn);
   private final RaftChannel channel;
   private final Metrics metrics;
   private final QuorumTime time;
-  private final HeardVoters voters;
-  private final QuorumSettings settings;
+  private final CommittedVoters voters;
+  private final QuorumNodeConfig config;
   private final StandaloneVoterGuard standalone;
   private Timers.@Nullable Timer timer;
   private @Nullable RuntimeException listenerFailure;
@@ -75,16 +83,16 @@ final class RaftNode {
   private boolean inTurn;
   private boolean turnQueued;
   private boolean turnFollows;
-  private boolean over;
+  private boolean isClosed;
 
   /** Receives the node's events, within a turn and after each poll. */
-  interface Hearer {
+  interface Listener {
     void onBatch(MetadataBatch batch, int sizeInBytes);
 
     /** A batch with only control records has committed. */
     void onControlBatch(long lastOffset, int epoch, long appendTimeMs);
 
-    void onSnapshot(MetadataBatch everything);
+    void onSnapshot(MetadataBatch snapshot);
 
     void onLeaderChange(Leadership leadership);
 
@@ -94,21 +102,25 @@ final class RaftNode {
 
   /** Takes ownership of an open log. Does nothing before {@link #start}. */
   RaftNode(
-      QuorumSettings settings, MetadataRaftLog log, Shard shard, Dialer dialer, Hearer hearer) {
+      QuorumNodeConfig config,
+      RaftLogStore log,
+      Shard shard,
+      Dialer dialer,
+      Listener eventListener) {
     this.shard = shard;
-    this.hearer = hearer;
+    this.eventListener = eventListener;
     this.log = log;
-    this.listenerName = ListenerName.normalised(settings.listenerName());
-    this.voters = new HeardVoters(listenerName, settings.staticVoters());
-    this.settings = settings;
-    this.channel = new RaftChannel(dialer, shard.timers(), outbox, this::leaderAndEpoch, settings);
+    this.listenerName = ListenerName.normalised(config.listenerName());
+    this.voters = new CommittedVoters(listenerName, config.staticVoters());
+    this.config = config;
+    this.channel = new RaftChannel(dialer, shard.timers(), outbox, this::leaderAndEpoch, config);
     this.time = new QuorumTime(shard.clock());
     this.metrics = new Metrics(new MetricConfig(), new ArrayList<>(), time);
     this.client =
         SeededRaftClient.create(
-            settings.nodeId(),
-            settings.directoryId(),
-            settings.clusterId(),
+            config.nodeId(),
+            config.directoryId(),
+            config.clusterId(),
             MetadataRecordSerde.INSTANCE,
             log,
             channel,
@@ -117,43 +129,43 @@ final class RaftNode {
             new BatchMemory(),
             time,
             new Random(shard.randomness().fork("raft").nextLong()),
-            RaftSettings.bootstrapServers(settings),
-            RaftSettings.listeners(settings),
+            RaftClientConfigs.bootstrapServers(config),
+            RaftClientConfigs.listeners(config),
             new SupportedVersionRange(
                 Feature.KRAFT_VERSION.minimumProduction(),
                 Feature.KRAFT_VERSION.latestProduction()),
-            settings.canVote(),
-            settings.timeouts().fetchMaxWaitMs(),
-            new LogContext("[quorum node " + settings.nodeId() + "] "),
-            RaftSettings.config(settings.timeouts()));
-    this.standalone = new StandaloneVoterGuard(client, settings);
+            config.canVote(),
+            config.timeouts().fetchMaxWaitMs(),
+            new LogContext("[quorum node " + config.nodeId() + "] "),
+            RaftClientConfigs.config(config.timeouts()));
+    this.standalone = new StandaloneVoterGuard(client, config);
     channel.dropResponsesIf(standalone::isForeign);
     channel.searchAmong(voters::voters);
   }
 
   /** Joins the quorum and runs the first turn, in which a single voter elects itself. */
-  void start(Directory folder) throws IOException {
+  void start(Directory dir) throws IOException {
     try {
       client.initialize(
-          RaftSettings.staticVoters(settings),
-          new ElectionStateStore(folder, settings.nodeId()),
+          RaftClientConfigs.staticVoters(config),
+          new ElectionStateStore(dir, config.nodeId()),
           metrics,
           ignored -> {});
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     } catch (CorruptRecordException e) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s is damaged before its last batches: %s; restore the directory from a backup"
-              .formatted(folder.path(), e.getMessage()));
+              .formatted(dir.path(), e.getMessage()));
     }
-    client.register(new Commits());
+    client.register(new RaftListener());
     turn();
   }
 
   // --- polling ---
 
-  private void onNews() {
-    if (!inTurn && !turnFollows && !turnQueued && !over) {
+  private void scheduleTurn() {
+    if (!inTurn && !turnFollows && !turnQueued && !isClosed) {
       turnQueued = true;
       shard.execute(
           () -> {
@@ -165,7 +177,7 @@ final class RaftNode {
 
   /** Polls Raft until it is idle. Has no effect within a turn. */
   void turn() {
-    if (inTurn || over) {
+    if (inTurn || isClosed) {
       return;
     }
     inTurn = true;
@@ -175,7 +187,7 @@ final class RaftNode {
     }
     try {
       int polls = 0;
-      while (!over && poll()) {
+      while (!isClosed && poll()) {
         outbox.release();
         if (++polls == MAX_POLLS || !wantsPoll()) {
           break;
@@ -184,7 +196,7 @@ final class RaftNode {
     } finally {
       inTurn = false;
     }
-    if (!over) {
+    if (!isClosed) {
       timer = shard.timers().schedule(untilNextTurnMs(), this::turn);
     }
   }
@@ -194,18 +206,18 @@ final class RaftNode {
   }
 
   private boolean wantsPoll() {
-    if (inbox.hasNews() || inbox.waitMs() > 0) {
+    if (inbox.hasWork() || inbox.waitMs() > 0) {
       idlePolls = 0;
-      return inbox.hasNews();
+      return inbox.hasWork();
     }
     return ++idlePolls < MAX_IDLE_POLLS;
   }
 
   private long untilNextTurnMs() {
-    if (inbox.hasNews()) {
+    if (inbox.hasWork()) {
       return 0;
     }
-    return inbox.waitMs() > 0 ? Math.min(inbox.waitMs(), Integer.MAX_VALUE) : PAUSE_MS;
+    return inbox.waitMs() > 0 ? Math.min(inbox.waitMs(), Integer.MAX_VALUE) : IDLE_BACKOFF_MS;
   }
 
   private boolean poll() {
@@ -224,25 +236,25 @@ final class RaftNode {
 
   /** Releases the messages that a timeout produced; they depend on no unsynced data. */
   private void releaseBetweenTurns() {
-    if (!inTurn && !over) {
+    if (!inTurn && !isClosed) {
       outbox.release();
     }
   }
 
   private void fail(RuntimeException cause) {
-    if (!over) {
-      end();
+    if (!isClosed) {
+      stop();
       try {
         log.close(false);
       } catch (IOException e) {
         cause.addSuppressed(e);
       }
-      hearer.onFailed(cause);
+      eventListener.onFailed(cause);
     }
   }
 
-  private void end() {
-    over = true;
+  private void stop() {
+    isClosed = true;
     outbox.drop();
     channel.close();
     metrics.close();
@@ -253,8 +265,8 @@ final class RaftNode {
 
   /** Closes the log and leaves the quorum, without notifying peers. */
   void close() throws IOException {
-    if (!over) {
-      end();
+    if (!isClosed) {
+      stop();
       log.close(true);
     }
   }
@@ -262,21 +274,23 @@ final class RaftNode {
   // --- requests ---
 
   /**
- * Handles a peer's request. The callback runs once, possibly before this method returns, or never if this node closes first.
- *
- * @param listener where the request arrived; the response has the leader's address on that listener
- */
+   * Handles a peer's request. The callback runs once, possibly before this method returns, or never
+   * if this node closes first.
+   *
+   * @param listener where the request arrived; the response has the leader's address on that
+   *     listener
+   */
   void handle(
-      ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
+      ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> onResponse) {
     if (standalone.isImpossible(request)) {
       standalone.investigate(request, channel, this::fail);
-      ApiMessage refusal = RaftApis.refusal(request, Errors.INVALID_REQUEST);
-      standalone.sign(refusal, version);
-      answer.accept(refusal);
+      ApiMessage errorResponse = RaftApis.errorResponse(request, Errors.INVALID_REQUEST);
+      standalone.sign(errorResponse, version);
+      onResponse.accept(errorResponse);
       return;
     }
     turnFollows = true;
-    take(requests++, listener, version, request, answer);
+    enqueue(requests++, listener, version, request, onResponse);
     turnFollows = false;
     turn();
     if (request.apiKey() == ApiKeys.UPDATE_RAFT_VOTER.id) {
@@ -289,32 +303,34 @@ final class RaftNode {
    * emptied disk cannot vote, and voters can be changed (KIP-853).
    */
   private void storeStaticVoters() {
-    LeaderAndEpoch now = client.leaderAndEpoch();
-    if (over || client.kraftVersion().isReconfigSupported() || !now.isLeader(settings.nodeId())) {
+    LeaderAndEpoch current = client.leaderAndEpoch();
+    if (isClosed
+        || client.kraftVersion().isReconfigSupported()
+        || !current.isLeader(config.nodeId())) {
       return;
     }
     try {
-      client.upgradeKRaftVersion(now.epoch(), KRaftVersion.KRAFT_VERSION_1, false);
+      client.upgradeKRaftVersion(current.epoch(), KRaftVersion.KRAFT_VERSION_1, false);
     } catch (InvalidUpdateVersionException | NotLeaderException e) {
       LOG.info("The voter set stays static until every voter has joined: {}", e.getMessage());
     }
     turn();
   }
 
-  /** See {@link RaftSettings#addressMismatch}. */
+  /** See {@link RaftClientConfigs#addressMismatch}. */
   @Nullable String addressMismatch() {
     Set<Integer> ids = new TreeSet<>(channel.destinations());
-    ids.add(settings.nodeId());
-    return RaftSettings.addressMismatch(
-        settings, ids.stream().flatMap(id -> client.voterNode(id, listenerName).stream()).toList());
+    ids.add(config.nodeId());
+    return RaftClientConfigs.addressMismatch(
+        config, ids.stream().flatMap(id -> client.voterNode(id, listenerName).stream()).toList());
   }
 
-  private void take(
+  private void enqueue(
       long number,
       ListenerName listener,
       short version,
       ApiMessage request,
-      Consumer<ApiMessage> answer) {
+      Consumer<ApiMessage> onResponse) {
     var unused =
         client
             .handle(new RaftRequest.Inbound(listener, 0, version, request, time.milliseconds()))
@@ -322,15 +338,20 @@ final class RaftNode {
                 (response, failure) -> {
                   if (response != null) {
                     standalone.sign(response.data(), version);
-                    outbox.answer(number, () -> answer.accept(response.data()));
+                    outbox.response(number, () -> onResponse.accept(response.data()));
                   } else {
                     Errors error = Errors.forException(failure);
-                    outbox.answer(number, () -> answer.accept(RaftApis.refusal(request, error)));
+                    outbox.response(
+                        number, () -> onResponse.accept(RaftApis.errorResponse(request, error)));
                   }
                 });
   }
 
-  /** Appends records, which the next turn writes, and returns the offset of the last one. Throws {@link org.apache.kafka.raft.errors.NotLeaderException}, or Kafka's exception for oversized records. */
+  /**
+   * Appends records, which the next turn writes, and returns the offset of the last one. Throws
+   * {@link org.apache.kafka.raft.errors.NotLeaderException}, or Kafka's exception for oversized
+   * records.
+   */
   long append(int epoch, List<ApiMessageAndVersion> records) {
     turnFollows = true;
     try {
@@ -351,12 +372,12 @@ final class RaftNode {
   }
 
   /** Deletes the log prefix and the snapshots that are older than the retained snapshots. */
-  void shorten() {
+  void cleanLog() {
     boolean unused = log.maybeClean();
   }
 
-  MetadataRaftLog.Remains remains() {
-    return log.remains();
+  RaftLogStore.ReopenState reopenState() {
+    return log.reopenState();
   }
 
   LeaderAndEpoch leaderAndEpoch() {
@@ -371,7 +392,7 @@ final class RaftNode {
 
   RaftRequestChecks requestChecks() {
     return new RaftRequestChecks(
-        settings.nodeId(),
+        config.nodeId(),
         listenerName.value(),
         leaderAndEpoch(),
         id -> client.voterNode(id, listenerName).isPresent());
@@ -397,13 +418,13 @@ final class RaftNode {
   // --- events from Raft ---
 
   /** Raft calls this listener within polls, and within futures that swallow exceptions. */
-  private final class Commits implements RaftClient.Listener<ApiMessageAndVersion> {
+  private final class RaftListener implements RaftClient.Listener<ApiMessageAndVersion> {
     @Override
     public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
       guard(
           () -> {
             try (reader) {
-              reader.forEachRemaining(RaftNode.this::tell);
+              reader.forEachRemaining(RaftNode.this::deliver);
             }
           });
     }
@@ -413,76 +434,84 @@ final class RaftNode {
       guard(
           () -> {
             try (reader) {
-              MetadataBatch all = everything(reader, voters);
-              outbox.news(() -> hearer.onSnapshot(all));
+              MetadataBatch all = readSnapshot(reader, voters);
+              outbox.event(() -> eventListener.onSnapshot(all));
             }
           });
     }
 
-    /** The bootstrap snapshot holds only the voter set; the first leader appends the bootstrap metadata. */
+    /**
+     * The bootstrap snapshot holds only the voter set; the first leader appends the bootstrap
+     * metadata.
+     */
     @Override
     public void handleLoadBootstrap(SnapshotReader<ApiMessageAndVersion> reader) {
       try (reader) {
-        reader.forEachRemaining(voters::hear);
+        reader.forEachRemaining(voters::replay);
       }
     }
 
     @Override
-    public void handleLeaderChange(LeaderAndEpoch now) {
+    public void handleLeaderChange(LeaderAndEpoch current) {
       Leadership leadership =
           new Leadership(
-              now.leaderId().orElse(Leadership.NONE),
-              now.epoch(),
-              client.nodeId().isPresent() && now.isLeader(client.nodeId().getAsInt()));
-      outbox.news(() -> hearer.onLeaderChange(leadership));
+              current.leaderId().orElse(Leadership.NONE),
+              current.epoch(),
+              client.nodeId().isPresent() && current.isLeader(client.nodeId().getAsInt()));
+      outbox.event(() -> eventListener.onLeaderChange(leadership));
     }
 
-    private void guard(Runnable hearing) {
+    private void guard(Runnable action) {
       try {
-        hearing.run();
+        action.run();
       } catch (RuntimeException e) {
         listenerFailure = e;
       }
     }
   }
 
-  private void tell(Batch<ApiMessageAndVersion> batch) {
-    voters.hear(batch);
+  private void deliver(Batch<ApiMessageAndVersion> batch) {
+    voters.replay(batch);
     if (batch.records().isEmpty()) {
-      outbox.news(this::resignIfRemoved);
-      outbox.news(
-          () -> hearer.onControlBatch(batch.lastOffset(), batch.epoch(), batch.appendTimestamp()));
+      outbox.event(this::resignIfRemoved);
+      outbox.event(
+          () ->
+              eventListener.onControlBatch(
+                  batch.lastOffset(), batch.epoch(), batch.appendTimestamp()));
       return;
     }
-    MetadataBatch told =
+    MetadataBatch committed =
         new MetadataBatch(
             batch.baseOffset(),
             batch.lastOffset(),
             batch.epoch(),
             batch.appendTimestamp(),
             batch.records());
-    outbox.news(() -> hearer.onBatch(told, batch.sizeInBytes()));
+    outbox.event(() -> eventListener.onBatch(committed, batch.sizeInBytes()));
   }
 
-  /** Kafka's client resigns only if its removal commits before that request times out. A removed node that stayed leader could never be added again, since it does not fetch. */
+  /**
+   * Kafka's client resigns only if its removal commits before that request times out. A removed
+   * node that stayed leader could never be added again, since it does not fetch.
+   */
   private void resignIfRemoved() {
-    int self = settings.nodeId();
-    LeaderAndEpoch now = client.leaderAndEpoch();
-    if (!over
-        && now.isLeader(self)
-        && !SeededRaftClient.isVoter(client, self, settings.directoryId())
+    int self = config.nodeId();
+    LeaderAndEpoch current = client.leaderAndEpoch();
+    if (!isClosed
+        && current.isLeader(self)
+        && !SeededRaftClient.isVoter(client, self, config.directoryId())
         && voters.voters().stream().noneMatch(voter -> voter.nodeId() == self)) {
-      client.resign(now.epoch());
+      client.resign(current.epoch());
     }
   }
 
-  private static MetadataBatch everything(
-      SnapshotReader<ApiMessageAndVersion> reader, HeardVoters voters) {
+  private static MetadataBatch readSnapshot(
+      SnapshotReader<ApiMessageAndVersion> reader, CommittedVoters voters) {
     OffsetAndEpoch id = reader.snapshotId();
     List<ApiMessageAndVersion> records = new ArrayList<>();
     reader.forEachRemaining(
         batch -> {
-          voters.hear(batch);
+          voters.replay(batch);
           records.addAll(batch.records());
         });
     return new MetadataBatch(

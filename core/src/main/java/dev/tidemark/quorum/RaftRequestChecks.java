@@ -10,7 +10,10 @@ import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
-/** Detects the requests that would make Kafka's Raft client throw. The client is unusable after an exception, so each such request would cost a reopening of the log and an election. */
+/**
+ * Detects the requests that would make Kafka's Raft client throw. The client is unusable after an
+ * exception, so each such request would cost a reopening of the log and an election.
+ */
 record RaftRequestChecks(
     int nodeId, String listenerName, LeaderAndEpoch known, IntPredicate isKnownVoter) {
   private static final int MAX_ENDPOINTS = 100;

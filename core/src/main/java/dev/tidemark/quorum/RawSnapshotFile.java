@@ -13,9 +13,13 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot that Raft is writing, either its own or one fetched from the leader. It has a temporary name until it is complete and synced, so a file with a snapshot's name is always complete. */
+/**
+ * A snapshot that Raft is writing, either its own or one fetched from the leader. It has a
+ * temporary name until it is complete and synced, so a file with a snapshot's name is always
+ * complete.
+ */
 final class RawSnapshotFile implements RawSnapshotWriter {
-  private final Directory folder;
+  private final Directory dir;
   private final SnapshotId id;
   private final Consumer<SnapshotId> onFrozen;
   private @Nullable LogFile file;
@@ -23,12 +27,11 @@ final class RawSnapshotFile implements RawSnapshotWriter {
   private boolean frozen;
 
   /** {@code onFrozen} is called once the snapshot is durable under its final name. */
-  RawSnapshotFile(Directory folder, SnapshotId id, Consumer<SnapshotId> onFrozen)
-      throws IOException {
-    this.folder = folder;
+  RawSnapshotFile(Directory dir, SnapshotId id, Consumer<SnapshotId> onFrozen) throws IOException {
+    this.dir = dir;
     this.id = id;
     this.onFrozen = onFrozen;
-    LogFile opened = folder.open(id.partName(), OpenMode.READ_WRITE);
+    LogFile opened = dir.open(id.partName(), OpenMode.READ_WRITE);
     try {
       opened.truncate(0);
     } catch (IOException e) {
@@ -91,8 +94,8 @@ final class RawSnapshotFile implements RawSnapshotWriter {
       } finally {
         current.close();
       }
-      folder.rename(id.partName(), id.fileName());
-      folder.sync();
+      dir.rename(id.partName(), id.fileName());
+      dir.sync();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -108,7 +111,7 @@ final class RawSnapshotFile implements RawSnapshotWriter {
     if (current != null) {
       try {
         current.close();
-        folder.delete(id.partName());
+        dir.delete(id.partName());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -8,12 +8,12 @@ import org.apache.kafka.raft.ExpirationService;
 /** Creates futures that time out on the shard's timers. */
 final class ShardExpiration implements ExpirationService {
   private final Timers timers;
-  private final Runnable afterwards;
+  private final Runnable afterTimeout;
 
   /** {@code afterTimeout} runs after each timeout. */
-  ShardExpiration(Timers timers, Runnable afterwards) {
+  ShardExpiration(Timers timers, Runnable afterTimeout) {
     this.timers = timers;
-    this.afterwards = afterwards;
+    this.afterTimeout = afterTimeout;
   }
 
   @Override
@@ -29,7 +29,7 @@ final class ShardExpiration implements ExpirationService {
   private void fail(CompletableFuture<?> future, long timeoutMs) {
     if (future.completeExceptionally(
         new TimeoutException("not completed within " + timeoutMs + " ms"))) {
-      afterwards.run();
+      afterTimeout.run();
     }
   }
 }

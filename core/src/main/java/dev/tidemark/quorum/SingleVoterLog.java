@@ -3,14 +3,14 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,9 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log of a cluster with one voter: a record is committed once it is synced. The files are those of a KRaft voter, so that a quorum can take them over and Kafka's tools can read them. Each start takes a new epoch, stores it in {@code quorum-state} and appends a leader change record.
+ * The metadata log of a cluster with one voter: a record is committed once it is synced. The files
+ * are those of a KRaft voter, so that a quorum can take them over and Kafka's tools can read them.
+ * Each start takes a new epoch, stores it in {@code quorum-state} and appends a leader change
+ * record.
  *
- * <p>After a failed write, the next append reopens the log, truncates the uncommitted records and starts a new epoch.
+ * <p>After a failed write, the next append reopens the log, truncates the uncommitted records and
+ * starts a new epoch.
  */
 public final class SingleVoterLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(SingleVoterLog.class);
@@ -37,18 +41,21 @@ public final class SingleVoterLog implements MetadataLog {
   private static final int READ_BYTES = 1 << 20;
 
   /** Opening reads the whole log, so a failing disk is retried at most this often. */
-  private static final long REOPEN_PAUSE_MS = 1000;
+  private static final long REOPEN_BACKOFF_MS = 1000;
 
-  /** The minimum interval between snapshot attempts, so that a failing disk is not retried on each commit. */
-  private static final long SNAPSHOT_PAUSE_MS = 10_000;
+  /**
+   * The minimum interval between snapshot attempts, so that a failing disk is not retried on each
+   * commit.
+   */
+  private static final long SNAPSHOT_BACKOFF_MS = 10_000;
 
   private static final long NEVER = -1;
 
-  private final Directory folder;
+  private final Directory dir;
   private final int nodeId;
   private final Uuid directoryId;
   private final Clock clock;
-  private final SnapshotSettings snapshotSettings;
+  private final SnapshotConfig snapshotConfig;
   private final MetadataSnapshots snapshots;
   private @Nullable PartitionLog log;
   private @Nullable Listener listener;
@@ -63,44 +70,40 @@ public final class SingleVoterLog implements MetadataLog {
   private long nextSnapshotTryMs = Long.MIN_VALUE;
 
   /** {@code logDir} is the log directory that holds the metadata log. */
-  public SingleVoterLog(Directory dataFolder, int nodeId, Uuid directoryId, Clock clock) {
-    this(dataFolder, nodeId, directoryId, clock, SnapshotSettings.DEFAULTS);
+  public SingleVoterLog(Directory logDir, int nodeId, Uuid directoryId, Clock clock) {
+    this(logDir, nodeId, directoryId, clock, SnapshotConfig.DEFAULTS);
   }
 
   public SingleVoterLog(
-      Directory dataFolder,
-      int nodeId,
-      Uuid directoryId,
-      Clock clock,
-      SnapshotSettings snapshotSettings) {
-    this.folder = dataFolder.directory(LOG_ID.folderName());
+      Directory logDir, int nodeId, Uuid directoryId, Clock clock, SnapshotConfig snapshotConfig) {
+    this.dir = logDir.directory(LOG_ID.dirName());
     this.nodeId = nodeId;
     this.directoryId = directoryId;
     this.clock = clock;
-    this.snapshotSettings = snapshotSettings;
-    this.snapshots = new MetadataSnapshots(folder);
+    this.snapshotConfig = snapshotConfig;
+    this.snapshots = new MetadataSnapshots(dir);
   }
 
   @Override
-  public void start(Listener hearer) throws IOException {
+  public void start(Listener commitListener) throws IOException {
     if (log != null) {
       throw new IllegalStateException("The metadata log is already started");
     }
-    folder.create();
+    dir.create();
     PartitionLog opened =
-        PartitionLog.open(LOG_ID, folder, settings(), CleanStopNote.opening(folder), clock);
+        PartitionLog.open(LOG_ID, dir, logConfig(), CleanShutdownMarker.opening(dir), clock);
     log = opened;
-    listener = hearer;
-    replay(opened, hearer);
-    requireAlone();
-    CleanStopNote.delete(folder);
+    listener = commitListener;
+    replay(opened, commitListener);
+    requireSingleVoter();
+    CleanShutdownMarker.delete(dir);
     becomeLeader(opened);
-    hearer.onLeaderChange(new Leadership(nodeId, epoch, true));
+    commitListener.onLeaderChange(new Leadership(nodeId, epoch, true));
   }
 
   /** Disables retention: segments are deleted only once a snapshot covers them. */
-  private static LogSettings settings() {
-    return LogSettings.defaults()
+  private static LogConfig logConfig() {
+    return LogConfig.defaults()
         .withDelete(false)
         .withRetentionMs(-1)
         .withMaxMessageBytes(MetadataBatches.MAX_BYTES);
@@ -108,9 +111,9 @@ public final class SingleVoterLog implements MetadataLog {
 
   private void replay(PartitionLog from, Listener to) throws IOException {
     long offset = deliverSnapshot(from, to);
-    Listener listening =
+    Listener tracking =
         batch -> {
-          noteAppended(batch.appendTimeMs());
+          recordAppend(batch.appendTimeMs());
           to.onCommit(batch);
         };
     while (offset < from.logEndOffset()) {
@@ -120,29 +123,32 @@ public final class SingleVoterLog implements MetadataLog {
         if (read.slice() == null) {
           throw new IOException(
               "%s: nothing can be read at offset %d, but the log ends at %d"
-                  .formatted(from.folder().path(), offset, from.logEndOffset()));
+                  .formatted(from.dir().path(), offset, from.logEndOffset()));
         }
         bytes = MetadataBatches.copy(read.slice());
         offset = read.nextOffset();
-      } catch (OffsetOutOfRange e) {
+      } catch (LogOffsetOutOfRangeException e) {
         throw new IOException(e);
       }
       bytesSinceSnapshot += bytes.remaining();
-      noteVoters(MetadataBatches.decode(from.folder().path(), bytes, listening));
+      updateVoters(MetadataBatches.decode(from.dir().path(), bytes, tracking));
     }
   }
 
-  private void noteVoters(@Nullable List<Integer> named) {
+  private void updateVoters(@Nullable List<Integer> named) {
     voters = named == null ? voters : named;
   }
 
-  /** A node that led a quorum's log on its own would lose what the other voters have committed without it. */
-  private void requireAlone() throws IOException {
+  /**
+   * A node that led a quorum's log on its own would lose what the other voters have committed
+   * without it.
+   */
+  private void requireSingleVoter() throws IOException {
     List<Integer> named = voters;
     if (named != null && !named.equals(List.of(nodeId))) {
       throw new IOException(
           "%s belongs to a quorum of nodes %s, but node %d has no controller listener: restore controller.listener.names and its listener"
-              .formatted(folder.path(), named, nodeId));
+              .formatted(dir.path(), named, nodeId));
     }
   }
 
@@ -151,19 +157,19 @@ public final class SingleVoterLog implements MetadataLog {
     MetadataSnapshots.Loaded snapshot = snapshots.load(from.logStartOffset());
     if (snapshot == null) {
       if (from.logStartOffset() > 0) {
-        throw new CorruptLog(
+        throw new CorruptLogException(
             "%s starts at offset %d, and no snapshot covers the earlier records: restore the directory from a backup"
-                .formatted(folder.path(), from.logStartOffset()));
+                .formatted(dir.path(), from.logStartOffset()));
       }
       return 0;
     }
     SnapshotId id = snapshot.id();
     if (id.endOffset() > from.logEndOffset()) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s ends at offset %d, below its snapshot %s: restore the directory from a backup"
-              .formatted(folder.path(), from.logEndOffset(), id.fileName()));
+              .formatted(dir.path(), from.logEndOffset(), id.fileName()));
     }
-    noteVoters(snapshot.content().voters());
+    updateVoters(snapshot.content().voters());
     sinceMs = clock.wallMs();
     List<ApiMessageAndVersion> records = snapshot.content().records();
     if (!records.isEmpty()) {
@@ -172,14 +178,14 @@ public final class SingleVoterLog implements MetadataLog {
     return id.endOffset();
   }
 
-  private void noteAppended(long appendTimeMs) {
+  private void recordAppend(long appendTimeMs) {
     lastAppendMs = appendTimeMs;
     sinceMs = sinceMs == NEVER ? appendTimeMs : sinceMs;
   }
 
   private void becomeLeader(PartitionLog to) throws IOException {
-    epoch = Math.max(QuorumStateFile.readEpoch(folder), Math.max(to.latestEpoch(), 0)) + 1;
-    QuorumStateFile.write(folder, new QuorumStateFile.Content(nodeId, epoch, nodeId, directoryId));
+    epoch = Math.max(QuorumStateFile.readEpoch(dir), Math.max(to.latestEpoch(), 0)) + 1;
+    QuorumStateFile.write(dir, new QuorumStateFile.Content(nodeId, epoch, nodeId, directoryId));
     long nowMs = clock.wallMs();
     try {
       // Adds the VotersRecord to the same batch if the log has none, as after an interrupted first
@@ -191,32 +197,33 @@ public final class SingleVoterLog implements MetadataLog {
       to.append(change, epoch, AppendOrigin.METADATA);
       to.flushAndWait();
       voters = List.of(nodeId);
-      noteAppended(nowMs);
-    } catch (RefusedAppend e) {
-      throw new IOException(to.folder().path() + " rejected a control record: " + e.getMessage(), e);
+      recordAppend(nowMs);
+    } catch (AppendRejectedException e) {
+      throw new IOException(to.dir().path() + " rejected a control record: " + e.getMessage(), e);
     }
     committedEndOffset = to.logEndOffset();
   }
 
   /** The log to append to, reopened if it has failed. */
   private PartitionLog writable(PartitionLog current) throws IOException {
-    noteFailure(current);
+    checkForFailure(current);
     Throwable before = failure;
     if (before == null) {
       return current;
     }
-    if (clock.monotonicMs() - failedAtMs < REOPEN_PAUSE_MS) {
-      throw new IOException("the metadata log is offline after a failure: " + before.getMessage(), before);
+    if (clock.monotonicMs() - failedAtMs < REOPEN_BACKOFF_MS) {
+      throw new IOException(
+          "the metadata log is offline after a failure: " + before.getMessage(), before);
     }
     failedAtMs = clock.monotonicMs();
     current.close(false);
     PartitionLog opened =
-        PartitionLog.open(LOG_ID, folder, settings(), LogOpening.ofSyncedAppends(), clock);
+        PartitionLog.open(LOG_ID, dir, logConfig(), LogOpenOptions.ofSyncedAppends(), clock);
     log = opened;
     if (opened.logEndOffset() < committedEndOffset) {
-      throw new CorruptLog(
+      throw new CorruptLogException(
           "%s ends at offset %d although it was synced up to %d: restore it from a backup and restart the broker"
-              .formatted(folder.path(), opened.logEndOffset(), committedEndOffset));
+              .formatted(dir.path(), opened.logEndOffset(), committedEndOffset));
     }
     opened.truncateTo(committedEndOffset);
     becomeLeader(opened);
@@ -228,8 +235,8 @@ public final class SingleVoterLog implements MetadataLog {
   @Override
   public void append(List<ApiMessageAndVersion> records, Completion completion) {
     PartitionLog to = log;
-    Listener hearer = listener;
-    if (to == null || hearer == null) {
+    Listener commitListener = listener;
+    if (to == null || commitListener == null) {
       throw new IllegalStateException("The metadata log is not started");
     }
     MetadataBatch batch;
@@ -242,10 +249,10 @@ public final class SingleVoterLog implements MetadataLog {
       AppendResult result = to.append(encoded, epoch, AppendOrigin.METADATA);
       to.flushAndWait();
       bytesSinceSnapshot += bytes;
-      noteAppended(nowMs);
+      recordAppend(nowMs);
       committedEndOffset = to.logEndOffset();
       batch = new MetadataBatch(result.baseOffset(), result.lastOffset(), epoch, nowMs, records);
-    } catch (RefusedAppend e) {
+    } catch (AppendRejectedException e) {
       completion.onFailed(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
     } catch (IOException e) {
@@ -253,15 +260,17 @@ public final class SingleVoterLog implements MetadataLog {
       completion.onFailed(e);
       return;
     }
-    hearer.onCommit(batch);
+    commitListener.onCommit(batch);
     completion.onCommitted(batch.lastOffset());
   }
 
-  /** Detects a log failure caused by a snapshot. A failed log rejects writes until it is reopened. */
-  private void noteFailure(PartitionLog current) {
-    String why = current.failure();
-    if (failure == null && why != null) {
-      failed(new IOException(why));
+  /**
+   * Detects a log failure caused by a snapshot. A failed log rejects writes until it is reopened.
+   */
+  private void checkForFailure(PartitionLog current) {
+    String reason = current.failure();
+    if (failure == null && reason != null) {
+      failed(new IOException(reason));
     }
   }
 
@@ -277,8 +286,8 @@ public final class SingleVoterLog implements MetadataLog {
     if (failure != null || clock.monotonicMs() < nextSnapshotTryMs) {
       return false;
     }
-    long intervalMs = snapshotSettings.maxIntervalMs();
-    return bytesSinceSnapshot >= snapshotSettings.maxBytes()
+    long intervalMs = snapshotConfig.maxIntervalMs();
+    return bytesSinceSnapshot >= snapshotConfig.maxBytes()
         || (intervalMs > 0 && bytesSinceSnapshot > 0 && clock.wallMs() - sinceMs >= intervalMs);
   }
 
@@ -288,11 +297,11 @@ public final class SingleVoterLog implements MetadataLog {
     if (current == null) {
       throw new IllegalStateException("The metadata log is not started");
     }
-    nextSnapshotTryMs = clock.monotonicMs() + SNAPSHOT_PAUSE_MS;
+    nextSnapshotTryMs = clock.monotonicMs() + SNAPSHOT_BACKOFF_MS;
     long endOffset = current.logEndOffset();
     SnapshotId id = new SnapshotId(endOffset, current.epochForOffset(endOffset - 1));
     try (SnapshotFile file =
-        new SnapshotFile(folder, id, nodeId, directoryId, lastAppendMs, clock.wallMs())) {
+        new SnapshotFile(dir, id, nodeId, directoryId, lastAppendMs, clock.wallMs())) {
       content.accept(file);
       file.close(true); // Kafka's images close it themselves
     } catch (UncheckedIOException e) {
@@ -302,29 +311,32 @@ public final class SingleVoterLog implements MetadataLog {
     sinceMs = clock.wallMs();
     LOG.info("Wrote the metadata snapshot {}", id.fileName());
     try {
-      shorten(current);
+      cleanLog(current);
     } finally {
-      noteFailure(current);
+      checkForFailure(current);
     }
   }
 
-  /** Rolls the log, so that whole segments can be deleted, and deletes those that both retained snapshots cover. */
-  private void shorten(PartitionLog current) throws IOException {
+  /**
+   * Rolls the log, so that whole segments can be deleted, and deletes those that both retained
+   * snapshots cover.
+   */
+  private void cleanLog(PartitionLog current) throws IOException {
     current.roll();
     current.flushAndWait();
-    long needless = snapshots.deleteOld();
-    if (needless > current.logStartOffset()) {
+    long newStartOffset = snapshots.deleteOld();
+    if (newStartOffset > current.logStartOffset()) {
       try {
-        current.advanceLogStartOffset(needless, current.logEndOffset());
-      } catch (OffsetOutOfRange e) {
+        current.advanceLogStartOffset(newStartOffset, current.logEndOffset());
+      } catch (LogOffsetOutOfRangeException e) {
         throw new IOException(e);
       }
     }
     int unused = current.deleteOldSegments(current.logEndOffset());
     for (String name : current.takeFilesToDelete()) {
-      folder.delete(name);
+      dir.delete(name);
     }
-    folder.sync();
+    dir.sync();
   }
 
   @Override
@@ -339,12 +351,12 @@ public final class SingleVoterLog implements MetadataLog {
     PartitionLog current = log;
     log = null;
     if (current != null) {
-      noteFailure(current);
-      boolean whole = failure == null && current.failure() == null;
-      if (whole && epoch > 0 && current.logEndOffset() == committedEndOffset) {
-        CleanStopNote.close(current, true);
+      checkForFailure(current);
+      boolean isIntact = failure == null && current.failure() == null;
+      if (isIntact && epoch > 0 && current.logEndOffset() == committedEndOffset) {
+        CleanShutdownMarker.close(current, true);
       } else {
-        current.close(whole); // the start failed, or the log has uncommitted records
+        current.close(isIntact); // the start failed, or the log has uncommitted records
       }
     }
   }

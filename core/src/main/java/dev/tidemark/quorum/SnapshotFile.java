@@ -12,31 +12,30 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Writes a snapshot in KRaft's format: a header with the voter set, record batches and a footer. The file has a temporary name until it is complete and synced, so a file with a snapshot's name is always complete. */
+/**
+ * Writes a snapshot in KRaft's format: a header with the voter set, record batches and a footer.
+ * The file has a temporary name until it is complete and synced, so a file with a snapshot's name
+ * is always complete.
+ */
 final class SnapshotFile implements ImageWriter {
   private static final int RECORDS_PER_BATCH = 1000;
 
-  private final Directory folder;
+  private final Directory dir;
   private final SnapshotId id;
   private final long nowMs;
   private final LogFile file;
-  private final List<ApiMessageAndVersion> gathered = new ArrayList<>();
+  private final List<ApiMessageAndVersion> buffered = new ArrayList<>();
   private long position;
   private long nextOffset;
   private boolean closed;
 
   SnapshotFile(
-      Directory folder,
-      SnapshotId id,
-      int nodeId,
-      Uuid directoryId,
-      long lastContainedMs,
-      long nowMs)
+      Directory dir, SnapshotId id, int nodeId, Uuid directoryId, long lastContainedMs, long nowMs)
       throws IOException {
-    this.folder = folder;
+    this.dir = dir;
     this.id = id;
     this.nowMs = nowMs;
-    this.file = folder.open(id.partName(), OpenMode.READ_WRITE);
+    this.file = dir.open(id.partName(), OpenMode.READ_WRITE);
     try {
       file.truncate(0);
       append(
@@ -58,24 +57,27 @@ final class SnapshotFile implements ImageWriter {
   /** Throws {@link UncheckedIOException}, since Kafka's interface allows no checked exception. */
   @Override
   public void write(ApiMessageAndVersion record) {
-    gathered.add(record);
-    if (gathered.size() == RECORDS_PER_BATCH) {
+    buffered.add(record);
+    if (buffered.size() == RECORDS_PER_BATCH) {
       try {
-        writeGathered();
+        writeBuffered();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
   }
 
-  private void writeGathered() throws IOException {
-    if (!gathered.isEmpty()) {
-      append(MetadataBatches.encode(gathered, nextOffset, id.epoch(), nowMs), gathered.size());
-      gathered.clear();
+  private void writeBuffered() throws IOException {
+    if (!buffered.isEmpty()) {
+      append(MetadataBatches.encode(buffered, nextOffset, id.epoch(), nowMs), buffered.size());
+      buffered.clear();
     }
   }
 
-  /** Durably renames the file if {@code complete}, and otherwise deletes it. Further calls have no effect. */
+  /**
+   * Durably renames the file if {@code complete}, and otherwise deletes it. Further calls have no
+   * effect.
+   */
   @Override
   public void close(boolean complete) {
     if (closed) {
@@ -87,7 +89,7 @@ final class SnapshotFile implements ImageWriter {
         freeze();
       } else {
         file.close();
-        folder.delete(id.partName());
+        dir.delete(id.partName());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -96,13 +98,13 @@ final class SnapshotFile implements ImageWriter {
 
   private void freeze() throws IOException {
     try {
-      writeGathered();
+      writeBuffered();
       append(MetadataBatches.snapshotFooter(nextOffset, id.epoch(), nowMs), 1);
       file.sync();
     } finally {
       file.close();
     }
-    folder.rename(id.partName(), id.fileName());
-    folder.sync();
+    dir.rename(id.partName(), id.fileName());
+    dir.sync();
   }
 }

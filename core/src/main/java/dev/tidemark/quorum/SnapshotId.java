@@ -3,7 +3,10 @@ package dev.tidemark.quorum;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies a snapshot by its end offset (exclusive) and the epoch of its last record. Both form the file name, as in Kafka. */
+/**
+ * Identifies a snapshot by its end offset (exclusive) and the epoch of its last record. Both form
+ * the file name, as in Kafka.
+ */
 record SnapshotId(long endOffset, int epoch) implements Comparable<SnapshotId> {
   static final String SUFFIX = ".checkpoint";
 

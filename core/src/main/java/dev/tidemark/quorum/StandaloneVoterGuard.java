@@ -23,7 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a voter that was reformatted with {@code --standalone} apart from its former quorum. Such a node elects itself, and kafka-raft follows any leader with the right cluster id and a higher epoch. So a single voter adds its directory id to its responses, and peers that have another directory id for that voter drop them. */
+/**
+ * Keeps a voter that was reformatted with {@code --standalone} apart from its former quorum. Such a
+ * node elects itself, and kafka-raft follows any leader with the right cluster id and a higher
+ * epoch. So a single voter adds its directory id to its responses, and peers that have another
+ * directory id for that voter drop them.
+ */
 final class StandaloneVoterGuard {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneVoterGuard.class);
 
@@ -35,23 +40,23 @@ final class StandaloneVoterGuard {
   private static final int MAX_EPOCHS_AHEAD = 1_000;
 
   private final KafkaRaftClient<?> client;
-  private final QuorumSettings settings;
+  private final QuorumNodeConfig config;
   private final Set<Integer> logged = new HashSet<>();
   private boolean warned;
 
-  StandaloneVoterGuard(KafkaRaftClient<?> client, QuorumSettings settings) {
+  StandaloneVoterGuard(KafkaRaftClient<?> client, QuorumNodeConfig config) {
     this.client = client;
-    this.settings = settings;
+    this.config = config;
   }
 
   /** Adds this node's identity to a response for a peer, if it is the only voter. */
   void sign(ApiMessage response, short version) {
     if (SeededRaftClient.isOnlyVoter(client)
         && RaftApis.isSent(ApiKeys.forId(response.apiKey()), version)) {
-      Uuid directory = settings.directoryId();
+      Uuid directory = config.directoryId();
       ByteBuffer key =
           ByteBuffer.allocate(BYTES)
-              .putInt(settings.nodeId())
+              .putInt(config.nodeId())
               .putLong(directory.getMostSignificantBits())
               .putLong(directory.getLeastSignificantBits());
       response.unknownTaggedFields().add(new RawTaggedField(TAG, key.array()));
@@ -72,9 +77,7 @@ final class StandaloneVoterGuard {
   private boolean isReformatted(int nodeId, Uuid directoryId) {
     boolean reformatted =
         !SeededRaftClient.isVoter(client, nodeId, directoryId)
-            && client
-                .voterNode(nodeId, ListenerName.normalised(settings.listenerName()))
-                .isPresent();
+            && client.voterNode(nodeId, ListenerName.normalised(config.listenerName())).isPresent();
     if (reformatted && logged.add(nodeId)) {
       LOG.error(
           "Ignoring controller {}: it runs a quorum of its own on the new directory {}; {}",
@@ -85,7 +88,10 @@ final class StandaloneVoterGuard {
     return reformatted;
   }
 
-  /** Whether the request refers to an election that cannot have happened without this node, the only voter. Raft would resign because of it, or use up the last epoch. */
+  /**
+   * Whether the request refers to an election that cannot have happened without this node, the only
+   * voter. Raft would resign because of it, or use up the last epoch.
+   */
   boolean isImpossible(ApiMessage request) {
     if (!SeededRaftClient.isOnlyVoter(client)) {
       return false;
@@ -112,17 +118,21 @@ final class StandaloneVoterGuard {
   /** The partition data of a leader that has another directory id for this node; otherwise null. */
   private BeginQuorumEpochRequestData.@Nullable PartitionData foreignClaim(
       BeginQuorumEpochRequestData begin) {
-    if (!settings.clusterId().equals(begin.clusterId()) || begin.voterId() != settings.nodeId()) {
+    if (!config.clusterId().equals(begin.clusterId()) || begin.voterId() != config.nodeId()) {
       return null;
     }
     return begin.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
-        .filter(partition -> !partition.voterDirectoryId().equals(settings.directoryId()))
+        .filter(partition -> !partition.voterDirectoryId().equals(config.directoryId()))
         .findFirst()
         .orElse(null);
   }
 
-  /** Verifies an impossible request that suggests that this node is the reformatted voter. Any peer could have sent it, so this polls the configured bootstrap servers, and calls {@code stop} if one of them leads in that epoch. */
+  /**
+   * Verifies an impossible request that suggests that this node is the reformatted voter. Any peer
+   * could have sent it, so this polls the configured bootstrap servers, and calls {@code stop} if
+   * one of them leads in that epoch.
+   */
   void investigate(
       ApiMessage request, RaftChannel channel, Consumer<QuorumConflictException> stop) {
     var claim = request instanceof BeginQuorumEpochRequestData begin ? foreignClaim(begin) : null;
@@ -131,7 +141,7 @@ final class StandaloneVoterGuard {
     }
     String conflict =
         "node %d was formatted with --standalone, but its cluster already has a quorum, led by controller %d. Empty this node's log directories and format it with --no-initial-controllers"
-            .formatted(settings.nodeId(), claim.leaderId());
+            .formatted(config.nodeId(), claim.leaderId());
     if (!warned) {
       warned = true;
       LOG.warn(
@@ -144,9 +154,9 @@ final class StandaloneVoterGuard {
                 Uuid.METADATA_TOPIC_ID,
                 partition ->
                     partition.setCurrentLeaderEpoch(claim.leaderEpoch()).setLastFetchedEpoch(0))
-            .setClusterId(settings.clusterId())
+            .setClusterId(config.clusterId())
             .setMaxBytes(1);
-    channel.askBootstrapServers(
+    channel.pollBootstrapServers(
         fetch,
         response -> {
           if (isFromAnotherLeader(response)) {
@@ -163,6 +173,6 @@ final class StandaloneVoterGuard {
             .anyMatch(
                 partition ->
                     partition.errorCode() == Errors.NONE.code()
-                        && partition.currentLeader().leaderId() != settings.nodeId());
+                        && partition.currentLeader().leaderId() != config.nodeId());
   }
 }

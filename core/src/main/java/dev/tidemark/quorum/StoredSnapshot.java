@@ -15,14 +15,14 @@ import org.apache.kafka.snapshot.RawSnapshotReader;
 
 /** A complete snapshot in the metadata log's directory. Its file is open only during reads. */
 final class StoredSnapshot implements RawSnapshotReader {
-  private final Directory folder;
+  private final Directory dir;
   private final SnapshotId id;
   private final long sizeInBytes;
 
-  StoredSnapshot(Directory folder, SnapshotId id) throws IOException {
-    this.folder = folder;
+  StoredSnapshot(Directory dir, SnapshotId id) throws IOException {
+    this.dir = dir;
     this.id = id;
-    this.sizeInBytes = folder.size(id.fileName());
+    this.sizeInBytes = dir.size(id.fileName());
   }
 
   @Override
@@ -49,7 +49,7 @@ final class StoredSnapshot implements RawSnapshotReader {
 
   private ByteBuffer read(long position, int length) {
     ByteBuffer bytes = ByteBuffer.allocate(length);
-    try (LogFile file = folder.open(id.fileName(), OpenMode.READ)) {
+    try (LogFile file = dir.open(id.fileName(), OpenMode.READ)) {
       if (file.read(bytes, position) < length) {
         throw new IOException(file.path() + " is shorter than " + sizeInBytes + " bytes");
       }

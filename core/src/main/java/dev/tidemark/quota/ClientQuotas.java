@@ -14,9 +14,13 @@ import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's client quotas (KIP-13, KIP-55, KIP-124). Each data shard has an instance, and all share the buckets.
+ * A broker's client quotas (KIP-13, KIP-55, KIP-124). Each data shard has an instance, and all
+ * share the buckets.
  *
- * <p>Each group of clients has a token bucket that holds one window of its rate. A request is always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka averages over all windows instead, which makes clients alternate between ten-second bursts and pauses.
+ * <p>Each group of clients has a token bucket that holds one window of its rate. A request is
+ * always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka
+ * averages over all windows instead, which makes clients alternate between ten-second bursts and
+ * pauses.
  */
 public final class ClientQuotas {
   /** Clients choose their ids, so the least recently used bucket is evicted beyond this number. */
@@ -25,7 +29,10 @@ public final class ClientQuotas {
   /** Ids can have 32,767 bytes; those with the same prefix of this length share a bucket. */
   private static final int MAX_ID_CHARS = 255;
 
-  /** Each throttle costs the shard wake-ups that no client is charged for, so small debts accumulate first. */
+  /**
+   * Each throttle costs the shard wake-ups that no client is charged for, so small debts accumulate
+   * first.
+   */
   private static final double MIN_REQUEST_WAIT_S = 0.1;
 
   private static final double NS_PER_SECOND = 1e9;
@@ -50,11 +57,11 @@ public final class ClientQuotas {
   }
 
   /**
- * Creates the instance for the first shard.
- *
- * @param windowSeconds {@code quota.window.size.seconds}
- * @param windows {@code quota.window.num}
- */
+   * Creates the instance for the first shard.
+   *
+   * @param windowSeconds {@code quota.window.size.seconds}
+   * @param windows {@code quota.window.num}
+   */
   public ClientQuotas(
       Supplier<ClientQuotasImage> image, Clock clock, int windowSeconds, int windows) {
     this(image, clock, windowSeconds, windows, new LinkedHashMap<>(16, 0.75f, true));
@@ -74,8 +81,8 @@ public final class ClientQuotas {
   }
 
   /** The instance for another shard, which has its own view of the metadata. */
-  public ClientQuotas forShard(Supplier<ClientQuotasImage> itsImage) {
-    return new ClientQuotas(itsImage, clock, windowSeconds, windows, buckets);
+  public ClientQuotas forShard(Supplier<ClientQuotasImage> shardImage) {
+    return new ClientQuotas(shardImage, clock, windowSeconds, windows, buckets);
   }
 
   /** The configured quotas. Each change creates a new instance. */
@@ -83,7 +90,10 @@ public final class ClientQuotas {
     return image.get();
   }
 
-  /** Returns the most specific quota: the user takes precedence over the client id, and a name over the default. */
+  /**
+   * Returns the most specific quota: the user takes precedence over the client id, and a name over
+   * the default.
+   */
   public @Nullable Quota find(QuotaType type, String user, String clientId) {
     for (Match byUser : Match.values()) {
       for (Match byClientId : Match.values()) {
@@ -140,7 +150,11 @@ public final class ClientQuotas {
     return (int) Math.round(Math.min(waitSeconds * 1000, Integer.MAX_VALUE));
   }
 
-  /** Lets one new connection start regardless of the debt, because another has waited for its share. Otherwise many busy connections, which together always owe more than {@link #maxHoldMs}, would lock out new ones. */
+  /**
+   * Lets one new connection start regardless of the debt, because another has waited for its share.
+   * Otherwise many busy connections, which together always owe more than {@link #maxHoldMs}, would
+   * lock out new ones.
+   */
   public void offerTurn(Quota quota) {
     synchronized (buckets) {
       Bucket bucket = buckets.get(quota.group());

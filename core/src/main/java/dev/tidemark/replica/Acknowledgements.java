@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A FIFO queue of pending acknowledgements, each waiting for the log to be safe up to an offset. */
+/**
+ * A FIFO queue of pending acknowledgements, each waiting for the log to be safe up to an offset.
+ */
 final class Acknowledgements {
   private @Nullable ArrayDeque<Waiting> waiting; // most partitions never need one
 
@@ -22,7 +24,7 @@ final class Acknowledgements {
   }
 
   /** Completes the acknowledgements that wait for {@code endOffsetExclusive} or a lower offset. */
-  void reached(long endOffsetExclusive) {
+  void completeUpTo(long endOffsetExclusive) {
     while (waiting != null
         && !waiting.isEmpty()
         && waiting.getFirst().endOffsetExclusive() <= endOffsetExclusive) {

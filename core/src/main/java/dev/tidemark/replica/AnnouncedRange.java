@@ -7,11 +7,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The leader's description of the batches in a Fetch response, which lets the follower check the two header fields that no CRC covers.
+ * The leader's description of the batches in a Fetch response, which lets the follower check the
+ * two header fields that no CRC covers.
  *
- * <p>A response holds file slices, which are read only as the follower receives them. If the leader was deposed and has truncated meanwhile, they hold its successor's batches, with valid checksums (KAFKA-18723). Appending one would hide the divergence below it. Its epoch need not be above the response's, so the leader announces the epochs whenever they are not all the current one.
+ * <p>A response holds file slices, which are read only as the follower receives them. If the leader
+ * was deposed and has truncated meanwhile, they hold its successor's batches, with valid checksums
+ * (KAFKA-18723). Appending one would hide the divergence below it. Its epoch need not be above the
+ * response's, so the leader announces the epochs whenever they are not all the current one.
  *
- * <p>A base offset that disk damage has raised looks like a gap left by compaction. The next batch contradicts it; for the last batch of a response, only the announced end offset does.
+ * <p>A base offset that disk damage has raised looks like a gap left by compaction. The next batch
+ * contradicts it; for the last batch of a response, only the announced end offset does.
  *
  * @param epochs the leader epochs of the batches; empty if the follower knows them
  * @param endOffset no batch reaches this offset
@@ -37,9 +42,10 @@ public record AnnouncedRange(List<EpochStart> epochs, long endOffset) {
   }
 
   /** On the follower: whether all batches are consistent with the announced range. */
-  boolean matches(ByteBuffer batches, FetchPosition asked) {
-    int lowest = asked.lastFetchedEpoch() == asked.leaderEpoch() ? asked.leaderEpoch() : -1;
-    int highest = asked.leaderEpoch();
+  boolean matches(ByteBuffer batches, FetchPosition requested) {
+    int lowest =
+        requested.lastFetchedEpoch() == requested.leaderEpoch() ? requested.leaderEpoch() : -1;
+    int highest = requested.leaderEpoch();
     int next = 0;
     BatchHeader batch = new BatchHeader();
     for (int at = batches.position(); batches.limit() - at >= BatchHeader.SIZE; ) {

@@ -11,10 +11,14 @@ public interface Checkpoints {
   Checkpoints NONE = (log, endOffset, done) -> done.accept(null);
 
   /**
- * Lowers the checkpoint before the log is truncated to {@code endOffset}, exclusive. {@code done} runs on the shard with the failure, or with null once no durable checkpoint claims a longer log. The caller must truncate within {@code done}.
- *
- * <p>After a crash, a recovery point above the log end offset would look like damage. A cleaner offset above it would let newly appended tombstones be removed before the values that they delete.
- */
+   * Lowers the checkpoint before the log is truncated to {@code endOffset}, exclusive. {@code done}
+   * runs on the shard with the failure, or with null once no durable checkpoint claims a longer
+   * log. The caller must truncate within {@code done}.
+   *
+   * <p>After a crash, a recovery point above the log end offset would look like damage. A cleaner
+   * offset above it would let newly appended tombstones be removed before the values that they
+   * delete.
+   */
   void lower(PartitionLog log, long endOffset, Consumer<@Nullable Throwable> done);
 
   /** Restores the checkpointed comparison results of a log that has just been opened. */

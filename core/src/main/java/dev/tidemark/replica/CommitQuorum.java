@@ -7,9 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's side of quorum commit, for one leader epoch. It keeps the invariant that at most {@code slack} members of the electorate (ISR and ELR) lack a committed record.
+ * A leader's side of quorum commit, for one leader epoch. It keeps the invariant that at most
+ * {@code slack} members of the electorate (ISR and ELR) lack a committed record.
  *
- * <p>The leader may count more members than the controller has, but never fewer: a replica counts from the time it is proposed until the metadata drops it. See docs/decisions/0029-quorum-commit.md.
+ * <p>The leader may count more members than the controller has, but never fewer: a replica counts
+ * from the time it is proposed until the metadata drops it. See
+ * docs/decisions/0029-quorum-commit.md.
  */
 final class CommitQuorum {
   /** The longest that a joining replica holds the high watermark back, once per lag check. */
@@ -21,14 +24,14 @@ final class CommitQuorum {
   private final int slack;
   private final boolean draining;
   private final ReplicaContext context;
-  private final InSyncSet.Owner owner;
+  private final IsrState.Owner owner;
   private final Set<Integer> electorate = new HashSet<>();
   private List<ReplicaProgress> counted = List.of();
   private List<ReplicaProgress> inSync = List.of();
   private @Nullable ReplicaProgress joining;
   private boolean mayHold = true;
 
-  CommitQuorum(CommittedPartition.Quorum rule, ReplicaContext context, InSyncSet.Owner owner) {
+  CommitQuorum(CommittedPartition.Quorum rule, ReplicaContext context, IsrState.Owner owner) {
     this.slack = rule.slack();
     this.draining = rule.draining();
     this.context = context;
@@ -39,7 +42,10 @@ final class CommitQuorum {
     return draining;
   }
 
-  /** Replaces the electorate; {@link #onIsr} must follow. Only metadata triggers this, because an AlterPartition response has no ELR. */
+  /**
+   * Replaces the electorate; {@link #onIsr} must follow. Only metadata triggers this, because an
+   * AlterPartition response has no ELR.
+   */
   void onElr(List<Integer> elr) {
     electorate.clear();
     electorate.addAll(elr);
@@ -63,7 +69,10 @@ final class CommitQuorum {
     return electorate.size() - slack;
   }
 
-  /** The highest end offset that the leader and {@code minIsr - 1} in-sync followers have reached, and that at most {@code slack} counted replicas have not; -1 if there is none. */
+  /**
+   * The highest end offset that the leader and {@code minIsr - 1} in-sync followers have reached,
+   * and that at most {@code slack} counted replicas have not; -1 if there is none.
+   */
   long endOffset(long leaderEndOffset, int minIsr) {
     long highest = minIsr <= 1 && lacking(leaderEndOffset, joining) <= slack ? leaderEndOffset : -1;
     for (ReplicaProgress follower : counted) {
@@ -88,7 +97,11 @@ final class CommitQuorum {
         && follower.wasCaughtUpSince(nowMs - Math.min(JOIN_LAG_MS, context.lag().timeMaxMs()));
   }
 
-  /** Whether a follower below the high watermark may join the ISR. Under load a slow follower never reaches the high watermark, so it joins as one of the replicas that may lack records. If the slack is used up, the high watermark waits for it briefly. */
+  /**
+   * Whether a follower below the high watermark may join the ISR. Under load a slow follower never
+   * reaches the high watermark, so it joins as one of the replicas that may lack records. If the
+   * slack is used up, the high watermark waits for it briefly.
+   */
   boolean admitsOrAwaits(ReplicaProgress follower, long highWatermark) {
     if (lacking(highWatermark, follower) <= slack) {
       return true;
@@ -104,7 +117,7 @@ final class CommitQuorum {
   private void endHold() {
     if (joining != null) {
       joining = null;
-      owner.onInSyncSetChanged();
+      owner.onIsrChanged();
     }
   }
 

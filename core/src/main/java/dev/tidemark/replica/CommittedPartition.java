@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leaderId -1 without a leader
  * @param leaderEpoch increases with every election
- * @param partitionEpoch increases with every change of this state (KIP-704); an ISR change is a compare-and-set on it
+ * @param partitionEpoch increases with every change of this state (KIP-704); an ISR change is a
+ *     compare-and-set on it
  * @param replicas the assigned brokers
  * @param isr the in-sync replicas, including the leader
  * @param minIsrCap the upper bound of the effective min ISR

@@ -1,21 +1,26 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
 import org.jspecify.annotations.Nullable;
 
-/** Finds where two logs diverge, using only leader epochs (KIP-101, KIP-279, KIP-595). Two logs that share an epoch are identical up to the lower of their end offsets for that epoch. */
+/**
+ * Finds where two logs diverge, using only leader epochs (KIP-101, KIP-279, KIP-595). Two logs that
+ * share an epoch are identical up to the lower of their end offsets for that epoch.
+ */
 final class Divergence {
   private Divergence() {}
 
   /**
- * On the leader: returns where the fetcher's last epoch ends in this log, if the logs diverge below the fetch offset. Returns null if they do not, or if the fetcher has no epoch yet.
- *
- * @throws OffsetOutOfRange if the offset is outside this log and no epoch shows where the logs diverge
- */
+   * On the leader: returns where the fetcher's last epoch ends in this log, if the logs diverge
+   * below the fetch offset. Returns null if they do not, or if the fetcher has no epoch yet.
+   *
+   * @throws LogOffsetOutOfRangeException if the offset is outside this log and no epoch shows where
+   *     the logs diverge
+   */
   static @Nullable EpochEnd of(PartitionLog log, long fetchOffset, int lastFetchedEpoch)
-      throws OffsetOutOfRange {
+      throws LogOffsetOutOfRangeException {
     if (fetchOffset < log.logStartOffset()) {
       throw outOfRange(log, fetchOffset); // even if the log diverges (KAFKA-12996)
     }
@@ -29,21 +34,30 @@ final class Divergence {
     return end;
   }
 
-  /** Like {@link #of}, but the fetch offset may be outside this log. Also null if the epoch is unknown. */
+  /**
+   * Like {@link #of}, but the fetch offset may be outside this log. Also null if the epoch is
+   * unknown.
+   */
   static @Nullable EpochEnd ofAnyOffset(PartitionLog log, long fetchOffset, int lastFetchedEpoch) {
     EpochEnd end = log.trueEndOffsetForEpoch(lastFetchedEpoch);
-    boolean parts = end.epoch() < lastFetchedEpoch || end.endOffsetExclusive() < fetchOffset;
-    return parts && !end.isUndefined() ? end : null;
+    boolean diverges = end.epoch() < lastFetchedEpoch || end.endOffsetExclusive() < fetchOffset;
+    return diverges && !end.isUndefined() ? end : null;
   }
 
-  private static OffsetOutOfRange outOfRange(PartitionLog log, long offset) {
-    return new OffsetOutOfRange(log.id(), offset, log.logStartOffset(), log.logEndOffset());
+  private static LogOffsetOutOfRangeException outOfRange(PartitionLog log, long offset) {
+    return new LogOffsetOutOfRangeException(
+        log.id(), offset, log.logStartOffset(), log.logEndOffset());
   }
 
-  /** On the follower: returns the offset to truncate to, given the leader's diverging epoch. From {@code leaderEpochEnd.endOffsetExclusive()} on, the leader has only later epochs. This log also has different epochs beyond the end of its largest epoch that is not above the leader's. The logs therefore differ above the lower of the two offsets. */
-  static long truncationOffset(PartitionLog log, EpochEnd leaders) {
-    long cut = Math.min(leaders.endOffsetExclusive(), log.logEndOffset());
-    EpochEnd own = log.trueEndOffsetForEpoch(leaders.epoch());
-    return own.isUndefined() ? cut : Math.min(cut, own.endOffsetExclusive());
+  /**
+   * On the follower: returns the offset to truncate to, given the leader's diverging epoch. From
+   * {@code leaderEpochEnd.endOffsetExclusive()} on, the leader has only later epochs. This log also
+   * has different epochs beyond the end of its largest epoch that is not above the leader's. The
+   * logs therefore differ above the lower of the two offsets.
+   */
+  static long truncationOffset(PartitionLog log, EpochEnd leaderEpochEnd) {
+    long truncateTo = Math.min(leaderEpochEnd.endOffsetExclusive(), log.logEndOffset());
+    EpochEnd own = log.trueEndOffsetForEpoch(leaderEpochEnd.epoch());
+    return own.isUndefined() ? truncateTo : Math.min(truncateTo, own.endOffsetExclusive());
   }
 }

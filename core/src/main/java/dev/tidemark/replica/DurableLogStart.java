@@ -2,7 +2,10 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
 
-/** Tracks the highest log start offset of a replica that is known to survive a crash. Owned by the shard. */
+/**
+ * Tracks the highest log start offset of a replica that is known to survive a crash. Owned by the
+ * shard.
+ */
 final class DurableLogStart {
   private long offset;
   private long requestedOffset;

@@ -6,7 +6,12 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.replica.LostTailEntry.State;
 import org.jspecify.annotations.Nullable;
 
-/** The new leader's estimate of what an election lost: the part of the old leader's log that its own log lacks. The estimate starts as an unconfirmed lower bound, possibly empty, based on the old leader's last known log end offset. It becomes exact when the old leader returns and truncates, and stays unconfirmed if the old leader never returns. */
+/**
+ * The new leader's estimate of what an election lost: the part of the old leader's log that its own
+ * log lacks. The estimate starts as an unconfirmed lower bound, possibly empty, based on the old
+ * leader's last known log end offset. It becomes exact when the old leader returns and truncates,
+ * and stays unconfirmed if the old leader never returns.
+ */
 public final class ElectionLoss {
   private static final long UNKNOWN = -1;
 
@@ -19,20 +24,21 @@ public final class ElectionLoss {
   private State certainty;
   private long startOffset;
   private long endOffset;
-  private boolean back;
+  private boolean hasReturned;
 
-  ElectionLoss(SeenLeader before, int newLeaderEpoch, long electedEndOffset, Clock clock) {
-    this.oldLeaderId = before.leaderId();
-    this.oldLeaderEpoch = before.leaderEpoch();
+  ElectionLoss(SeenLeader previousLeader, int newLeaderEpoch, long electedEndOffset, Clock clock) {
+    this.oldLeaderId = previousLeader.leaderId();
+    this.oldLeaderEpoch = previousLeader.leaderEpoch();
     this.newLeaderEpoch = newLeaderEpoch;
-    this.seenBeforeMs = before.logEndOffset() < 0 ? UNKNOWN : clock.monotonicMs() - before.seenMs();
+    this.seenBeforeMs =
+        previousLeader.logEndOffset() < 0 ? UNKNOWN : clock.monotonicMs() - previousLeader.seenMs();
     this.electedEndOffset = electedEndOffset;
     this.atMs = clock.wallMs();
     // A handover has one epoch without a leader. After more, another broker may have led.
-    boolean handedOver = before.copiedAll() && newLeaderEpoch <= oldLeaderEpoch + 2;
+    boolean handedOver = previousLeader.copiedAll() && newLeaderEpoch <= oldLeaderEpoch + 2;
     this.certainty = handedOver ? State.EXACT : State.UNCONFIRMED;
     this.startOffset = electedEndOffset;
-    this.endOffset = Math.max(before.logEndOffset(), electedEndOffset);
+    this.endOffset = Math.max(previousLeader.logEndOffset(), electedEndOffset);
   }
 
   /** Restores a listed loss from an election in an earlier incarnation of this broker. */
@@ -48,15 +54,20 @@ public final class ElectionLoss {
     this.endOffset = listed.endOffset();
   }
 
-  /** Updates the estimate from a Fetch request of the old leader. The first request shows its log end offset. It then truncates, possibly in several steps, until a request no longer diverges. If the first request does not diverge but is below the known end offset, the old leader lost its log in some other way. */
+  /**
+   * Updates the estimate from a Fetch request of the old leader. The first request shows its log
+   * end offset. It then truncates, possibly in several steps, until a request no longer diverges.
+   * If the first request does not diverge but is below the known end offset, the old leader lost
+   * its log in some other way.
+   */
   void onFetch(int replicaId, long fetchOffset, @Nullable EpochEnd diverging) {
     if (replicaId != oldLeaderId || certainty != State.UNCONFIRMED) {
       return;
     }
     if (diverging != null) {
-      endOffset = back ? endOffset : Math.max(endOffset, fetchOffset);
-      back = true;
-    } else if (back) {
+      endOffset = hasReturned ? endOffset : Math.max(endOffset, fetchOffset);
+      hasReturned = true;
+    } else if (hasReturned) {
       certainty = State.EXACT;
       startOffset = Math.min(startOffset, fetchOffset);
     } else {

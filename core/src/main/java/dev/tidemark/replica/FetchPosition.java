@@ -1,7 +1,8 @@
 package dev.tidemark.replica;
 
 /**
- * The state from which a follower fetches. A response is valid only while the follower is still at the position of its request.
+ * The state from which a follower fetches. A response is valid only while the follower is still at
+ * the position of its request.
  *
  * @param leaderId the broker to fetch from
  * @param leaderEpoch that broker's leader epoch

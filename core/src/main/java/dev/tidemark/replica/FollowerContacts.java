@@ -10,7 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Tracks when each fetcher of a follower broker last sent this shard a Fetch request, for any partition. An incremental session omits a partition for as long as the follower is caught up on it, so any request shows that it is still caught up. A follower has one fetcher per shard, and one live fetcher proves nothing about the others. Owned by the shard. */
+/**
+ * Tracks when each fetcher of a follower broker last sent this shard a Fetch request, for any
+ * partition. An incremental session omits a partition for as long as the follower is caught up on
+ * it, so any request shows that it is still caught up. A follower has one fetcher per shard, and
+ * one live fetcher proves nothing about the others. Owned by the shard.
+ */
 public final class FollowerContacts {
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -33,7 +38,7 @@ public final class FollowerContacts {
       this(placement, Stream.generate(Fetcher::new).limit(placement.count()).toList());
     }
 
-    Fetcher of(LogId partition) {
+    Fetcher fetcherOf(LogId partition) {
       return fetchers.get(placement.ownerOf(partition.topic(), partition.partition()));
     }
   }
@@ -51,8 +56,8 @@ public final class FollowerContacts {
     Follower changed = new Follower(share.placement());
     for (Fetcher old : known.fetchers) {
       for (LogId partition : old.expected) {
-        changed.of(partition).expected.add(partition);
-        changed.of(partition).deadlineMs = old.deadlineMs;
+        changed.fetcherOf(partition).expected.add(partition);
+        changed.fetcherOf(partition).deadlineMs = old.deadlineMs;
       }
     }
     followers.put(brokerId, changed);
@@ -60,14 +65,14 @@ public final class FollowerContacts {
   }
 
   void expectUpdate(int brokerId, LogId partition, long nowMs) {
-    Fetcher fetcher = follower(brokerId).of(partition);
+    Fetcher fetcher = follower(brokerId).fetcherOf(partition);
     fetcher.expected.add(partition);
     fetcher.deadlineMs = nowMs + UPDATE_TIMEOUT_MS;
     fetcher.listener.run();
   }
 
   void onUpdate(int brokerId, LogId partition) {
-    Set<LogId> expected = follower(brokerId).of(partition).expected;
+    Set<LogId> expected = follower(brokerId).fetcherOf(partition).expected;
     if (!expected.isEmpty()) {
       expected.remove(partition);
     }
@@ -92,16 +97,19 @@ public final class FollowerContacts {
   }
 
   /** Records a Fetch request from the follower's shard that owns {@code share}. */
-  public void note(int brokerId, Share share, long nowMs) {
+  public void recordFetch(int brokerId, Share share, long nowMs) {
     fetcher(brokerId, share).lastFetchMs = nowMs;
   }
 
-  void note(int brokerId, LogId partition, long nowMs) {
-    follower(brokerId).of(partition).lastFetchMs = nowMs;
+  void recordFetch(int brokerId, LogId partition, long nowMs) {
+    follower(brokerId).fetcherOf(partition).lastFetchMs = nowMs;
   }
 
-  /** When the partition's fetcher last fetched, in monotonic milliseconds; {@code Long.MIN_VALUE} if never. */
+  /**
+   * When the partition's fetcher last fetched, in monotonic milliseconds; {@code Long.MIN_VALUE} if
+   * never.
+   */
   long lastFetchMs(int brokerId, LogId partition) {
-    return follower(brokerId).of(partition).lastFetchMs;
+    return follower(brokerId).fetcherOf(partition).lastFetchMs;
   }
 }

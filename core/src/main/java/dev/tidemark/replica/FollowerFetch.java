@@ -6,7 +6,8 @@ package dev.tidemark.replica;
  * @param replicaId the follower
  * @param brokerEpoch the follower's broker epoch
  * @param leaderEpoch the current leader epoch, as the follower knows it
- * @param fetchOffset its log end offset, or its synced end offset if the topic syncs before acknowledging
+ * @param fetchOffset its log end offset, or its synced end offset if the topic syncs before
+ *     acknowledging
  * @param lastFetchedEpoch the epoch of its last record, -1 without one
  * @param logStartOffset its log start offset
  * @param highWatermark its high watermark (KIP-1166)
@@ -53,7 +54,7 @@ public record FollowerFetch(
   }
 
   /** The same request, limited to at most {@code bytes}. */
-  public FollowerFetch within(int bytes, boolean atLeastOne) {
+  public FollowerFetch limitedTo(int bytes, boolean atLeastOne) {
     return new FollowerFetch(
         replicaId,
         brokerEpoch,

@@ -39,7 +39,10 @@ public final class FollowerProof {
     verifiedOffset = offset;
   }
 
-  /** When the next comparison of the whole log is due; {@link Long#MIN_VALUE} until one is scheduled. */
+  /**
+   * When the next comparison of the whole log is due; {@link Long#MIN_VALUE} until one is
+   * scheduled.
+   */
   public long fullPassDueMs() {
     return fullPassDueMs;
   }

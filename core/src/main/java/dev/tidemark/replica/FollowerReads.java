@@ -2,8 +2,8 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,24 +16,24 @@ final class FollowerReads {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerReads.class);
 
   private final PartitionLeader leader;
-  private final InSyncSet inSync;
+  private final IsrState isrState;
 
-  FollowerReads(PartitionLeader leader, InSyncSet inSync) {
+  FollowerReads(PartitionLeader leader, IsrState isrState) {
     this.leader = leader;
-    this.inSync = inSync;
+    this.isrState = isrState;
   }
 
-  FollowerAnswer read(FollowerFetch fetch) throws IOException {
-    Errors refused = validate(fetch);
-    if (refused != Errors.NONE) {
-      return FollowerAnswer.refused(refused);
+  ReplicaFetchResponse read(FollowerFetch fetch) throws IOException {
+    Errors error = validate(fetch);
+    if (error != Errors.NONE) {
+      return ReplicaFetchResponse.rejected(error);
     }
     try {
       EpochEnd diverging =
           Divergence.of(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
       if (diverging != null) {
         Probe.FETCH_DIVERGES.reached();
-        return answer(diverging, null, AnnouncedRange.NONE, null);
+        return response(diverging, null, AnnouncedRange.NONE, null);
       }
       long end = leader.log().logEndOffset();
       PurgeNotice notice = purgeNotice(fetch);
@@ -42,10 +42,10 @@ final class FollowerReads {
       }
       LogRead read =
           leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end);
-      return answer(null, read, AnnouncedRange.of(leader, fetch, read), notice);
-    } catch (OffsetOutOfRange e) {
+      return response(null, read, AnnouncedRange.of(leader, fetch, read), notice);
+    } catch (LogOffsetOutOfRangeException e) {
       Probe.FETCH_OUT_OF_RANGE.reached();
-      return FollowerAnswer.refused(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
+      return ReplicaFetchResponse.rejected(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
     }
   }
 
@@ -61,14 +61,14 @@ final class FollowerReads {
     }
     PurgeMark mark = leader.marks().purgeMark();
     return fetch.fetchOffset() < mark.endOffset()
-        ? new PurgeNotice(mark, inSync.isCounted(fetch.replicaId()))
+        ? new PurgeNotice(mark, isrState.isCounted(fetch.replicaId()))
         : null;
   }
 
   long lowestFetchOffset() {
     long sinceMs = leader.context().clock().monotonicMs() - leader.context().lag().timeMaxMs();
     long lowest = leader.log().logEndOffset();
-    for (int brokerId : inSync.replicas()) {
+    for (int brokerId : isrState.replicas()) {
       long endOffset = leader.followerEndOffset(brokerId);
       if (endOffset >= 0
           && leader.context().brokers().isAlive(brokerId)
@@ -88,7 +88,7 @@ final class FollowerReads {
     if (wrongEpoch != Errors.NONE) {
       return wrongEpoch;
     }
-    ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
+    ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
     if (follower == null) {
       // The follower has newer metadata than this broker, and will retry.
       return Errors.UNKNOWN_LEADER_EPOCH;
@@ -98,18 +98,20 @@ final class FollowerReads {
         && !leader.context().brokers().isEligible(fetch.replicaId(), fetch.brokerEpoch())) {
       Probe.FETCH_OF_EARLIER_RUN.reached();
       LOG.info(
-          "[Partition {}] Rejected a Fetch with a stale broker epoch: {}", leader.log().id(), fetch);
+          "[Partition {}] Rejected a Fetch with a stale broker epoch: {}",
+          leader.log().id(),
+          fetch);
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
     return Errors.NONE;
   }
 
-  private FollowerAnswer answer(
+  private ReplicaFetchResponse response(
       @Nullable EpochEnd diverging,
       @Nullable LogRead read,
       AnnouncedRange range,
       @Nullable PurgeNotice notice) {
-    return new FollowerAnswer(
+    return new ReplicaFetchResponse(
         Errors.NONE,
         leader.highWatermark(),
         leader.log().logStartOffset(),

@@ -8,14 +8,17 @@ public enum FollowerStep {
   /** Fetch after a backoff, because of an error that may be transient. */
   BACK_OFF,
 
-  /** Get the leader's log start and end offsets with ListOffsets, because the fetch offset is out of range. */
-  ASK_OFFSETS,
+  /**
+   * Get the leader's log start and end offsets with ListOffsets, because the fetch offset is out of
+   * range.
+   */
+  LIST_OFFSETS,
 
   /** Wait until the follower's sync completes. */
   AWAIT_SYNC,
 
   /** Wait until the diverging records are saved as a lost tail and truncated. */
-  AWAIT_CUT,
+  AWAIT_TRUNCATION,
 
   /** Wait until the follower's {@link FetchHold} changes. */
   AWAIT_RELEASE,

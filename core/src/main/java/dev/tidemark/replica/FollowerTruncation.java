@@ -30,7 +30,7 @@ final class FollowerTruncation {
   private @Nullable Runnable deferred;
 
   private interface LogChange {
-    FlushTask begin() throws IOException;
+    FlushTask start() throws IOException;
   }
 
   FollowerTruncation(PartitionFollower follower) {
@@ -42,7 +42,10 @@ final class FollowerTruncation {
     return isWriting;
   }
 
-  /** Returns whether a truncation is being written, during which the log must not pass to another role. If so, {@code action} runs when it ends, replacing any action deferred earlier. */
+  /**
+   * Returns whether a truncation is being written, during which the log must not pass to another
+   * role. If so, {@code action} runs when it ends, replacing any action deferred earlier.
+   */
   boolean defers(@Nullable Runnable action) {
     deferred = isWriting ? action : null;
     return isWriting;
@@ -53,11 +56,15 @@ final class FollowerTruncation {
     truncateTo(offset, offset);
   }
 
-  /** Truncates a log that diverges from the leader's. If this removes committed records, the cleaner may already have removed the older records that they superseded, so a compacted log is emptied and copied again. */
+  /**
+   * Truncates a log that diverges from the leader's. If this removes committed records, the cleaner
+   * may already have removed the older records that they superseded, so a compacted log is emptied
+   * and copied again.
+   */
   void truncateDiverged(long offset) throws IOException {
     PartitionLog log = follower.log();
     boolean mayLackRecords =
-        offset < follower.highWatermark() && log.settings().compact() && log.segmentCount() > 1;
+        offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1;
     truncateTo(offset, mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset);
   }
 
@@ -80,10 +87,10 @@ final class FollowerTruncation {
       return;
     }
     follower.awaitTruncation();
-    TailRemoval begun =
+    TailRemoval started =
         new TailRemoval(log, offset, follower, failure -> onTailKept(endOffset, failure));
-    removal = begun;
-    begun.proceed();
+    removal = started;
+    started.proceed();
   }
 
   /** Empties the log without keeping anything. */
@@ -95,7 +102,7 @@ final class FollowerTruncation {
         log.logEndOffset(),
         leaderStartOffset);
     // The log briefly has no segment at all, so the checkpoint must not claim any offset.
-    afterLowering(0, () -> log.beginTruncateFullyAndStartAt(leaderStartOffset));
+    afterLowering(0, () -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
   }
 
   /** Cancels a truncation that is not being written yet. */
@@ -143,7 +150,7 @@ final class FollowerTruncation {
       throws IOException {
     PartitionLog log = follower.log();
     long endBefore = log.logEndOffset();
-    FlushTask sync = log.beginTruncateTo(offset, prepared);
+    FlushTask sync = log.truncateToAsync(offset, prepared);
     if (log.logEndOffset() < endBefore) {
       follower
           .events()
@@ -178,7 +185,7 @@ final class FollowerTruncation {
   private void write(LogChange change) {
     FlushTask sync;
     try {
-      sync = change.begin();
+      sync = change.start();
     } catch (IOException e) {
       fail(e);
       return;
@@ -190,8 +197,8 @@ final class FollowerTruncation {
         .run(
             PartitionReplica.SYNCS,
             sync,
-            (done, notSynced) -> {
-              sync.onDone(done, notSynced);
+            (done, syncFailure) -> {
+              sync.onDone(done, syncFailure);
               end();
             });
   }

@@ -10,7 +10,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A replica on this broker: its log, and the role that the metadata assigns to it. This class owns all role transitions. A role that ends notifies all its waiters before {@link #apply} returns. Owned by one shard.
+ * A replica on this broker: its log, and the role that the metadata assigns to it. This class owns
+ * all role transitions. A role that ends notifies all its waiters before {@link #apply} returns.
+ * Owned by one shard.
  *
  * <table>
  * <caption>Transitions, by the leader that newer metadata names</caption>
@@ -29,16 +31,16 @@ public final class HostedReplica {
   private final RoleListener listener;
   private @Nullable PartitionReplica role;
   private @Nullable PartitionLeader leader;
-  private @Nullable Traffic traffic;
+  private @Nullable TopicStats stats;
   private long highWatermark;
   private long writtenHighWatermark = -1;
 
   /**
- * Creates a replica that has no role yet.
- *
- * @param checkpointedHighWatermark 0 if the checkpoint has none
- * @param listener notified of the leader that the replica follows
- */
+   * Creates a replica that has no role yet.
+   *
+   * @param checkpointedHighWatermark 0 if the checkpoint has none
+   * @param listener notified of the leader that the replica follows
+   */
   public HostedReplica(
       PartitionLog log,
       long checkpointedHighWatermark,
@@ -60,8 +62,12 @@ public final class HostedReplica {
     return marks;
   }
 
-  /** Returns what a cleaner pass may purge. A purge forces every follower below the purge mark to start over, so nothing is purged while such a follower is fetching. Brokers that are down do not delay a purge. */
-  public Purge beginCompaction() throws IOException {
+  /**
+   * Returns what a cleaner pass may purge. A purge forces every follower below the purge mark to
+   * start over, so nothing is purged while such a follower is fetching. Brokers that are down do
+   * not delay a purge.
+   */
+  public Purge startCompaction() throws IOException {
     marks.onCompaction(highWatermark());
     PurgeMark mark = marks.purgeMark();
     long limit = leader == null ? log.logEndOffset() : leader.lowestFetchOffset();
@@ -90,20 +96,22 @@ public final class HostedReplica {
     return before != writtenHighWatermark;
   }
 
-  /** Sets the stats that count this replica's reads and writes, in the current role and later ones. */
-  public void countIn(Traffic topicTraffic) {
-    traffic = topicTraffic;
+  /**
+   * Sets the stats that count this replica's reads and writes, in the current role and later ones.
+   */
+  public void setStats(TopicStats topicStats) {
+    stats = topicStats;
     if (role != null) {
-      role.countIn(topicTraffic);
+      role.setStats(topicStats);
     }
   }
 
   /**
- * Applies committed metadata, unless it is older than the role's state.
- *
- * @param minInSyncReplicas the topic's {@code min.insync.replicas}
- * @return the resulting role
- */
+   * Applies committed metadata, unless it is older than the role's state.
+   *
+   * @param minInSyncReplicas the topic's {@code min.insync.replicas}
+   * @return the resulting role
+   */
   public PartitionReplica apply(CommittedPartition committed, int minInSyncReplicas) {
     PartitionReplica after = transition(committed, minInSyncReplicas);
     if (after instanceof PartitionFollower follower) {
@@ -113,28 +121,31 @@ public final class HostedReplica {
   }
 
   private PartitionReplica transition(CommittedPartition committed, int minInSyncReplicas) {
-    PartitionReplica now = role;
-    if (now != null && committed.leaderEpoch() < now.leaderEpoch()) {
-      return now;
+    PartitionReplica current = role;
+    if (current != null && committed.leaderEpoch() < current.leaderEpoch()) {
+      return current;
     }
     boolean leads = committed.leaderId() == context.brokerId();
-    if (leads && now instanceof PartitionLeader same && !same.isDraining()) {
+    if (leads && current instanceof PartitionLeader same && !same.isDraining()) {
 
       same.onCommitted(committed, minInSyncReplicas);
       return same;
     }
-    if (!leads && now instanceof PartitionFollower follower) {
+    if (!leads && current instanceof PartitionFollower follower) {
       boolean unused = follower.defersUntilTruncated(null);
       follower.onLeader(committed.leaderId(), committed.leaderEpoch());
       return follower;
     }
-    if (leads && now != null && committed.leaderEpoch() == now.leaderEpoch()) {
+    if (leads && current != null && committed.leaderEpoch() == current.leaderEpoch()) {
       // Another broker led in this epoch. Two leaders of one epoch could write different records at
       // one offset.
-      LOG.error("[Partition {}] Cannot become leader without a new leader epoch: {}", log.id(), committed);
-      return now;
+      LOG.error(
+          "[Partition {}] Cannot become leader without a new leader epoch: {}",
+          log.id(),
+          committed);
+      return current;
     }
-    if (now instanceof PartitionFollower follower
+    if (current instanceof PartitionFollower follower
         && follower.defersUntilTruncated(() -> apply(committed, minInSyncReplicas))) {
       return follower; // as if the metadata had arrived later
     }
@@ -144,12 +155,13 @@ public final class HostedReplica {
   }
 
   private PartitionReplica transitionToLeader(CommittedPartition committed, int minInSyncReplicas) {
-    SeenLeader before = role instanceof PartitionFollower follower ? follower.leaderBefore() : null;
+    SeenLeader before =
+        role instanceof PartitionFollower follower ? follower.previousLeader() : null;
     endRole();
     PartitionLeader next =
         new PartitionLeader(marks, committed, highWatermark, minInSyncReplicas, before, context);
     leader = next;
-    begin(next);
+    startRole(next);
     // A startup may make this broker the leader of thousands of single-replica partitions.
     LOG.atLevel(committed.replicas().size() > 1 ? Level.INFO : Level.DEBUG)
         .log(
@@ -170,10 +182,10 @@ public final class HostedReplica {
     return next;
   }
 
-  private void begin(PartitionReplica next) {
+  private void startRole(PartitionReplica next) {
     role = next;
-    if (traffic != null) {
-      next.countIn(traffic);
+    if (stats != null) {
+      next.setStats(stats);
     }
   }
 
@@ -182,7 +194,7 @@ public final class HostedReplica {
     PartitionFollower follower =
         new PartitionFollower(
             marks, committed.leaderId(), committed.leaderEpoch(), highWatermark, context);
-    begin(follower);
+    startRole(follower);
     LOG.info(
         "[Partition {}] Following broker {} in leader epoch {} from offset {} with high watermark {}",
         log.id(),

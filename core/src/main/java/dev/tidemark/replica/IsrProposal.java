@@ -3,7 +3,10 @@ package dev.tidemark.replica;
 import dev.tidemark.log.LogId;
 import java.util.List;
 
-/** An ISR that a leader proposes to the controller. It is committed only if the leader epoch and the partition epoch are still current. */
+/**
+ * An ISR that a leader proposes to the controller. It is committed only if the leader epoch and the
+ * partition epoch are still current.
+ */
 public record IsrProposal(LogId id, int leaderEpoch, int partitionEpoch, List<IsrMember> isr) {
   public IsrProposal {
     isr = List.copyOf(isr);

@@ -13,7 +13,10 @@ enum IsrVerdict {
   /** The outcome is unknown, so the proposal is resent after a backoff. */
   RETRY,
 
-  /** The controller's partition state differs from the leader's, and newer metadata will resolve that. Until then, the proposal may be or have been the ISR. */
+  /**
+   * The controller's partition state differs from the leader's, and newer metadata will resolve
+   * that. Until then, the proposal may be or have been the ISR.
+   */
   AWAIT_METADATA;
 
   static IsrVerdict of(Errors error) {

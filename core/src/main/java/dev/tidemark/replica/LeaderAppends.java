@@ -2,10 +2,10 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,28 +18,29 @@ final class LeaderAppends {
 
   private LeaderAppends() {}
 
-  static void requireNotDraining(PartitionLeader leader) throws RefusedAppend {
+  static void requireNotDraining(PartitionLeader leader) throws AppendRejectedException {
     if (leader.isDraining()) {
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.NOT_LEADER_OR_FOLLOWER,
           "The leadership of " + leader.log().id() + " is moving to another broker.");
     }
   }
 
-  static void requireMinIsr(LogId id, InSyncSet inSync, int minIsr) throws RefusedAppend {
-    if (inSync.isBelowMinimum(minIsr)) {
+  static void requireMinIsr(LogId id, IsrState isrState, int minIsr)
+      throws AppendRejectedException {
+    if (isrState.isUnderMinIsr(minIsr)) {
       Probe.TOO_FEW_IN_SYNC.reached();
-      int required = inSync.requiredSize(minIsr);
+      int required = isrState.effectiveMinIsr(minIsr);
       String limit =
           required > minIsr
               ? "the " + required + " that quorum commit needs"
               : "min.insync.replicas = " + minIsr;
-      throw new RefusedAppend(
+      throw new AppendRejectedException(
           Errors.NOT_ENOUGH_REPLICAS,
           "The in-sync replicas of "
               + id
               + " are "
-              + inSync.committed()
+              + isrState.committed()
               + ", fewer than "
               + limit
               + ".");
@@ -60,7 +61,7 @@ final class LeaderAppends {
           log.append(
               EpochMarker.of(leader.context().brokerId(), epoch), epoch, AppendOrigin.COORDINATOR);
       leader.syncIfDue();
-    } catch (RefusedAppend | IOException e) {
+    } catch (AppendRejectedException | IOException e) {
       // The log has failed, so the replica withdraws. Until then the high watermark stays.
       LOG.warn(
           "[Partition {}] Failed to append the marker for leader epoch {}: {}",

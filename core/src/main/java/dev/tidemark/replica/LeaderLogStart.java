@@ -2,23 +2,26 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
 
-/** Persists a leader's log start offset and propagates it to the followers (KIP-107). Owned by the shard. */
+/**
+ * Persists a leader's log start offset and propagates it to the followers (KIP-107). Owned by the
+ * shard.
+ */
 final class LeaderLogStart {
   private final PartitionLog log;
-  private final InSyncSet inSync;
+  private final IsrState isrState;
   private final ReplicaContext context;
   private final DurableLogStart durable = new DurableLogStart();
 
-  LeaderLogStart(PartitionLog log, InSyncSet inSync, ReplicaContext context) {
+  LeaderLogStart(PartitionLog log, IsrState isrState, ReplicaContext context) {
     this.log = log;
-    this.inSync = inSync;
+    this.isrState = isrState;
     this.context = context;
   }
 
   /** Requires followers to report the current log start offset, and prompts them to do so soon. */
   void requireOfFollowers() {
-    inSync.requireLogStart(log.logStartOffset());
-    for (int replica : inSync.committed()) {
+    isrState.requireLogStart(log.logStartOffset());
+    for (int replica : isrState.committed()) {
       if (replica != context.brokerId()) {
         context.contacts().expectUpdate(replica, log.id(), context.clock().monotonicMs());
       }
@@ -28,14 +31,14 @@ final class LeaderLogStart {
   /** Records were deleted; {@code onProgress} runs whenever the low watermark may have moved. */
   void onDeleted(Runnable onProgress) {
     durable.persist(log, context.checkpoints(), onProgress);
-    if (log.logStartOffset() > inSync.requiredLogStart()) {
+    if (log.logStartOffset() > isrState.requiredLogStart()) {
       requireOfFollowers();
       onProgress.run();
     }
   }
 
   void onFetch(FollowerFetch fetch, long nowMs) {
-    if (fetch.logStartOffset() < inSync.requiredLogStart()) {
+    if (fetch.logStartOffset() < isrState.requiredLogStart()) {
       context.contacts().expectUpdate(fetch.replicaId(), log.id(), nowMs);
     } else {
       context.contacts().onUpdate(fetch.replicaId(), log.id());
@@ -43,6 +46,6 @@ final class LeaderLogStart {
   }
 
   long lowWatermark(boolean underMinIsr) {
-    return inSync.smallestStart(durable.offset(), underMinIsr);
+    return isrState.minLogStartOffset(durable.offset(), underMinIsr);
   }
 }

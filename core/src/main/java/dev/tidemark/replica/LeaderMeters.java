@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The measurements of one leader epoch. They cost constant work per batch and affect no decision. */
+/**
+ * The measurements of one leader epoch. They cost constant work per batch and affect no decision.
+ */
 final class LeaderMeters {
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -34,7 +36,7 @@ final class LeaderMeters {
       waitingSinceMs = nowMs;
     }
     // Batches that commit immediately would hide the others in the broker's quantiles.
-    if (!leader.isAlone() || leader.syncsBeforeAcknowledging()) {
+    if (!leader.isSingleReplica() || leader.syncsBeforeAcknowledging()) {
       commits.onAppended(endOffset, nowNs);
     }
   }
@@ -47,28 +49,28 @@ final class LeaderMeters {
     }
   }
 
-  FollowerAnswer onRead(@Nullable ReplicaProgress follower, FollowerAnswer answer) {
-    LogRead read = answer.read();
+  ReplicaFetchResponse onRead(@Nullable ReplicaProgress follower, ReplicaFetchResponse response) {
+    LogRead read = response.read();
     if (follower != null && read != null && !read.isEmpty()) {
       follower.meter().onSent(read);
     }
-    return answer;
+    return response;
   }
 
-  LeaderStatus status(InSyncSet inSync) {
+  LeaderStatus status(IsrState isrState) {
     long nowMs = leader.context().clock().monotonicMs();
     Throughput writeRate = written == null ? Throughput.ZERO : written.read(nowMs);
-    List<FollowerStatus> followers = new ArrayList<>(inSync.replicas().size());
-    for (int brokerId : inSync.replicas()) {
-      ReplicaProgress progress = inSync.progressOf(brokerId);
+    List<FollowerStatus> followers = new ArrayList<>(isrState.replicas().size());
+    for (int brokerId : isrState.replicas()) {
+      ReplicaProgress progress = isrState.progressOf(brokerId);
       if (progress != null) {
         followers.add(status(progress, writeRate.totalBytes(), nowMs));
       }
     }
     return new LeaderStatus(
-        inSync.committed(),
-        inSync.replicationFactor(),
-        leader.isBelowMinimum(),
+        isrState.committed(),
+        isrState.replicationFactor(),
+        leader.isUnderMinIsr(),
         writeRate,
         commits == null || writeRate.recordsPerSecond() == 0 ? 0 : commits.averageMs(),
         leader.highWatermark() < leader.log().logEndOffset() ? nowMs - waitingSinceMs : 0,

@@ -1,6 +1,9 @@
 package dev.tidemark.replica;
 
-/** Observes a partition leader while registered. It is called on the partition's shard, inside the operation that caused the change, so it should only record the change and act on it later. */
+/**
+ * Observes a partition leader while registered. It is called on the partition's shard, inside the
+ * operation that caused the change, so it should only record the change and act on it later.
+ */
 public interface LeaderObserver {
   /** Records were appended. */
   void onLogEnd(PartitionLeader partition);
@@ -8,7 +11,10 @@ public interface LeaderObserver {
   /** The high watermark has moved. */
   void onHighWatermark(PartitionLeader partition);
 
-  /** The log start offset of the leader or a follower has moved, or the set of replicas that count for {@link PartitionLeader#lowWatermark} has changed. */
+  /**
+   * The log start offset of the leader or a follower has moved, or the set of replicas that count
+   * for {@link PartitionLeader#lowWatermark} has changed.
+   */
   void onLowWatermark(PartitionLeader partition);
 
   /** The role has ended, or continues in a new leader epoch. */

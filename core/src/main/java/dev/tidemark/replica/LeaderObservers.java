@@ -22,9 +22,9 @@ final class LeaderObservers implements LeaderObserver {
 
   /** Does nothing if the observer is not registered. */
   void remove(LeaderObserver observer) {
-    List<LeaderObserver> left = new ArrayList<>(Arrays.asList(all));
-    if (left.remove(observer)) {
-      all = left.toArray(NONE);
+    List<LeaderObserver> remaining = new ArrayList<>(Arrays.asList(all));
+    if (remaining.remove(observer)) {
+      all = remaining.toArray(NONE);
     }
   }
 

@@ -8,7 +8,8 @@ import java.util.List;
  * @param isr the committed ISR
  * @param replicationFactor without the replicas that a reassignment adds; 0 from a 0.1.0 broker
  * @param underMinIsr whether {@code acks=all} is rejected
- * @param commitLatencyMs a moving average of the time from append to commit; 0 without recent writes
+ * @param commitLatencyMs a moving average of the time from append to commit; 0 without recent
+ *     writes
  * @param stalledMs how long the high watermark has been stuck below the log end offset
  */
 public record LeaderStatus(

@@ -8,7 +8,8 @@ import dev.tidemark.log.RemovedTail;
  * @param leaderEpoch the epoch of the leader that made this replica truncate
  * @param atMs the wall-clock time of the truncation
  * @param removed a summary of the removed records
- * @param file the file in the partition directory that keeps the first removed batches; there is none if {@link RemovedTail#keptBytes} is 0
+ * @param file the file in the partition directory that keeps the first removed batches; there is
+ *     none if {@link RemovedTail#keptBytes} is 0
  */
 public record LostTail(int leaderEpoch, long atMs, RemovedTail removed, String file) {
   /** A name that is unique within the partition. */

@@ -3,7 +3,8 @@ package dev.tidemark.replica;
 import java.util.Locale;
 
 /**
- * A lost tail as brokers list it: records that one broker's log had and its successor's log lacks. It is serialized as one line of text, in files and in responses.
+ * A lost tail as brokers list it: records that one broker's log had and its successor's log lacks.
+ * It is serialized as one line of text, in files and in responses.
  *
  * @param name unique within the partition on the listing broker
  * @param state how certain the entry is
@@ -12,7 +13,8 @@ import java.util.Locale;
  * @param lastEpoch the leader epoch of the last record; the old leader's epoch unless exact
  * @param leaderEpoch the epoch of the leader that lacks the records
  * @param startOffset the first lost offset
- * @param endOffset exclusive; a lower bound unless exact, and {@code startOffset} if no loss is known
+ * @param endOffset exclusive; a lower bound unless exact, and {@code startOffset} if no loss is
+ *     known
  * @param records the number of records; -1 unless exact
  * @param committedRecords how many of them were once below the high watermark; -1 unless exact
  * @param bytes the size of their batches; -1 unless exact
@@ -37,13 +39,15 @@ public record LostTailEntry(
     long keptBytes,
     long seenBeforeMs,
     long atMs) {
-  private static final int WORDS = 16;
+  private static final int FIELD_COUNT = 16;
 
   /** How certain an entry is. */
   public enum State {
     /** The old leader has not returned since another broker took over. */
     UNCONFIRMED,
-    /** The old leader has returned without its log, so the size of the loss cannot be determined. */
+    /**
+     * The old leader has returned without its log, so the size of the loss cannot be determined.
+     */
     GONE,
     /** The old leader has returned and truncated its log. */
     EXACT;
@@ -78,26 +82,26 @@ public record LostTailEntry(
 
   /** Parses a line from {@link #toLine}, ignoring any fields that later versions append. */
   public static LostTailEntry parse(String line) {
-    String[] words = line.split(" ", -1);
-    if (words.length < WORDS) {
+    String[] fields = line.split(" ", -1);
+    if (fields.length < FIELD_COUNT) {
       throw new IllegalArgumentException("not a lost tail entry: " + line);
     }
     return new LostTailEntry(
-        words[0],
-        Integer.parseInt(words[1]),
-        words[2],
-        State.valueOf(words[3]),
-        Integer.parseInt(words[4]),
-        Integer.parseInt(words[5]),
-        Integer.parseInt(words[6]),
-        Integer.parseInt(words[7]),
-        Long.parseLong(words[8]),
-        Long.parseLong(words[9]),
-        Long.parseLong(words[10]),
-        Long.parseLong(words[11]),
-        Long.parseLong(words[12]),
-        Long.parseLong(words[13]),
-        Long.parseLong(words[14]),
-        Long.parseLong(words[15]));
+        fields[0],
+        Integer.parseInt(fields[1]),
+        fields[2],
+        State.valueOf(fields[3]),
+        Integer.parseInt(fields[4]),
+        Integer.parseInt(fields[5]),
+        Integer.parseInt(fields[6]),
+        Integer.parseInt(fields[7]),
+        Long.parseLong(fields[8]),
+        Long.parseLong(fields[9]),
+        Long.parseLong(fields[10]),
+        Long.parseLong(fields[11]),
+        Long.parseLong(fields[12]),
+        Long.parseLong(fields[13]),
+        Long.parseLong(fields[14]),
+        Long.parseLong(fields[15]));
   }
 }

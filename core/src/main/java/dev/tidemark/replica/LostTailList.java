@@ -1,15 +1,20 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.RemovedTail;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The format of the file that lists a partition's lost tails. Like a checkpoint file, it has a version, a count and one line per entry. A line holds the leader epoch, time, first and last offset, first and last epoch, records, records once below the high watermark, bytes, kept bytes and file name. */
+/**
+ * The format of the file that lists a partition's lost tails. Like a checkpoint file, it has a
+ * version, a count and one line per entry. A line holds the leader epoch, time, first and last
+ * offset, first and last epoch, records, records once below the high watermark, bytes, kept bytes
+ * and file name.
+ */
 final class LostTailList {
   private static final String VERSION = "0";
-  private static final int WORDS = 11;
+  private static final int FIELD_COUNT = 11;
 
   private LostTailList() {}
 
@@ -38,7 +43,7 @@ final class LostTailList {
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  static List<LostTail> parse(byte[] file, String path) throws CorruptLog {
+  static List<LostTail> parse(byte[] file, String path) throws CorruptLogException {
     String[] lines = new String(file, StandardCharsets.UTF_8).split("\n", -1);
     List<LostTail> tails = new ArrayList<>();
     try {
@@ -47,26 +52,26 @@ final class LostTailList {
       }
       int count = Integer.parseInt(lines[1]);
       for (int i = 2; i < 2 + count; i++) {
-        tails.add(parseLine(lines[i].split(" ", WORDS)));
+        tails.add(parseLine(lines[i].split(" ", FIELD_COUNT)));
       }
     } catch (IndexOutOfBoundsException | NumberFormatException e) {
-      throw new CorruptLog(path + " is damaged: " + e.getMessage());
+      throw new CorruptLogException(path + " is damaged: " + e.getMessage());
     }
     return tails;
   }
 
-  private static LostTail parseLine(String[] words) {
+  private static LostTail parseLine(String[] fields) {
     RemovedTail removed =
         new RemovedTail(
-            Long.parseLong(words[2]),
-            Long.parseLong(words[3]),
-            Integer.parseInt(words[4]),
-            Integer.parseInt(words[5]),
-            Long.parseLong(words[6]),
-            Long.parseLong(words[7]),
-            Long.parseLong(words[8]),
-            Long.parseLong(words[9]));
+            Long.parseLong(fields[2]),
+            Long.parseLong(fields[3]),
+            Integer.parseInt(fields[4]),
+            Integer.parseInt(fields[5]),
+            Long.parseLong(fields[6]),
+            Long.parseLong(fields[7]),
+            Long.parseLong(fields[8]),
+            Long.parseLong(fields[9]));
     return new LostTail(
-        Integer.parseInt(words[0]), Long.parseLong(words[1]), removed, words[WORDS - 1]);
+        Integer.parseInt(fields[0]), Long.parseLong(fields[1]), removed, fields[FIELD_COUNT - 1]);
   }
 }

@@ -1,7 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.RemovedTail;
@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The lost tails of a partition on this broker, oldest first. One file in the partition directory lists them, and files beside it hold the removed batches. The methods block, and must run in the background queue {@link #QUEUE}, which serializes the changes. */
+/**
+ * The lost tails of a partition on this broker, oldest first. One file in the partition directory
+ * lists them, and files beside it hold the removed batches. The methods block, and must run in the
+ * background queue {@link #QUEUE}, which serializes the changes.
+ */
 public final class LostTails {
   public static final String QUEUE = "lost-tails";
 
@@ -23,52 +27,58 @@ public final class LostTails {
   static final int MAX_LISTED = 100;
 
   private final LogId id;
-  private final Directory folder;
+  private final Directory dir;
   private final long maxBytes;
 
   /**
- * Accesses the lost tails in a partition directory.
- *
- * @param maxBytes the limit on the total size of the kept batches; the oldest are evicted. Tails with committed records are exempt: they are kept whole until an operator drops them
- */
-  LostTails(LogId id, Directory folder, long maxBytes) {
+   * Accesses the lost tails in a partition directory.
+   *
+   * @param maxBytes the limit on the total size of the kept batches; the oldest are evicted. Tails
+   *     with committed records are exempt: they are kept whole until an operator drops them
+   */
+  LostTails(LogId id, Directory dir, long maxBytes) {
     this.id = id;
-    this.folder = folder;
+    this.dir = dir;
     this.maxBytes = maxBytes;
   }
 
-  /** Returns all listed tails. A damaged list is treated as empty, and is replaced by the next write. */
+  /**
+   * Returns all listed tails. A damaged list is treated as empty, and is replaced by the next
+   * write.
+   */
   List<LostTail> all() throws IOException {
     try {
-      return listedIn(folder);
-    } catch (CorruptLog e) {
+      return listedIn(dir);
+    } catch (CorruptLogException e) {
       LOG.error("[Partition {}] Discarding the damaged list of lost tails: {}", id, e.getMessage());
       return new ArrayList<>();
     }
   }
 
   /**
- * Returns the tails listed in a partition directory, in file order.
- *
- * @throws CorruptLog if the list is damaged
- */
-  public static List<LostTail> listedIn(Directory folder) throws IOException {
-    return folder.exists(TailCopy.LIST)
-        ? LostTailList.parse(folder.readAll(TailCopy.LIST), folder.path() + "/" + TailCopy.LIST)
+   * Returns the tails listed in a partition directory, in file order.
+   *
+   * @throws CorruptLogException if the list is damaged
+   */
+  public static List<LostTail> listedIn(Directory dir) throws IOException {
+    return dir.exists(TailCopy.LIST)
+        ? LostTailList.parse(dir.readAll(TailCopy.LIST), dir.path() + "/" + TailCopy.LIST)
         : new ArrayList<>();
   }
 
-  /** Creates a copy of the records that a truncation will remove, for {@link #keep}. Does not block. */
+  /**
+   * Creates a copy of the records that a truncation will remove, for {@link #keep}. Does not block.
+   */
   TailCopy copyFrom(PartitionLog log, long offset, int leaderEpoch, long highWatermark) {
     long limit = offset < highWatermark ? Long.MAX_VALUE : maxBytes;
     return new TailCopy(log, offset, leaderEpoch, highWatermark, limit);
   }
 
   /**
- * Adds a finished copy to the list. The batches are made durable first, then the list.
- *
- * @return null if there was nothing to keep
- */
+   * Adds a finished copy to the list. The batches are made durable first, then the list.
+   *
+   * @return null if there was nothing to keep
+   */
   @Nullable LostTail keep(TailCopy copy, int leaderEpoch, long nowMs) throws IOException {
     // A crash just before the truncation lowers the high watermark, and with it this copy's limit.
     for (LostTail earlier : all()) {
@@ -88,56 +98,56 @@ public final class LostTails {
 
   private void add(LostTail tail) throws IOException {
     List<LostTail> all = all();
-    List<String> needless = new ArrayList<>();
+    List<String> obsoleteFiles = new ArrayList<>();
     // After a crash before the truncation the same records are removed once more.
     for (LostTail same : all.stream().filter(tail::hasSameRecords).toList()) {
       all.remove(same);
-      needless.add(same.file());
+      obsoleteFiles.add(same.file());
     }
-    makeRoom(all, tail.hasCommittedRecords() ? 0 : tail.removed().keptBytes(), needless);
+    evictOldest(all, tail.hasCommittedRecords() ? 0 : tail.removed().keptBytes(), obsoleteFiles);
     all.add(tail);
-    needless.remove(tail.file());
-    write(folder, all, needless);
+    obsoleteFiles.remove(tail.file());
+    write(dir, all, obsoleteFiles);
   }
 
-  private void makeRoom(List<LostTail> all, long forBytes, List<String> needless) {
+  private void evictOldest(List<LostTail> all, long newBytes, List<String> obsoleteFiles) {
     List<LostTail> evictable = new ArrayList<>(all);
     evictable.removeIf(LostTail::hasCommittedRecords);
     while (evictable.size() >= MAX_LISTED) {
       LostTail oldest = evictable.remove(0);
       all.remove(oldest);
-      needless.add(oldest.file());
+      obsoleteFiles.add(oldest.file());
     }
-    long kept = forBytes + evictable.stream().mapToLong(tail -> tail.removed().keptBytes()).sum();
+    long kept = newBytes + evictable.stream().mapToLong(tail -> tail.removed().keptBytes()).sum();
     for (LostTail oldest : evictable) {
       if (kept > maxBytes && oldest.removed().keptBytes() > 0) {
         kept -= oldest.removed().keptBytes();
-        needless.add(oldest.file());
+        obsoleteFiles.add(oldest.file());
         all.set(all.indexOf(oldest), oldest.withoutFile());
       }
     }
   }
 
-  private static void write(Directory folder, List<LostTail> all, List<String> needless)
+  private static void write(Directory dir, List<LostTail> all, List<String> obsoleteFiles)
       throws IOException {
     if (all.isEmpty()) {
-      folder.delete(TailCopy.LIST);
-      folder.sync();
+      dir.delete(TailCopy.LIST);
+      dir.sync();
     } else {
-      folder.writeAtomically(TailCopy.LIST, LostTailList.toFile(all));
+      dir.writeAtomically(TailCopy.LIST, LostTailList.toFile(all));
     }
-    for (String file : needless) {
-      folder.delete(file);
+    for (String file : obsoleteFiles) {
+      dir.delete(file);
     }
   }
 
   /** Removes a tail from the list and deletes its file. Returns false if it is not listed. */
-  public static boolean drop(Directory folder, String name) throws IOException {
-    List<LostTail> all = listedIn(folder);
+  public static boolean drop(Directory dir, String name) throws IOException {
+    List<LostTail> all = listedIn(dir);
     for (LostTail tail : all) {
       if (tail.name().equals(name)) {
         all.remove(tail);
-        write(folder, all, List.of(tail.file()));
+        write(dir, all, List.of(tail.file()));
         return true;
       }
     }

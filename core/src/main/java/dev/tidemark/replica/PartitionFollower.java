@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PurgeMark;
-import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,9 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The follower role of a partition, which replicates the leader's log. The follower fetches from its log end offset and sends the epoch of its last record. The leader returns either the next records or the end offset of that epoch in its own log, and the follower truncates accordingly. It never truncates to its own high watermark (KIP-101), because any record that the leader has not contradicted may have been acknowledged.
+ * The follower role of a partition, which replicates the leader's log. The follower fetches from
+ * its log end offset and sends the epoch of its last record. The leader returns either the next
+ * records or the end offset of that epoch in its own log, and the follower truncates accordingly.
+ * It never truncates to its own high watermark (KIP-101), because any record that the leader has
+ * not contradicted may have been acknowledged.
  *
- * <p>This class sends nothing. Its fetcher calls {@link #step()} for the next action, and passes in each response together with the position of the request.
+ * <p>This class sends nothing. Its fetcher calls {@link #step()} for the next action, and passes in
+ * each response together with the position of the request.
  */
 public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
@@ -31,22 +36,24 @@ public final class PartitionFollower extends PartitionReplica {
   private final DurableLogStart durableStart = new DurableLogStart();
   private int leaderId;
   private long leaderHighWatermark = UNKNOWN;
-  private @Nullable SeenLeader seen;
-  private @Nullable SeenLeader named;
-  private FollowerStep need;
+  private @Nullable SeenLeader lastSeenLeader;
+  private @Nullable SeenLeader lastNamedLeader;
+  private FollowerStep nextStep;
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
-  private Runnable attention = () -> {};
-
-  /** Whether a response in this leader epoch has shown that this log is a prefix of the leader's. */
-  private boolean compared;
+  private Runnable stepListener = () -> {};
 
   /**
- * Starts the follower role.
- *
- * @param leaderId the leader according to the metadata, or -1
- * @param knownHighWatermark the high watermark of the previous role or the checkpoint
- */
+   * Whether a response in this leader epoch has shown that this log is a prefix of the leader's.
+   */
+  private boolean isPrefixOfLeader;
+
+  /**
+   * Starts the follower role.
+   *
+   * @param leaderId the leader according to the metadata, or -1
+   * @param knownHighWatermark the high watermark of the previous role or the checkpoint
+   */
   public PartitionFollower(
       ReplicaMarks marks,
       int leaderId,
@@ -55,18 +62,18 @@ public final class PartitionFollower extends PartitionReplica {
       ReplicaContext context) {
     super(marks, leaderEpoch, knownHighWatermark, context);
     this.leaderId = leaderId;
-    this.need = needWith(leaderId);
-    nameLeader();
-    syncRest();
+    this.nextStep = initialStep(leaderId);
+    recordNamedLeader();
+    syncUnsynced();
     persistLogStart();
   }
 
-  private static FollowerStep needWith(int leader) {
+  private static FollowerStep initialStep(int leader) {
     return leader < 0 ? FollowerStep.AWAIT_METADATA : FollowerStep.FETCH;
   }
 
   /** Syncs any unsynced records, which do not count on a topic that syncs before acknowledging. */
-  private void syncRest() {
+  private void syncUnsynced() {
     if (syncsBeforeAcknowledging() && log().syncedEndOffset() < log().logEndOffset()) {
       startFlush();
     }
@@ -74,28 +81,30 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Starts any sync that the new config requires. */
   @Override
-  void onSettings() {
-    syncRest();
-    attention.run();
+  void onConfigChanged() {
+    syncUnsynced();
+    stepListener.run();
   }
 
-  /** Follows another leader, or the same one in a newer epoch. Ignored unless the epoch is newer. */
+  /**
+   * Follows another leader, or the same one in a newer epoch. Ignored unless the epoch is newer.
+   */
   public void onLeader(int newLeaderId, int newLeaderEpoch) {
     if (newLeaderEpoch > leaderEpoch() && !isStopped()) {
       setLeaderEpoch(newLeaderEpoch);
       leaderId = newLeaderId;
       leaderHighWatermark = UNKNOWN;
-      compared = false;
+      isPrefixOfLeader = false;
       truncation.cancel();
-      need = needWith(newLeaderId);
-      nameLeader();
-      attention.run();
+      nextStep = initialStep(newLeaderId);
+      recordNamedLeader();
+      stepListener.run();
     }
   }
 
-  private void nameLeader() {
+  private void recordNamedLeader() {
     if (leaderId >= 0) {
-      named =
+      lastNamedLeader =
           new SeenLeader(leaderId, leaderEpoch(), UNKNOWN, context().clock().monotonicMs(), false);
     }
   }
@@ -106,12 +115,12 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Whether a Fetch response in this epoch has shown that the log is a prefix of the leader's. */
   public boolean matchesLeader() {
-    return compared && !marks().differs();
+    return isPrefixOfLeader && !marks().differs();
   }
 
   /** Whether a truncation is in progress. */
   public boolean isTruncating() {
-    return need == FollowerStep.AWAIT_CUT || truncation.isWriting();
+    return nextStep == FollowerStep.AWAIT_TRUNCATION || truncation.isWriting();
   }
 
   /**
@@ -121,13 +130,13 @@ public final class PartitionFollower extends PartitionReplica {
   public void discardFrom(long offset) throws IOException {
     if (!isStopped() && !isTruncating() && log().failure() == null) {
       truncation.truncateTo(offset);
-      attention.run();
+      stepListener.run();
     }
   }
 
   /** Applies a high watermark of the current leader epoch that came with a read point. */
   public void onLeaderHighWatermark(long offset) {
-    if (compared && log().failure() == null) {
+    if (isPrefixOfLeader && log().failure() == null) {
       leaderHighWatermark = Math.max(leaderHighWatermark, offset);
       advanceHighWatermark();
     }
@@ -135,18 +144,27 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** The last reported log end offset of a leader; null if none was reported. */
   public @Nullable SeenLeader seenLeader() {
-    return seen;
+    return lastSeenLeader;
   }
 
-  /** The last leader that the metadata named, with its log end offset if it reported one in that epoch; null if the metadata never named a leader. */
-  @Nullable SeenLeader leaderBefore() {
-    boolean heard = seen != null && named != null && seen.leaderEpoch() == named.leaderEpoch();
-    return heard ? seen : named;
+  /**
+   * The last leader that the metadata named, with its log end offset if it reported one in that
+   * epoch; null if the metadata never named a leader.
+   */
+  @Nullable SeenLeader previousLeader() {
+    boolean isSeenInEpoch =
+        lastSeenLeader != null
+            && lastNamedLeader != null
+            && lastSeenLeader.leaderEpoch() == lastNamedLeader.leaderEpoch();
+    return isSeenInEpoch ? lastSeenLeader : lastNamedLeader;
   }
 
-  /** Sets the listener to run when {@link #step} changes, except in a call that returns the new step. */
-  public void onAttention(Runnable listener) {
-    attention = listener;
+  /**
+   * Sets the listener to run when {@link #step} changes, except in a call that returns the new
+   * step.
+   */
+  public void setStepListener(Runnable listener) {
+    stepListener = listener;
   }
 
   // --- requests ---
@@ -157,12 +175,14 @@ public final class PartitionFollower extends PartitionReplica {
       return FollowerStep.NONE;
     }
     if (truncation.isWriting() || isAdoptingMark) {
-      return FollowerStep.AWAIT_CUT;
+      return FollowerStep.AWAIT_TRUNCATION;
     }
-    if (need == FollowerStep.FETCH && heldEndOffset() < log().logEndOffset()) {
+    if (nextStep == FollowerStep.FETCH && storedEndOffset() < log().logEndOffset()) {
       return FollowerStep.AWAIT_SYNC;
     }
-    return need == FollowerStep.FETCH && hold == FetchHold.HELD ? FollowerStep.AWAIT_RELEASE : need;
+    return nextStep == FollowerStep.FETCH && hold == FetchHold.HELD
+        ? FollowerStep.AWAIT_RELEASE
+        : nextStep;
   }
 
   public FetchHold hold() {
@@ -172,14 +192,17 @@ public final class PartitionFollower extends PartitionReplica {
   /** Holds, steps or releases this follower. To the leader, a held follower is a slow one. */
   public void hold(FetchHold next) {
     hold = next;
-    attention.run();
+    stepListener.run();
   }
 
   /** The position for the next request. Must not be called while the follower awaits a sync. */
   public FetchPosition position() {
     if (step() == FollowerStep.AWAIT_SYNC) {
       throw new IllegalStateException(
-          log().id() + " is synced only up to offset " + heldEndOffset() + " and cannot report a fetch offset");
+          log().id()
+              + " is synced only up to offset "
+              + storedEndOffset()
+              + " and cannot report a fetch offset");
     }
     return new FetchPosition(
         leaderId,
@@ -191,27 +214,29 @@ public final class PartitionFollower extends PartitionReplica {
         marks().verifiedOffset());
   }
 
-  private boolean isCurrent(FetchPosition asked) {
+  private boolean isCurrent(FetchPosition requested) {
     return !isStopped()
-        && asked.leaderEpoch() == leaderEpoch()
-        && asked.leaderId() == leaderId
-        && asked.fetchOffset() == log().logEndOffset()
-        && asked.lastFetchedEpoch() == log().latestEpoch();
+        && requested.leaderEpoch() == leaderEpoch()
+        && requested.leaderId() == leaderId
+        && requested.fetchOffset() == log().logEndOffset()
+        && requested.lastFetchedEpoch() == log().latestEpoch();
   }
 
   // --- responses ---
 
   /**
- * Handles the response to a fetch from {@code requested}. The response is ignored as outdated if the follower's epoch or position has changed since (KAFKA-7786, KAFKA-13207).
- *
- * @return the next step
- * @throws IOException if the disk failed; the log then rejects appends
- */
-  public FollowerStep onAnswer(FetchPosition asked, LeaderAnswer answer) throws IOException {
-    if (!isCurrent(asked)
+   * Handles the response to a fetch from {@code requested}. The response is ignored as outdated if
+   * the follower's epoch or position has changed since (KAFKA-7786, KAFKA-13207).
+   *
+   * @return the next step
+   * @throws IOException if the disk failed; the log then rejects appends
+   */
+  public FollowerStep onFetchResponse(FetchPosition requested, LeaderResponse response)
+      throws IOException {
+    if (!isCurrent(requested)
         || truncation.isWriting()
         || isAdoptingMark
-        || need != FollowerStep.FETCH
+        || nextStep != FollowerStep.FETCH
         || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
@@ -219,23 +244,23 @@ public final class PartitionFollower extends PartitionReplica {
     if (hold == FetchHold.ONE_FETCH) {
       hold = FetchHold.HELD;
     }
-    EpochEnd diverging = answer.diverging();
-    if (answer.error() == Errors.OFFSET_OUT_OF_RANGE && diverging != null) {
+    EpochEnd diverging = response.diverging();
+    if (response.error() == Errors.OFFSET_OUT_OF_RANGE && diverging != null) {
       // First truncate the records that the leader never had, as a lost tail. It had the others and
       // deleted them.
-      return onDiverging(asked, diverging);
+      return onDiverging(requested, diverging);
     }
-    if (answer.error() != Errors.NONE) {
-      return onError(answer.error());
+    if (response.error() != Errors.NONE) {
+      return onError(response.error());
     }
-    noteLeaderEnd(answer.logEndOffset(), false);
-    return diverging != null ? onDiverging(asked, diverging) : onRecords(asked, answer);
+    recordLeaderEndOffset(response.logEndOffset(), false);
+    return diverging != null ? onDiverging(requested, diverging) : onRecords(requested, response);
   }
 
   private FollowerStep onError(Errors error) {
     switch (error) {
-      case OFFSET_OUT_OF_RANGE -> need = FollowerStep.ASK_OFFSETS;
-      case FENCED_LEADER_EPOCH -> need = FollowerStep.AWAIT_METADATA;
+      case OFFSET_OUT_OF_RANGE -> nextStep = FollowerStep.LIST_OFFSETS;
+      case FENCED_LEADER_EPOCH -> nextStep = FollowerStep.AWAIT_METADATA;
       // The leader's metadata is behind, or the leader is gone. Both are transient.
       default -> {
         return FollowerStep.BACK_OFF;
@@ -244,48 +269,49 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  private void noteLeaderEnd(long logEndOffset, boolean copiedAll) {
+  private void recordLeaderEndOffset(long logEndOffset, boolean copiedAll) {
     if (logEndOffset >= 0) {
       long nowMs = context().clock().monotonicMs();
-      seen = new SeenLeader(leaderId, leaderEpoch(), logEndOffset, nowMs, copiedAll);
+      lastSeenLeader = new SeenLeader(leaderId, leaderEpoch(), logEndOffset, nowMs, copiedAll);
     }
   }
 
-  private FollowerStep onRecords(FetchPosition asked, LeaderAnswer answer) throws IOException {
-    ByteBuffer records = answer.records();
+  private FollowerStep onRecords(FetchPosition requested, LeaderResponse response)
+      throws IOException {
+    ByteBuffer records = response.records();
     boolean hasRecords = records != null && records.hasRemaining();
-    long leaderStart = answer.logStartOffset();
-    if (hasRecords && !answer.range().matches(requireNonNull(records), asked)) {
+    long leaderStart = response.logStartOffset();
+    if (hasRecords && !response.range().matches(requireNonNull(records), requested)) {
       LOG.warn(
           "[Partition {}] Dropped a Fetch response from broker {} whose batches do not match the announced leader epochs or offsets. Its log was truncated meanwhile, or is damaged",
           log().id(),
           leaderId);
       return FollowerStep.BACK_OFF;
     }
-    PurgeNotice purged = answer.purged();
+    PurgeNotice purged = response.purged();
     if (purged != null && !purged.mark().equals(marks().purgeMark())) {
       return onMissedPurge(purged, leaderStart);
     }
     if (purged == null && marks().takeEmptied() && !marks().purgeMark().equals(PurgeMark.NONE)) {
-      adopt(PurgeMark.NONE); // the mark referred to records that are gone
+      adoptPurgeMark(PurgeMark.NONE); // the mark referred to records that are gone
       return step();
     }
-    if ((!compared && !answer.epochVerified() && cannotBeCompared(leaderStart))
+    if ((!isPrefixOfLeader && !response.epochVerified() && cannotBeCompared(leaderStart))
         || (hasRecords && isAllBelow(leaderStart, requireNonNull(records)))) {
       truncation.truncateFullyAndStartAt(leaderStart); // and then fetches these records again
       return step();
     }
-    compared = true;
+    isPrefixOfLeader = true;
 
     if (hasRecords && !append(requireNonNull(records))) {
       return log().failure() == null ? FollowerStep.BACK_OFF : step();
     }
-    leaderHighWatermark = answer.highWatermark();
+    leaderHighWatermark = response.highWatermark();
     advanceHighWatermark();
-    advanceLogStart(answer.logStartOffset());
+    advanceLogStart(response.logStartOffset());
     persistLogStart();
-    if (answer.finalEnd() && answer.logEndOffset() == log().logEndOffset()) {
-      noteLeaderEnd(answer.logEndOffset(), true);
+    if (response.finalEnd() && response.logEndOffset() == log().logEndOffset()) {
+      recordLeaderEndOffset(response.logEndOffset(), true);
     }
     return step();
   }
@@ -294,7 +320,7 @@ public final class PartitionFollower extends PartitionReplica {
   private FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset)
       throws IOException {
     if (log().sizeInBytes() == 0) {
-      adopt(purged.mark());
+      adoptPurgeMark(purged.mark());
     } else if (purged.isCounted()) {
       context().repairs().withdraw(log().id(), leaderEpoch());
       return FollowerStep.BACK_OFF;
@@ -315,11 +341,14 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** Persists the leader's purge mark. This replica lacks what the leader purged, which matters if it becomes leader. */
-  private void adopt(PurgeMark mark) {
+  /**
+   * Persists the leader's purge mark. This replica lacks what the leader purged, which matters if
+   * it becomes leader.
+   */
+  private void adoptPurgeMark(PurgeMark mark) {
     isAdoptingMark = true;
     boolean unused = marks().takeEmptied();
-    Directory directory = log().folder();
+    Directory directory = log().dir();
     context()
         .background()
         .run(
@@ -333,7 +362,9 @@ public final class PartitionFollower extends PartitionReplica {
                 marks().setPurgeMark(written);
               } else {
                 LOG.error(
-                    "[Partition {}] Cannot start copying, because writing the purge mark failed: {}", log().id(), String.valueOf(failure));
+                    "[Partition {}] Cannot start copying, because writing the purge mark failed: {}",
+                    log().id(),
+                    String.valueOf(failure));
               }
               context()
                   .timers()
@@ -341,17 +372,26 @@ public final class PartitionFollower extends PartitionReplica {
                       written == null ? ADOPT_RETRY_MS : 0,
                       () -> {
                         isAdoptingMark = false;
-                        attention.run();
+                        stepListener.run();
                       });
             });
   }
 
-  /** A leader knows few epochs below its log start offset (DeleteRecords), and none if its log started there. It may therefore be unable to check a follower log that ends at that offset. Such a log must be emptied, or its records could reappear when a crash rolls back its log start offset. */
+  /**
+   * A leader knows few epochs below its log start offset (DeleteRecords), and none if its log
+   * started there. It may therefore be unable to check a follower log that ends at that offset.
+   * Such a log must be emptied, or its records could reappear when a crash rolls back its log start
+   * offset.
+   */
   private boolean cannotBeCompared(long leaderStartOffset) {
     return log().logEndOffset() == leaderStartOffset && log().sizeInBytes() > 0;
   }
 
-  /** The leader's log start offset may be inside a batch (DeleteRecords), and this log cannot append only part of a batch. If this whole log is below that offset, it can be emptied, and an empty log accepts the whole batch (KAFKA-6975). */
+  /**
+   * The leader's log start offset may be inside a batch (DeleteRecords), and this log cannot append
+   * only part of a batch. If this whole log is below that offset, it can be emptied, and an empty
+   * log accepts the whole batch (KAFKA-6975).
+   */
   private boolean isAllBelow(long leaderStartOffset, ByteBuffer records) {
     long end = log().logEndOffset();
     return end == leaderStartOffset
@@ -369,8 +409,12 @@ public final class PartitionFollower extends PartitionReplica {
       }
       syncIfDue();
       return true;
-    } catch (RefusedAppend e) {
-      LOG.error("[Partition {}] Rejected records from leader {}: {}", log().id(), leaderId, e.getMessage());
+    } catch (AppendRejectedException e) {
+      LOG.error(
+          "[Partition {}] Rejected records from leader {}: {}",
+          log().id(),
+          leaderId,
+          e.getMessage());
       return false;
     }
   }
@@ -384,7 +428,7 @@ public final class PartitionFollower extends PartitionReplica {
       durableStart.persist(
           log(),
           context().checkpoints(),
-          () -> context().timers().schedule(0, () -> attention.run()));
+          () -> context().timers().schedule(0, () -> stepListener.run()));
     }
   }
 
@@ -393,18 +437,22 @@ public final class PartitionFollower extends PartitionReplica {
     if (start > log().logStartOffset()) {
       try {
         log().advanceLogStartOffset(start, highWatermark());
-      } catch (OffsetOutOfRange e) {
+      } catch (LogOffsetOutOfRangeException e) {
         throw new IllegalStateException(start + " is at most " + highWatermark(), e);
       }
     }
   }
 
-  /** Follows the leader's high watermark, one response behind and capped at the stored end offset. A new leader's high watermark may be below this replica's, but only a truncation lowers this one. */
+  /**
+   * Follows the leader's high watermark, one response behind and capped at the stored end offset. A
+   * new leader's high watermark may be below this replica's, but only a truncation lowers this one.
+   */
   private void advanceHighWatermark() {
-    long offset = Math.max(log().logStartOffset(), Math.min(heldEndOffset(), leaderHighWatermark));
+    long offset =
+        Math.max(log().logStartOffset(), Math.min(storedEndOffset(), leaderHighWatermark));
     if (offset > highWatermark()) {
       setHighWatermark(offset);
-      tellListeners();
+      notifyListeners();
     }
   }
 
@@ -413,25 +461,27 @@ public final class PartitionFollower extends PartitionReplica {
     advanceHighWatermark();
     truncation.onSynced();
     if (syncsBeforeAcknowledging()) {
-      attention.run();
+      stepListener.run();
     }
   }
 
   // --- truncation ---
 
-  private FollowerStep onDiverging(FetchPosition asked, EpochEnd leaders) throws IOException {
-    if (leaders.isUndefined() || leaders.endOffsetExclusive() < 0) {
-      LOG.warn("[Partition {}] Leader {} reported divergence without an epoch", log().id(), leaderId);
+  private FollowerStep onDiverging(FetchPosition requested, EpochEnd leaderEpochEnd)
+      throws IOException {
+    if (leaderEpochEnd.isUndefined() || leaderEpochEnd.endOffsetExclusive() < 0) {
+      LOG.warn(
+          "[Partition {}] Leader {} reported divergence without an epoch", log().id(), leaderId);
       return FollowerStep.BACK_OFF; // an unknown epoch is not a divergence (KAFKA-9840)
     }
-    truncation.truncateDiverged(Divergence.truncationOffset(log(), leaders));
-    if (need == FollowerStep.FETCH && isCurrent(asked)) {
+    truncation.truncateDiverged(Divergence.truncationOffset(log(), leaderEpochEnd));
+    if (nextStep == FollowerStep.FETCH && isCurrent(requested)) {
       LOG.error(
           "[Partition {}] Leader {} reported divergence at {}, but there is nothing to truncate at {}",
           log().id(),
           leaderId,
-          leaders,
-          asked);
+          leaderEpochEnd,
+          requested);
       return FollowerStep.BACK_OFF;
     }
     return step();
@@ -439,14 +489,14 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Suspends fetching until the truncation that has just started ends. */
   void awaitTruncation() {
-    need = FollowerStep.AWAIT_CUT;
+    nextStep = FollowerStep.AWAIT_TRUNCATION;
   }
 
   /** The log was truncated. Fetching resumes once the truncation is durable. */
   void onTruncated() {
     marks().onTruncated();
-    need = FollowerStep.FETCH;
-    setHighWatermark(withinLog(highWatermark()));
+    nextStep = FollowerStep.FETCH;
+    setHighWatermark(clampToLog(highWatermark()));
     deleteRemovedFiles();
   }
 
@@ -456,14 +506,16 @@ public final class PartitionFollower extends PartitionReplica {
 
   void onTruncationEnded() {
     persistLogStart();
-    attention.run();
+    stepListener.run();
   }
 
-  /** Resumes fetching after a failed truncation, so that the leader reports the divergence again. */
+  /**
+   * Resumes fetching after a failed truncation, so that the leader reports the divergence again.
+   */
   void onTruncationFailed() {
-    if (need == FollowerStep.AWAIT_CUT) {
-      need = FollowerStep.FETCH;
-      attention.run();
+    if (nextStep == FollowerStep.AWAIT_TRUNCATION) {
+      nextStep = FollowerStep.FETCH;
+      stepListener.run();
     }
   }
 
@@ -472,44 +524,52 @@ public final class PartitionFollower extends PartitionReplica {
     return truncation.defers(action);
   }
 
-  /** Handles the leader's log start and end offsets, after {@link FollowerStep#ASK_OFFSETS}. A log that ends below the leader's start offset is emptied and restarts there. A log that ends above the leader's end offset is truncated to it, which happens if neither log has epochs. */
-  public FollowerStep onLeaderOffsets(FetchPosition asked, long startOffset, long endOffset)
+  /**
+   * Handles the leader's log start and end offsets, after {@link FollowerStep#LIST_OFFSETS}. A log
+   * that ends below the leader's start offset is emptied and restarts there. A log that ends above
+   * the leader's end offset is truncated to it, which happens if neither log has epochs.
+   */
+  public FollowerStep onLeaderOffsets(FetchPosition requested, long startOffset, long endOffset)
       throws IOException {
-    if (!isCurrent(asked) || need != FollowerStep.ASK_OFFSETS) {
+    if (!isCurrent(requested) || nextStep != FollowerStep.LIST_OFFSETS) {
       return step();
     }
-    need = FollowerStep.FETCH;
+    nextStep = FollowerStep.FETCH;
     if (log().logEndOffset() < startOffset) {
       truncation.truncateFullyAndStartAt(startOffset);
     } else if (endOffset < log().logEndOffset()) {
       truncation.truncateDiverged(endOffset);
     } else {
-      return FollowerStep.BACK_OFF; // the offset is in range by now; if not, the backoff prevents a request storm
+      return FollowerStep
+          .BACK_OFF; // the offset is in range by now; if not, the backoff prevents a request storm
     }
     return step();
   }
 
   /** The ListOffsets request failed, so the follower fetches again after a backoff. */
-  public void onNoLeaderOffsets(FetchPosition asked) {
-    if (isCurrent(asked) && need == FollowerStep.ASK_OFFSETS) {
-      need = FollowerStep.FETCH;
+  public void onListOffsetsFailed(FetchPosition requested) {
+    if (isCurrent(requested) && nextStep == FollowerStep.LIST_OFFSETS) {
+      nextStep = FollowerStep.FETCH;
     }
   }
 
   @Override
   void onSyncFailed() {
-    attention.run();
+    stepListener.run();
   }
 
   @Override
   void onStopped() {
     truncation.cancel();
-    need = FollowerStep.NONE;
+    nextStep = FollowerStep.NONE;
   }
 
-  /** The leader may have the offset, so the consumer must retry and not reset its position (KIP-392). */
+  /**
+   * The leader may have the offset, so the consumer must retry and not reset its position
+   * (KIP-392).
+   */
   @Override
-  Errors beyondEnd() {
+  Errors errorBeyondLogEnd() {
     return Errors.OFFSET_NOT_AVAILABLE;
   }
 }

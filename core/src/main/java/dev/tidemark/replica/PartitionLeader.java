@@ -2,12 +2,12 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -16,16 +16,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader role of a partition. It appends client records, tracks follower progress from Fetch requests, advances the high watermark and completes the acknowledgements that wait for it.
+ * The leader role of a partition. It appends client records, tracks follower progress from Fetch
+ * requests, advances the high watermark and completes the acknowledgements that wait for it.
  *
- * <p>The high watermark is the lowest end offset of the leader and the followers that it waits for ({@link InSyncSet#smallestEnd}), or the offset that a {@link CommitQuorum} has reached. It never decreases within a leader epoch. It does not advance while the committed ISR is under min ISR, so every record below it is on at least min ISR replicas.
+ * <p>The high watermark is the lowest end offset of the leader and the followers that it waits for
+ * ({@link IsrState#minEndOffset}), or the offset that a {@link CommitQuorum} has reached. It never
+ * decreases within a leader epoch. It does not advance while the committed ISR is under min ISR, so
+ * every record below it is on at least min ISR replicas.
  */
 public final class PartitionLeader extends PartitionReplica {
   private static final List<Integer> NO_ISR = List.of();
 
   private final Acknowledgements waitingForCommit = new Acknowledgements();
   private final Acknowledgements waitingForSync = new Acknowledgements();
-  private final InSyncSet inSync;
+  private final IsrState isrState;
   private final LeaderLogStart logStart;
   private final LeaderObservers observers = new LeaderObservers();
 
@@ -38,28 +42,31 @@ public final class PartitionLeader extends PartitionReplica {
   private int minInSyncReplicas;
 
   /**
- * Starts the leader role.
- *
- * @param committed the metadata that made this broker the leader
- * @param knownHighWatermark the high watermark of the follower role or the checkpoint
- * @param minInSyncReplicas the topic's {@code min.insync.replicas}
- * @param before this replica's last view of the previous leader; null unless it was a follower
- */
+   * Starts the leader role.
+   *
+   * @param committed the metadata that made this broker the leader
+   * @param knownHighWatermark the high watermark of the follower role or the checkpoint
+   * @param minInSyncReplicas the topic's {@code min.insync.replicas}
+   * @param previousLeader this replica's last view of the previous leader; null unless it was a
+   *     follower
+   */
   public PartitionLeader(
       ReplicaMarks marks,
       CommittedPartition committed,
       long knownHighWatermark,
       int minInSyncReplicas,
-      @Nullable SeenLeader before,
+      @Nullable SeenLeader previousLeader,
       ReplicaContext context) {
     super(marks, committed.leaderEpoch(), knownHighWatermark, context);
     PartitionLog log = marks.log();
     this.minInSyncReplicas = minInSyncReplicas;
-    this.inSync = new InSyncSet(log.id(), context, new InSyncOwner());
-    this.logStart = new LeaderLogStart(log, inSync, context);
-    beginEpoch(committed);
-    if (before != null && before.leaderEpoch() < committed.leaderEpoch()) {
-      loss = new ElectionLoss(before, committed.leaderEpoch(), epochStartOffset, context.clock());
+    this.isrState = new IsrState(log.id(), context, new IsrOwner());
+    this.logStart = new LeaderLogStart(log, isrState, context);
+    startEpoch(committed);
+    if (previousLeader != null && previousLeader.leaderEpoch() < committed.leaderEpoch()) {
+      loss =
+          new ElectionLoss(
+              previousLeader, committed.leaderEpoch(), epochStartOffset, context.clock());
     }
     if (syncsBeforeAcknowledging() && log.syncedEndOffset() < log.logEndOffset()) {
       startFlush();
@@ -67,10 +74,10 @@ public final class PartitionLeader extends PartitionReplica {
     advanceHighWatermark();
   }
 
-  private final class InSyncOwner implements InSyncSet.Owner {
+  private final class IsrOwner implements IsrState.Owner {
     @Override
-    public void onInSyncSetChanged() {
-      PartitionLeader.this.onInSyncSetChanged();
+    public void onIsrChanged() {
+      PartitionLeader.this.onIsrChanged();
     }
 
     @Override
@@ -81,23 +88,26 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** Created on demand, because it is stateless and an idle partition should use little heap. */
   private FollowerReads reads() {
-    return new FollowerReads(this, inSync);
+    return new FollowerReads(this, isrState);
   }
 
-  private void beginEpoch(CommittedPartition committed) {
+  private void startEpoch(CommittedPartition committed) {
     setLeaderEpoch(committed.leaderEpoch());
     log().assignEpochStart(committed.leaderEpoch());
     epochStartOffset = log().logEndOffset();
     epochStartMs = context().clock().monotonicMs();
     meters = new LeaderMeters(this, epochStartMs);
-    inSync.transitionToEpoch(committed, epochStartMs);
+    isrState.transitionToEpoch(committed, epochStartMs);
     logStart.requireOfFollowers();
     if (committed.quorum() != null) {
       LeaderAppends.appendEpochMarker(this);
     }
   }
 
-  /** Applies metadata in which this broker is still the leader: a changed ISR, changed replicas or a new leader epoch. Outdated metadata is ignored. */
+  /**
+   * Applies metadata in which this broker is still the leader: a changed ISR, changed replicas or a
+   * new leader epoch. Outdated metadata is ignored.
+   */
   public void onCommitted(CommittedPartition committed) {
     if (committed.leaderId() != context().brokerId()) {
       throw new IllegalArgumentException(
@@ -107,69 +117,75 @@ public final class PartitionLeader extends PartitionReplica {
       return;
     }
     if (committed.leaderEpoch() > leaderEpoch()) {
-      beginEpoch(committed);
-      onInSyncSetChanged();
+      startEpoch(committed);
+      onIsrChanged();
       observers.onLeadershipChanged(this);
-    } else if (inSync.onMetadata(committed, context().clock().monotonicMs())) {
-      onInSyncSetChanged();
+    } else if (isrState.onMetadata(committed, context().clock().monotonicMs())) {
+      onIsrChanged();
     }
   }
 
   /** Applies state and min ISR of one metadata image together; mixing two images is unsafe. */
   void onCommitted(CommittedPartition committed, int minIsr) {
-    if (committed.partitionEpoch() > inSync.partitionEpoch()) {
+    if (committed.partitionEpoch() > isrState.partitionEpoch()) {
       minInSyncReplicas = minIsr;
     }
     onCommitted(committed);
   }
 
   /** Applies a changed {@code min.insync.replicas}. */
-  public void onMinInSyncReplicas(int newMinimum) {
+  public void onMinInSyncReplicas(int newMinIsr) {
     // A draining leader keeps an outdated ISR, which a lower min ISR must not make sufficient.
-    minInSyncReplicas = isDraining() ? Math.max(minInSyncReplicas, newMinimum) : newMinimum;
-    onInSyncSetChanged();
+    minInSyncReplicas = isDraining() ? Math.max(minInSyncReplicas, newMinIsr) : newMinIsr;
+    onIsrChanged();
   }
 
-  /** Shrinks the ISR by lagging followers and expands it by caught-up ones. Must be called at least every half of {@code replica.lag.time.max.ms}. */
-  public void checkInSync() {
-    if (!isStopped() && !inSync.isAlone() && !keepsLaggards) {
-      inSync.maybeRemoveLaggards(log().logEndOffset(), context().clock().monotonicMs());
-      inSync.stopAwaitingFencing();
+  /**
+   * Shrinks the ISR by lagging followers and expands it by caught-up ones. Must be called at least
+   * every half of {@code replica.lag.time.max.ms}.
+   */
+  public void checkIsr() {
+    if (!isStopped() && !isrState.isSingleReplica() && !keepsLaggards) {
+      isrState.maybeShrink(log().logEndOffset(), context().clock().monotonicMs());
+      isrState.stopAwaitingFencing();
       advanceHighWatermark(); // a follower outside the ISR may have stopped holding it back
-      checkJoins();
+      maybeExpandIsr();
     }
   }
 
   /** Broker registrations have changed, so a follower may have become eligible for the ISR. */
   public void onBrokersChanged() {
     if (!isStopped()) {
-      inSync.stopAwaitingFencing();
+      isrState.stopAwaitingFencing();
       advanceHighWatermark();
-      checkJoins();
+      maybeExpandIsr();
       observers.onLowWatermark(this);
     }
   }
 
-  private void checkJoins() {
-    if (!inSync.isAlone()) {
+  private void maybeExpandIsr() {
+    if (!isrState.isSingleReplica()) {
       long nowMs = context().clock().monotonicMs();
-      inSync.maybeAddAny(highWatermark(), epochStartOffset, log().logEndOffset(), nowMs);
+      isrState.maybeExpandWithAny(highWatermark(), epochStartOffset, log().logEndOffset(), nowMs);
     }
   }
 
-  private void onInSyncSetChanged() {
+  private void onIsrChanged() {
     advanceHighWatermark();
-    checkJoins();
+    maybeExpandIsr();
     observers.onLowWatermark(this);
-    if (isBelowMinimum() && !waitingForCommit.isEmpty()) {
+    if (isUnderMinIsr() && !waitingForCommit.isEmpty()) {
       Probe.TOO_FEW_IN_SYNC_AFTER_APPEND.reached();
       waitingForCommit.failAll(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     }
   }
 
-  /** Syncs only if an acknowledgement is waiting. Periodic work syncs the rest, because many partitions may change at once. */
+  /**
+   * Syncs only if an acknowledgement is waiting. Periodic work syncs the rest, because many
+   * partitions may change at once.
+   */
   @Override
-  void onSettings() {
+  void onConfigChanged() {
     if (!waitingForSync.isEmpty() || !waitingForCommit.isEmpty()) {
       syncIfDue();
     }
@@ -193,74 +209,77 @@ public final class PartitionLeader extends PartitionReplica {
   /** True if another broker may have led this partition within the last {@code ms}. */
   public boolean tookOverWithin(long ms) {
     return leaderEpoch() > 0
-        && (loss != null || !isAlone())
+        && (loss != null || !isSingleReplica())
         && context().clock().monotonicMs() - epochStartMs < ms;
   }
 
   // --- appending ---
 
   /** Whether the committed ISR is under min ISR, so that acks=all is rejected. */
-  public boolean isBelowMinimum() {
-    return inSync.isBelowMinimum(minInSyncReplicas);
+  public boolean isUnderMinIsr() {
+    return isrState.isUnderMinIsr(minInSyncReplicas);
   }
 
   /** Whether the committed ISR is exactly at min ISR. */
-  public boolean isAtMinimum() {
-    return inSync.isAtMinimum(minInSyncReplicas);
+  public boolean isAtMinIsr() {
+    return isrState.isAtMinIsr(minInSyncReplicas);
   }
 
   /** Whether the partition has no other replica. */
-  public boolean isAlone() {
-    return inSync.isAlone();
+  public boolean isSingleReplica() {
+    return isrState.isSingleReplica();
   }
 
   /** True when the committed ISR is smaller than the replication factor. */
   public boolean isUnderReplicated() {
-    return inSync.committed().size() < inSync.replicationFactor();
+    return isrState.committed().size() < isrState.replicationFactor();
   }
 
   /** Whether the topic is leaving quorum commit, and the whole ISR has all committed records. */
   public boolean isReadyForIsrRule() {
-    return inSync.isDrainedTo(Math.max(highWatermark(), epochStartOffset));
+    return isrState.isDrainedTo(Math.max(highWatermark(), epochStartOffset));
   }
 
   /**
- * Appends {@code records}, setting their offsets and leader epoch in place.
- *
- * @throws RefusedAppend if the records are invalid, or if they come from a coordinator, which always uses acks=all, while the partition is under min ISR; nothing was written
- * @throws IOException if the write failed; the log rejects appends until it is reopened
- */
+   * Appends {@code records}, setting their offsets and leader epoch in place.
+   *
+   * @throws AppendRejectedException if the records are invalid, or if they come from a coordinator,
+   *     which always uses acks=all, while the partition is under min ISR; nothing was written
+   * @throws IOException if the write failed; the log rejects appends until it is reopened
+   */
   public AppendResult append(ByteBuffer records, AppendOrigin origin)
-      throws RefusedAppend, IOException {
+      throws AppendRejectedException, IOException {
     if (origin == AppendOrigin.COORDINATOR) {
-      LeaderAppends.requireMinIsr(log().id(), inSync, minInSyncReplicas);
+      LeaderAppends.requireMinIsr(log().id(), isrState, minInSyncReplicas);
     }
     LeaderAppends.requireNotDraining(this);
     long endBefore = log().logEndOffset();
-    return appended(endBefore, log().append(records, leaderEpoch(), origin), records.remaining());
+    return onAppended(endBefore, log().append(records, leaderEpoch(), origin), records.remaining());
   }
 
   /** Appends a client's validated batch, like {@link #append(ByteBuffer, AppendOrigin)}. */
-  public AppendResult append(ClientBatch checked) throws RefusedAppend, IOException {
+  public AppendResult append(ClientBatch checked) throws AppendRejectedException, IOException {
     LeaderAppends.requireNotDraining(this);
     long endBefore = log().logEndOffset();
-    return appended(endBefore, log().append(checked, leaderEpoch()), checked.sizeInBytes());
+    return onAppended(endBefore, log().append(checked, leaderEpoch()), checked.sizeInBytes());
   }
 
   /**
- * Appends a client's validated batch with acks=all.
- *
- * @throws RefusedAppend also with {@link Errors#NOT_ENOUGH_REPLICAS}; nothing was written
- */
-  public AppendResult appendForAll(ClientBatch checked) throws RefusedAppend, IOException {
-    LeaderAppends.requireMinIsr(log().id(), inSync, minInSyncReplicas);
+   * Appends a client's validated batch with acks=all.
+   *
+   * @throws AppendRejectedException also with {@link Errors#NOT_ENOUGH_REPLICAS}; nothing was
+   *     written
+   */
+  public AppendResult appendWithAcksAll(ClientBatch checked)
+      throws AppendRejectedException, IOException {
+    LeaderAppends.requireMinIsr(log().id(), isrState, minInSyncReplicas);
     return append(checked);
   }
 
-  private AppendResult appended(long endBefore, AppendResult result, int bytes) {
+  private AppendResult onAppended(long endBefore, AppendResult result, int bytes) {
     try {
       if (!result.duplicate()) {
-        inSync.onLeaderEnd(endBefore);
+        isrState.onLeaderAppend(endBefore);
         countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
         meters.onAppended(endBefore, bytes);
       }
@@ -274,11 +293,12 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
- * Deletes the records below {@code newStartOffset}, and makes the followers do the same.
- *
- * @throws OffsetOutOfRange if the offset is above the high watermark
- */
-  public void deleteRecordsBelow(long newStartOffset) throws OffsetOutOfRange, IOException {
+   * Deletes the records below {@code newStartOffset}, and makes the followers do the same.
+   *
+   * @throws LogOffsetOutOfRangeException if the offset is above the high watermark
+   */
+  public void deleteRecordsBelow(long newStartOffset)
+      throws LogOffsetOutOfRangeException, IOException {
 
     log().advanceLogStartOffset(newStartOffset, highWatermark());
     try {
@@ -293,26 +313,33 @@ public final class PartitionLeader extends PartitionReplica {
    * of them has not reported its log start offset.
    */
   public long lowWatermark() {
-    return logStart.lowWatermark(isBelowMinimum());
+    return logStart.lowWatermark(isUnderMinIsr());
   }
 
   /** The end offset of the records that are both committed and stored here; exclusive. */
   public long committedEndOffset() {
-    return Math.min(highWatermark(), heldEndOffset());
+    return Math.min(highWatermark(), storedEndOffset());
   }
 
-  /** Completes an acks=all write, possibly immediately. The callback runs once the records below {@code endOffsetExclusive} are committed, and synced if the topic requires that. It runs with an error as soon as that cannot be guaranteed. */
+  /**
+   * Completes an acks=all write, possibly immediately. The callback runs once the records below
+   * {@code endOffsetExclusive} are committed, and synced if the topic requires that. It runs with
+   * an error as soon as that cannot be guaranteed.
+   */
   public void whenCommitted(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {
-    if (committedEndOffset() < endOffsetExclusive && !isStopped() && isBelowMinimum()) {
+    if (committedEndOffset() < endOffsetExclusive && !isStopped() && isUnderMinIsr()) {
       acknowledgement.onAcknowledged(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     } else {
       await(waitingForCommit, committedEndOffset(), endOffsetExclusive, acknowledgement);
     }
   }
 
-  /** Completes an acks=1 write. The callback runs once this replica has stored the records below {@code endOffsetExclusive}: immediately, or after a sync if the topic requires one. */
-  public void whenHeld(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {
-    await(waitingForSync, heldEndOffset(), endOffsetExclusive, acknowledgement);
+  /**
+   * Completes an acks=1 write. The callback runs once this replica has stored the records below
+   * {@code endOffsetExclusive}: immediately, or after a sync if the topic requires one.
+   */
+  public void whenStored(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {
+    await(waitingForSync, storedEndOffset(), endOffsetExclusive, acknowledgement);
   }
 
   private void await(
@@ -348,7 +375,7 @@ public final class PartitionLeader extends PartitionReplica {
 
   @Override
   void onStopped() {
-    inSync.stop();
+    isrState.stop();
     failWaiting(Errors.NOT_LEADER_OR_FOLLOWER);
     observers.onLeadershipChanged(this);
     if (drain != null) {
@@ -357,23 +384,24 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   private void advanceHighWatermark() {
-    long held = heldEndOffset();
-    waitingForSync.reached(held);
-    long end = isBelowMinimum() ? highWatermark() : committableEnd(held);
-    boolean moves = end > highWatermark();
-    if (moves) {
+    long storedEnd = storedEndOffset();
+    waitingForSync.completeUpTo(storedEnd);
+    long end = isUnderMinIsr() ? highWatermark() : committableEnd(storedEnd);
+    boolean advances = end > highWatermark();
+    if (advances) {
       setHighWatermark(end);
       meters.onHighWatermark();
     }
-    waitingForCommit.reached(committedEndOffset());
-    if (moves) {
-      tellListeners();
+    waitingForCommit.completeUpTo(committedEndOffset());
+    if (advances) {
+      notifyListeners();
       observers.onHighWatermark(this);
     }
   }
 
-  private long committableEnd(long held) {
-    return inSync.committableEnd(held, log().logEndOffset(), epochStartOffset, minInSyncReplicas);
+  private long committableEnd(long storedEnd) {
+    return isrState.committableEnd(
+        storedEnd, log().logEndOffset(), epochStartOffset, minInSyncReplicas);
   }
 
   // --- serving fetches ---
@@ -389,13 +417,16 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /** The number of registered observers. */
-  public int observers() {
+  public int observerCount() {
     return observers.count();
   }
 
-  /** Updates the follower's log end offset from its Fetch request. A request that is rejected or diverges updates no follower state (KAFKA-13141). */
-  public void note(FollowerFetch fetch) {
-    ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
+  /**
+   * Updates the follower's log end offset from its Fetch request. A request that is rejected or
+   * diverges updates no follower state (KAFKA-13141).
+   */
+  public void recordFetch(FollowerFetch fetch) {
+    ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
     if (follower == null || reads().validate(fetch) != Errors.NONE) {
       return;
     }
@@ -405,9 +436,9 @@ public final class PartitionLeader extends PartitionReplica {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
       }
       if (diverging == null) {
-        onFollowerAt(follower, fetch);
+        updateFollower(follower, fetch);
       }
-    } catch (OffsetOutOfRange e) {
+    } catch (LogOffsetOutOfRangeException e) {
       // The read for this request reports the error.
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
@@ -418,22 +449,23 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
- * Builds the response to a follower's recorded request. Called again on each change while the request waits.
- *
- * @throws IOException if the records cannot be read
- */
-  public FollowerAnswer read(FollowerFetch fetch) throws IOException {
-    return meters.onRead(inSync.progressOf(fetch.replicaId()), reads().read(fetch));
+   * Builds the response to a follower's recorded request. Called again on each change while the
+   * request waits.
+   *
+   * @throws IOException if the records cannot be read
+   */
+  public ReplicaFetchResponse read(FollowerFetch fetch) throws IOException {
+    return meters.onRead(isrState.progressOf(fetch.replicaId()), reads().read(fetch));
   }
 
-  private void onFollowerAt(ReplicaProgress follower, FollowerFetch fetch) {
+  private void updateFollower(ReplicaProgress follower, FollowerFetch fetch) {
     long nowMs = context().clock().monotonicMs();
     long end = log().logEndOffset();
-    context().contacts().note(fetch.replicaId(), log().id(), nowMs);
+    context().contacts().recordFetch(fetch.replicaId(), log().id(), nowMs);
     long startBefore = follower.logStartOffset();
     follower.onFetch(fetch, end, nowMs);
     logStart.onFetch(fetch, nowMs);
-    inSync.maybeAdd(follower, highWatermark(), epochStartOffset, end, nowMs);
+    isrState.maybeExpand(follower, highWatermark(), epochStartOffset, end, nowMs);
     advanceHighWatermark();
     if (follower.logStartOffset() != startBefore) {
       observers.onLowWatermark(this);
@@ -444,11 +476,14 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   @Override
-  Errors beyondEnd() {
+  Errors errorBeyondLogEnd() {
     return Errors.OFFSET_OUT_OF_RANGE;
   }
 
-  /** Whether the latest offset may be reported (KIP-207). Until a new leader's high watermark reaches the start of its epoch, it may be below an offset that clients have already seen. */
+  /**
+   * Whether the latest offset may be reported (KIP-207). Until a new leader's high watermark
+   * reaches the start of its epoch, it may be below an offset that clients have already seen.
+   */
   public Errors checkLatestOffset() {
     if (highWatermark() < epochStartOffset) {
       Probe.END_NOT_KNOWN_YET.reached();
@@ -464,13 +499,13 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** In-sync followers from which a consumer could read at {@code offset} (KIP-392). */
   public List<Integer> readReplicas(long offset) {
-    return inSync.holdersOf(offset);
+    return isrState.followersWithOffset(offset);
   }
 
   /** The comparison state of each follower's log. */
   public List<FollowerProof> followerProofs() {
-    return inSync.replicas().stream()
-        .map(inSync::progressOf)
+    return isrState.replicas().stream()
+        .map(isrState::progressOf)
         .filter(Objects::nonNull)
         .map(ReplicaProgress::proof)
         .toList();
@@ -478,41 +513,41 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** Whether {@code proof} is still its follower's current proof. */
   public boolean isCurrent(FollowerProof proof) {
-    ReplicaProgress follower = inSync.progressOf(proof.brokerId());
+    ReplicaProgress follower = isrState.progressOf(proof.brokerId());
     return !isStopped() && follower != null && follower.proof().equals(proof);
   }
 
   /** Lets a follower join the ISR as soon as it has caught up. */
   public void onProven(FollowerProof proof) {
     proof.transitionToProven();
-    checkJoins();
+    maybeExpandIsr();
   }
 
   // --- status ---
 
   /** The committed ISR, as far as this leader knows. */
   public List<Integer> inSyncReplicas() {
-    return inSync.committed();
+    return isrState.committed();
   }
 
   /** The proposed ISR that is in flight to the controller; empty if there is none. */
   public List<Integer> proposedInSyncReplicas() {
-    List<Integer> proposed = inSync.proposed();
+    List<Integer> proposed = isrState.proposed();
     return proposed == null ? NO_ISR : proposed;
   }
 
   /** Returns the current rates, latency and follower lag. */
   public LeaderStatus status() {
-    return meters.status(inSync);
+    return meters.status(isrState);
   }
 
-  /** Suspends {@link #checkInSync}, so that a guided tour can proceed at its reader's pace. */
+  /** Suspends {@link #checkIsr}, so that a guided tour can proceed at its reader's pace. */
   public void keepLaggards(boolean keep) {
     keepsLaggards = keep;
   }
 
   public int partitionEpoch() {
-    return inSync.partitionEpoch();
+    return isrState.partitionEpoch();
   }
 
   /** The first offset of this leader's epoch. */
@@ -522,11 +557,14 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** A follower's log end offset; -1 if it has not fetched or the broker is not a follower. */
   public long followerEndOffset(int brokerId) {
-    ReplicaProgress progress = inSync.progressOf(brokerId);
+    ReplicaProgress progress = isrState.progressOf(brokerId);
     return progress == null ? ReplicaProgress.UNKNOWN : progress.endOffset();
   }
 
-  /** When a broker's fetcher for this partition last fetched, in monotonic milliseconds; {@link Long#MIN_VALUE} if never. */
+  /**
+   * When a broker's fetcher for this partition last fetched, in monotonic milliseconds; {@link
+   * Long#MIN_VALUE} if never.
+   */
   public long lastFetchMs(int brokerId) {
     return context().contacts().lastFetchMs(brokerId, log().id());
   }

@@ -4,7 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.FlushTask;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,22 +15,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The base class of a partition's leader and follower roles on this broker. A role lasts from its construction until {@link #stop()}; the next role takes over the log. Owned by one shard.
+ * The base class of a partition's leader and follower roles on this broker. A role lasts from its
+ * construction until {@link #stop()}; the next role takes over the log. Owned by one shard.
  *
- * <p>On a topic that syncs before acknowledging ({@code flush.messages=1}), only synced records count, both here and in the fetch offset that a follower reports. Records appended during a sync share the next one (group commit).
+ * <p>On a topic that syncs before acknowledging ({@code flush.messages=1}), only synced records
+ * count, both here and in the fetch offset that a follower reports. Records appended during a sync
+ * share the next one (group commit).
  */
 public abstract sealed class PartitionReplica implements AutoCloseable
     permits PartitionLeader, PartitionFollower {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
-  /** The background queue for syncs. A task queued here completes after all earlier syncs have completed. */
+  /**
+   * The background queue for syncs. A task queued here completes after all earlier syncs have
+   * completed.
+   */
   public static final String SYNCS = "flush";
 
   private final PartitionLog log;
   private final ReplicaMarks marks;
   private final ReplicaContext context;
   private List<HighWatermarkListener> listeners = List.of();
-  private @Nullable Traffic traffic;
+  private @Nullable TopicStats stats;
   private int leaderEpoch;
   private long highWatermark;
   private boolean flushing;
@@ -43,7 +49,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     this.log = marks.log();
     this.context = context;
     this.leaderEpoch = leaderEpoch;
-    this.highWatermark = withinLog(knownHighWatermark);
+    this.highWatermark = clampToLog(knownHighWatermark);
   }
 
   public final PartitionLog log() {
@@ -82,37 +88,37 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   }
 
   /** Sets the stats that count this replica's reads and writes. */
-  public final void countIn(Traffic topicTraffic) {
-    traffic = topicTraffic;
+  public final void setStats(TopicStats topicStats) {
+    stats = topicStats;
   }
 
   /** Counts a client's Fetch request for this partition. */
-  public final void fetched(boolean ok, long bytes) {
-    if (traffic != null) {
-      traffic.fetched(ok, bytes);
+  public final void countFetch(boolean ok, long bytes) {
+    if (stats != null) {
+      stats.countFetch(ok, bytes);
     }
   }
 
   /** Counts a client's Produce request for this partition. */
-  public final void produced(boolean ok) {
-    if (traffic != null) {
-      traffic.produced(ok);
+  public final void countProduce(boolean ok) {
+    if (stats != null) {
+      stats.countProduce(ok);
     }
   }
 
   final ReplicaEvents events() {
-    return traffic == null ? ReplicaEvents.NONE : traffic.events();
+    return stats == null ? ReplicaEvents.NONE : stats.events();
   }
 
   final void countTruncationBelowHighWatermark() {
-    if (traffic != null) {
-      traffic.truncatedBelowHighWatermark();
+    if (stats != null) {
+      stats.countTruncationBelowHighWatermark();
     }
   }
 
   final void countAppended(long messages, long bytes) {
-    if (traffic != null) {
-      traffic.appended(messages, bytes);
+    if (stats != null) {
+      stats.countAppend(messages, bytes);
     }
   }
 
@@ -128,27 +134,33 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return log.lastStableOffset(highWatermark);
   }
 
-  /** Validates a request's current leader epoch (KIP-320). -1 skips the check; 0 is an ordinary epoch. */
-  public final Errors checkEpoch(int known) {
+  /**
+   * Validates a request's current leader epoch (KIP-320). -1 skips the check; 0 is an ordinary
+   * epoch.
+   */
+  public final Errors checkEpoch(int requestEpoch) {
     if (stopped) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    if (known < 0 || known == leaderEpoch) {
+    if (requestEpoch < 0 || requestEpoch == leaderEpoch) {
       return Errors.NONE;
     }
-    return known < leaderEpoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+    return requestEpoch < leaderEpoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
   }
 
-  /** Validates a consumer's fetch offset. An offset between the high watermark and the log end offset is valid, although there is nothing to read yet. */
+  /**
+   * Validates a consumer's fetch offset. An offset between the high watermark and the log end
+   * offset is valid, although there is nothing to read yet.
+   */
   public final Errors checkConsumerOffset(long offset) {
     if (offset < log.logStartOffset()) {
       return Errors.OFFSET_OUT_OF_RANGE;
     }
-    return offset <= log.logEndOffset() ? Errors.NONE : beyondEnd();
+    return offset <= log.logEndOffset() ? Errors.NONE : errorBeyondLogEnd();
   }
 
   /** The error for a consumer that fetches beyond the log end offset. */
-  abstract Errors beyondEnd();
+  abstract Errors errorBeyondLogEnd();
 
   /** Notifies {@code listener} of every change of the high watermark until it returns false. */
   public final void addListener(HighWatermarkListener listener) {
@@ -164,14 +176,14 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     }
   }
 
-  final void tellListeners() {
+  final void notifyListeners() {
     if (listeners.isEmpty()) {
       return;
     }
     // A listener may add or remove listeners during the notification.
-    List<HighWatermarkListener> told = listeners;
-    listeners = new ArrayList<>(told.size());
-    for (HighWatermarkListener listener : told) {
+    List<HighWatermarkListener> current = listeners;
+    listeners = new ArrayList<>(current.size());
+    for (HighWatermarkListener listener : current) {
       if (listener.onHighWatermark(this)) {
         listeners.add(listener);
       }
@@ -180,47 +192,51 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   final void setHighWatermark(long offset) {
     highWatermark = offset;
-    log.producers().forgetEndedBelow(offset); // or they would accumulate on a replica without readers
+    log.producers()
+        .removeEndedBelow(offset); // or they would accumulate on a replica without readers
   }
 
   /** Clamps an offset to the range from the log start offset to the log end offset. */
-  final long withinLog(long offset) {
+  final long clampToLog(long offset) {
     return Math.max(log.logStartOffset(), Math.min(offset, log.logEndOffset()));
   }
 
   // --- syncing ---
 
   final boolean syncsBeforeAcknowledging() {
-    return log.settings().syncBeforeAck();
+    return log.config().syncBeforeAck();
   }
 
-  /** The end offset that counts for acknowledgements, exclusive: the synced end offset if the topic syncs before acknowledging, otherwise the log end offset. */
-  public final long heldEndOffset() {
+  /**
+   * The end offset that counts for acknowledgements, exclusive: the synced end offset if the topic
+   * syncs before acknowledging, otherwise the log end offset.
+   */
+  public final long storedEndOffset() {
 
-    return log.settings().syncBeforeAck() ? log.syncedEndOffset() : log.logEndOffset();
+    return log.config().syncBeforeAck() ? log.syncedEndOffset() : log.logEndOffset();
   }
 
   /** Applies a changed topic config immediately, including to pending acknowledgements. */
-  public final void updateSettings(LogSettings settings) {
-    log.updateSettings(settings);
+  public final void updateConfig(LogConfig config) {
+    log.updateConfig(config);
     if (flushTimer != null) {
       flushTimer.cancel();
       flushTimer = null;
     }
     if (!stopped) {
-      onSettings();
+      onConfigChanged();
     }
   }
 
   /** The log's config has changed. */
-  abstract void onSettings();
+  abstract void onConfigChanged();
 
   /** After an append: starts or schedules a sync if the config requires one. */
   final void syncIfDue() {
     if (log.needsFlush()) {
       startFlush();
-    } else if (flushTimer == null && log.settings().flushMs() < Long.MAX_VALUE) {
-      flushTimer = context.timers().schedule(log.settings().flushMs(), this::onFlushTimer);
+    } else if (flushTimer == null && log.config().flushMs() < Long.MAX_VALUE) {
+      flushTimer = context.timers().schedule(log.config().flushMs(), this::onFlushTimer);
     }
   }
 
@@ -266,7 +282,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
       onSyncFailed();
     } else {
       onSynced();
-      if (heldEndOffset() < log.logEndOffset()) {
+      if (storedEndOffset() < log.logEndOffset()) {
         startFlush();
       }
     }
@@ -284,21 +300,19 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   public final void deleteRemovedFiles() {
     List<String> names = log.takeFilesToDelete();
     if (!names.isEmpty()) {
-      Directory folder = log.folder();
+      Directory dir = log.dir();
       context
           .timers()
           .schedule(
-              log.settings().fileDeleteDelayMs(),
+              log.config().fileDeleteDelayMs(),
               () ->
-                  context
-                      .background()
-                      .run("delete", () -> deleteAll(folder, names), this::onDeleted));
+                  context.background().run("delete", () -> deleteAll(dir, names), this::onDeleted));
     }
   }
 
-  private static List<String> deleteAll(Directory folder, List<String> names) throws IOException {
+  private static List<String> deleteAll(Directory dir, List<String> names) throws IOException {
     for (String name : names) {
-      folder.delete(name);
+      dir.delete(name);
     }
     return names;
   }
@@ -306,7 +320,9 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   private void onDeleted(@Nullable List<String> names, @Nullable Throwable failure) {
     if (failure != null && !stopped) {
       LOG.error(
-          "Failed to delete the removed segment files of {}; they will be deleted at the next startup", log.id(), failure);
+          "Failed to delete the removed segment files of {}; they will be deleted at the next startup",
+          log.id(),
+          failure);
     }
   }
 
@@ -315,12 +331,14 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return stopped;
   }
 
-  /** Ends the role, fails its waiters and notifies the listeners a last time. The log stays open. */
+  /**
+   * Ends the role, fails its waiters and notifies the listeners a last time. The log stays open.
+   */
   public final void stop() {
     if (!stopped) {
       stopped = true;
       onStopped();
-      tellListeners();
+      notifyListeners();
     }
   }
 

@@ -10,7 +10,8 @@ import dev.tidemark.env.Timers;
  * @param brokerId the local broker
  * @param clock read only by the roles, which pass the time to the rules
  * @param contacts when followers last fetched
- * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many truncated bytes are kept per partition
+ * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many truncated bytes are kept
+ *     per partition
  */
 public record ReplicaContext(
     int brokerId,

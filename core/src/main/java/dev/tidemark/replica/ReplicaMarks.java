@@ -5,7 +5,10 @@ import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A replica's purge mark and comparison results. They persist across roles for as long as the log is open. Owned by the replica's shard. */
+/**
+ * A replica's purge mark and comparison results. They persist across roles for as long as the log
+ * is open. Owned by the replica's shard.
+ */
 public final class ReplicaMarks {
   private final PartitionLog log;
   private @Nullable PurgeMark purgeMark;
@@ -32,7 +35,7 @@ public final class ReplicaMarks {
   /** The first call reads the mark's file, so use this only where the log is opened anyway. */
   public PurgeMark purgeMark() throws IOException {
     if (purgeMark == null) {
-      purgeMark = PurgeMark.read(log.folder(), log.logEndOffset());
+      purgeMark = PurgeMark.read(log.dir(), log.logEndOffset());
     }
     return purgeMark;
   }
@@ -68,7 +71,10 @@ public final class ReplicaMarks {
     return differenceOffset >= expectedStartOffset() && differenceOffset < log.logEndOffset();
   }
 
-  /** Increases with every truncation and every request for one, so that a late request has no effect. */
+  /**
+   * Increases with every truncation and every request for one, so that a late request has no
+   * effect.
+   */
   public int generation() {
     return generation;
   }
@@ -111,7 +117,7 @@ public final class ReplicaMarks {
   public void onDifference(long offset) {
     differenceOffset = Math.min(differenceOffset, offset);
     // Recopied records may lack tombstones for older records, so those are compared again too.
-    verifiedOffset = log.settings().compact() ? 0 : Math.min(verifiedOffset, offset);
+    verifiedOffset = log.config().compact() ? 0 : Math.min(verifiedOffset, offset);
   }
 
   public void nextGeneration() {
@@ -126,7 +132,7 @@ public final class ReplicaMarks {
     if (isEmptied) {
       lostStartOffset = Long.MAX_VALUE;
     }
-    if (log.settings().compact() && verifiedOffset > log.logEndOffset()) {
+    if (log.config().compact() && verifiedOffset > log.logEndOffset()) {
       verifiedOffset = 0; // the cleaner may have used the truncated records
     }
     compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());

@@ -1,6 +1,9 @@
 package dev.tidemark.replica;
 
-/** A leader's view of one follower, for one leader epoch. No state carries over to another epoch, because the follower may have truncated under a different leader in between. */
+/**
+ * A leader's view of one follower, for one leader epoch. No state carries over to another epoch,
+ * because the follower may have truncated under a different leader in between.
+ */
 final class ReplicaProgress {
   static final long UNKNOWN = -1;
   private static final long NEVER = Long.MIN_VALUE;
@@ -19,7 +22,10 @@ final class ReplicaProgress {
   private boolean awaitsFencing;
   private FollowerProof proof;
 
-  /** An in-sync follower counts as caught up at {@code nowMs}, which gives it time for its first fetch. */
+  /**
+   * An in-sync follower counts as caught up at {@code nowMs}, which gives it time for its first
+   * fetch.
+   */
   ReplicaProgress(int brokerId, boolean inSync, long nowMs) {
     this.brokerId = brokerId;
     this.meter = new FollowerMeter(nowMs);
@@ -81,7 +87,12 @@ final class ReplicaProgress {
     inMaximalIsr = value;
   }
 
-  /** Records a fetch that did not diverge. A fetch that reaches the leader's log end offset makes the follower caught up as of now. A fetch that reaches the leader's log end offset at the previous fetch makes it caught up as of that fetch; otherwise no follower would stay in sync under steady writes. */
+  /**
+   * Records a fetch that did not diverge. A fetch that reaches the leader's log end offset makes
+   * the follower caught up as of now. A fetch that reaches the leader's log end offset at the
+   * previous fetch makes it caught up as of that fetch; otherwise no follower would stay in sync
+   * under steady writes.
+   */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     awaitsFencing = false;
     if (fetch.fetchOffset() < endOffset || fetch.brokerEpoch() != brokerEpoch) {
@@ -103,8 +114,11 @@ final class ReplicaProgress {
     brokerEpoch = fetch.brokerEpoch();
   }
 
-  /** Called after an append. A follower that had the whole log before it was caught up as of its broker's last Fetch request. */
-  void onLeaderEnd(long endOffsetBefore, long lastContactMs) {
+  /**
+   * Called after an append. A follower that had the whole log before it was caught up as of its
+   * broker's last Fetch request.
+   */
+  void onLeaderAppend(long endOffsetBefore, long lastContactMs) {
     if (endOffset == endOffsetBefore) {
       lastCaughtUpMs = Math.max(lastCaughtUpMs, lastContactMs);
     }
@@ -119,7 +133,10 @@ final class ReplicaProgress {
     return near && lastCaughtUpMs != NEVER && nowMs - lastCaughtUpMs <= lag.timeMaxMs();
   }
 
-  /** Whether the follower's broker is probably fenced, by a metadata record that has not arrived yet. */
+  /**
+   * Whether the follower's broker is probably fenced, by a metadata record that has not arrived
+   * yet.
+   */
   boolean awaitsFencing() {
     return awaitsFencing;
   }

@@ -2,7 +2,11 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.LogId;
 
-/** Notified on the shard of the leader that a replica follows, so that a fetcher can be assigned. Called at the end of each {@link HostedReplica#apply} that results in a follower, and when the follower role ends. */
+/**
+ * Notified on the shard of the leader that a replica follows, so that a fetcher can be assigned.
+ * Called at the end of each {@link HostedReplica#apply} that results in a follower, and when the
+ * follower role ends.
+ */
 public interface RoleListener {
   /** Ignores all changes, for a standalone broker. */
   RoleListener NONE =
@@ -18,7 +22,10 @@ public interface RoleListener {
         }
       };
 
-  /** The replica follows {@link PartitionFollower#leaderId}, which may be unchanged, or -1 for no leader. */
+  /**
+   * The replica follows {@link PartitionFollower#leaderId}, which may be unchanged, or -1 for no
+   * leader.
+   */
   void onFollowing(PartitionFollower follower);
 
   /** The follower role is ending. */

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves a lost tail in the background before the log is truncated: first the batches, then the list, each durable before the next step. The shard only locates the parts, 1 MiB each, so that a tail of gigabytes does not block it. Owned by the log's shard. */
+/**
+ * Saves a lost tail in the background before the log is truncated: first the batches, then the
+ * list, each durable before the next step. The shard only locates the parts, 1 MiB each, so that a
+ * tail of gigabytes does not block it. Owned by the log's shard.
+ */
 final class TailRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(TailRemoval.class);
 
@@ -22,7 +26,7 @@ final class TailRemoval {
   private final PreparedTruncation truncation;
   private final int leaderEpoch;
   private final long atMs;
-  private final End end;
+  private final Callback callback;
   private boolean cancelled;
 
   /** The tail that was added to the list, once the copy has completed. */
@@ -30,22 +34,22 @@ final class TailRemoval {
 
   /** Receives the outcome on the shard, unless the removal was canceled. */
   @FunctionalInterface
-  interface End {
+  interface Callback {
     /** The tail is saved and listed. After a failure, the log must not be truncated. */
     void onDone(@Nullable Throwable failure);
   }
 
   /** Prepares to save the records from {@code offset} on; {@link #proceed} starts the copy. */
-  TailRemoval(PartitionLog log, long offset, PartitionReplica role, End end) {
+  TailRemoval(PartitionLog log, long offset, PartitionReplica role, Callback callback) {
     ReplicaContext context = role.context();
     this.log = log;
     this.background = context.background();
-    this.tails = new LostTails(log.id(), log.folder(), context.lostTailMaxBytes());
+    this.tails = new LostTails(log.id(), log.dir(), context.lostTailMaxBytes());
     this.leaderEpoch = role.leaderEpoch();
     this.copy = tails.copyFrom(log, offset, leaderEpoch, role.highWatermark());
     this.truncation = new PreparedTruncation(log, offset);
     this.atMs = context.clock().wallMs();
-    this.end = end;
+    this.callback = callback;
   }
 
   /** The prepared truncation, valid after a successful completion. */
@@ -83,7 +87,7 @@ final class TailRemoval {
     background.run(
         LostTails.QUEUE,
         () -> {
-          copy.take(part);
+          copy.copyPart(part);
           return copy;
         },
         (done, failure) -> {
@@ -107,13 +111,13 @@ final class TailRemoval {
     } else {
       listed = tail;
       if (tail != null) {
-        tell(tail.removed());
+        logLostTail(tail.removed());
       }
-      end.onDone(null);
+      callback.onDone(null);
     }
   }
 
-  private void tell(RemovedTail removed) {
+  private void logLostTail(RemovedTail removed) {
     LOG.warn(
         "[Partition {}] Lost tail: epoch {} to {}, offsets {} to {}, {} records ({} once below the"
             + " high watermark), {} bytes, {} of them kept in {}",
@@ -133,7 +137,7 @@ final class TailRemoval {
     undo(null);
     if (!cancelled) {
       log.scrubbing().condemnIfDamaged(failure);
-      end.onDone(failure);
+      callback.onDone(failure);
     }
   }
 
@@ -150,11 +154,14 @@ final class TailRemoval {
         LostTails.QUEUE,
         () -> {
           copy.abandon();
-          return added != null && LostTails.drop(log.folder(), added.name());
+          return added != null && LostTails.drop(log.dir(), added.name());
         },
         (done, failure) -> {
           if (failure != null) {
-            LOG.debug("[Partition {}] Failed to delete an unused copy of a lost tail: {}", log.id(), failure.getMessage());
+            LOG.debug(
+                "[Partition {}] Failed to delete an unused copy of a lost tail: {}",
+                log.id(),
+                failure.getMessage());
           }
         });
   }

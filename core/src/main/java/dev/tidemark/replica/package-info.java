@@ -1,4 +1,6 @@
-/** The leader and follower roles of a replica, with the ISR, high watermark and acknowledgements. */
+/**
+ * The leader and follower roles of a replica, with the ISR, high watermark and acknowledgements.
+ */
 @NullMarked
 package dev.tidemark.replica;
 

@@ -19,7 +19,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends ISR proposals to the controller (AlterPartition, KIP-497). Proposals made in one event, or while a request is in flight, are batched into one request. Owned by the data shard. */
+/**
+ * Sends ISR proposals to the controller (AlterPartition, KIP-497). Proposals made in one event, or
+ * while a request is in flight, are batched into one request. Owned by the data shard.
+ */
 final class AlterPartitionSender implements IsrProposals {
   /** The request timeout, after which the leader retries. */
   private static final long TIMEOUT_MS = 5_000;
@@ -66,18 +69,18 @@ final class AlterPartitionSender implements IsrProposals {
         ApiKeys.ALTER_PARTITION,
         request(sent),
         TIMEOUT_MS,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             inFlight = false;
-            onAnswer(sent, (AlterPartitionResponseData) response);
+            completeAll(sent, (AlterPartitionResponseData) response);
             send();
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
             inFlight = false;
-            sent.values().forEach(one -> one.reply().onReply(failure.error(), null));
+            sent.values().forEach(proposed -> proposed.reply().onReply(failure.error(), null));
             send();
           }
         });
@@ -85,13 +88,13 @@ final class AlterPartitionSender implements IsrProposals {
 
   private AlterPartitionRequestData request(Map<LogId, Proposed> proposals) {
     Map<Uuid, AlterPartitionRequestData.TopicData> topics = new LinkedHashMap<>();
-    for (Proposed one : proposals.values()) {
+    for (Proposed proposed : proposals.values()) {
       topics
           .computeIfAbsent(
-              one.proposal().id().topicId(),
+              proposed.proposal().id().topicId(),
               id -> new AlterPartitionRequestData.TopicData().setTopicId(id))
           .partitions()
-          .add(partition(one.proposal()));
+          .add(partition(proposed.proposal()));
     }
     AlterPartitionRequestData request =
         new AlterPartitionRequestData().setBrokerId(brokerId).setBrokerEpoch(brokers.ownEpoch());
@@ -116,24 +119,28 @@ final class AlterPartitionSender implements IsrProposals {
     return partition;
   }
 
-  private static void onAnswer(Map<LogId, Proposed> sent, AlterPartitionResponseData response) {
-    Errors whole = Errors.forCode(response.errorCode());
+  private static void completeAll(Map<LogId, Proposed> sent, AlterPartitionResponseData response) {
+    Errors topLevelError = Errors.forCode(response.errorCode());
     Map<TopicPartitionId, AlterPartitionResponseData.PartitionData> parts = new LinkedHashMap<>();
     for (AlterPartitionResponseData.TopicData topic : response.topics()) {
       for (AlterPartitionResponseData.PartitionData part : topic.partitions()) {
         parts.put(new TopicPartitionId(topic.topicId(), part.partitionIndex()), part);
       }
     }
-    for (Proposed one : sent.values()) {
-      LogId id = one.proposal().id();
+    for (Proposed proposed : sent.values()) {
+      LogId id = proposed.proposal().id();
       AlterPartitionResponseData.PartitionData part =
           parts.get(new TopicPartitionId(id.topicId(), id.partition()));
-      if (whole != Errors.NONE || part == null) {
-        one.reply().onReply(whole == Errors.NONE ? Errors.UNKNOWN_SERVER_ERROR : whole, null);
+      if (topLevelError != Errors.NONE || part == null) {
+        proposed
+            .reply()
+            .onReply(
+                topLevelError == Errors.NONE ? Errors.UNKNOWN_SERVER_ERROR : topLevelError, null);
       } else if (part.errorCode() != Errors.NONE.code()) {
-        one.reply().onReply(Errors.forCode(part.errorCode()), null);
+        proposed.reply().onReply(Errors.forCode(part.errorCode()), null);
       } else {
-        one.reply()
+        proposed
+            .reply()
             .onReply(
                 Errors.NONE,
                 new CommittedIsr(part.leaderEpoch(), part.partitionEpoch(), part.isr()));

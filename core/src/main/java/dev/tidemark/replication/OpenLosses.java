@@ -28,16 +28,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The elections that this broker won and whose losses are not yet confirmed. An entry is settled when the old leader fetches from this broker without diverging; its own list then has the records that it truncated. If another broker leads by then, the entry is settled once the old leader rejoins the ISR, unless it returned without its log.
+ * The elections that this broker won and whose losses are not yet confirmed. An entry is settled
+ * when the old leader fetches from this broker without diverging; its own list then has the records
+ * that it truncated. If another broker leads by then, the entry is settled once the old leader
+ * rejoins the ISR, unless it returned without its log.
  *
- * <p>The entries are kept in one file, which is written in the background soon after each change. An election therefore never waits for the disk, and the entry of one just before a crash is lost. Owned by the data shard.
+ * <p>The entries are kept in one file, which is written in the background soon after each change.
+ * An election therefore never waits for the disk, and the entry of one just before a crash is lost.
+ * Owned by the data shard.
  */
 public final class OpenLosses implements MetadataListener {
-  /** The file's name. Each line has the topic id, the directory id of the old leader's log, and an entry. */
+  /**
+   * The file's name. Each line has the topic id, the directory id of the old leader's log, and an
+   * entry.
+   */
   static final String FILE = "tidemark-open-losses";
 
   /** The limit on entries per partition. The oldest are evicted. */
-  static final int MAX_OF_PARTITION = 10;
+  static final int MAX_PER_PARTITION = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenLosses.class);
   private static final String QUEUE = "open-losses";
@@ -51,7 +59,7 @@ public final class OpenLosses implements MetadataListener {
   private final MetadataView view;
   private final long intervalMs;
   private final TreeMap<LogId, List<Open>> byPartition = new TreeMap<>(ORDER);
-  private @Nullable Directory folder;
+  private @Nullable Directory dir;
   private Share share = Share.ALL;
   private Background queues;
   private final List<Runnable> awaitingFile = new ArrayList<>(0);
@@ -60,22 +68,25 @@ public final class OpenLosses implements MetadataListener {
   private boolean failing;
   private boolean stopped;
 
-  /** An open loss, with the directory id of the old leader's log; {@code LOST} once that replica was removed. */
+  /**
+   * An open loss, with the directory id of the old leader's log; {@code LOST} once that replica was
+   * removed.
+   */
   private static final class Open {
     private final ElectionLoss loss;
     private final boolean restored;
-    private Uuid folder;
-    private State noted;
+    private Uuid dir;
+    private State recordedState;
 
-    Open(ElectionLoss loss, Uuid folder, boolean restored) {
+    Open(ElectionLoss loss, Uuid dir, boolean restored) {
       this.restored = restored;
       this.loss = loss;
-      this.folder = folder;
-      this.noted = loss.certainty();
+      this.dir = dir;
+      this.recordedState = loss.certainty();
     }
 
     boolean hasItsLog(PartitionRegistration state) {
-      return folder.equals(folderOf(loss, state)) && !folder.equals(DirectoryId.LOST);
+      return dir.equals(directoryIdOf(loss, state)) && !dir.equals(DirectoryId.LOST);
     }
 
     LostTailEntry entry(LogId id) {
@@ -92,12 +103,12 @@ public final class OpenLosses implements MetadataListener {
   }
 
   /**
- * Loads the entries from the file in {@code directory}, and persists later changes there.
- *
- * @param own the partitions whose lines this shard reads and replaces
- * @param sharedQueues the queues on which all shards access the file
- */
-  public void keepIn(Directory directory, Share own, Background sharedQueues) {
+   * Loads the entries from the file in {@code directory}, and persists later changes there.
+   *
+   * @param own the partitions whose lines this shard reads and replaces
+   * @param sharedQueues the queues on which all shards access the file
+   */
+  public void persistIn(Directory directory, Share own, Background sharedQueues) {
     share = own;
     queues = sharedQueues;
     writing = true;
@@ -106,9 +117,9 @@ public final class OpenLosses implements MetadataListener {
         () -> directory.exists(FILE) ? directory.readAll(FILE) : new byte[0],
         (file, failure) -> {
           writing = false;
-          folder = directory;
+          dir = directory;
           if (file != null) {
-            takeIn(file, directory);
+            load(file, directory);
           } else {
             LOG.warn("Failed to read {}/{}: {}", directory.path(), FILE, text(failure));
           }
@@ -121,7 +132,7 @@ public final class OpenLosses implements MetadataListener {
 
   /** Runs {@code action} once the file has been read, which may be after the broker has started. */
   public void whenLoaded(Runnable action) {
-    if (folder == null && writing) {
+    if (dir == null && writing) {
       awaitingFile.add(action);
     } else {
       action.run();
@@ -132,7 +143,7 @@ public final class OpenLosses implements MetadataListener {
     return String.valueOf(failure == null ? null : failure.getMessage());
   }
 
-  private void takeIn(byte[] file, Directory directory) {
+  private void load(byte[] file, Directory directory) {
     TreeMap<LogId, List<Open>> kept = new TreeMap<>(ORDER);
     for (String line : new String(file, StandardCharsets.UTF_8).split("\n", -1)) {
       int space = line.indexOf(' ');
@@ -146,71 +157,75 @@ public final class OpenLosses implements MetadataListener {
           continue;
         }
         LogId id = new LogId(entry.topic(), entry.partition(), Uuid.fromString(ids[0]));
-        Uuid of = ids.length < 2 ? DirectoryId.LOST : Uuid.fromString(ids[1]);
+        Uuid directoryId = ids.length < 2 ? DirectoryId.LOST : Uuid.fromString(ids[1]);
         kept.computeIfAbsent(id, any -> new ArrayList<>())
-            .add(new Open(new ElectionLoss(entry), of, true));
+            .add(new Open(new ElectionLoss(entry), directoryId, true));
       } catch (IllegalArgumentException e) {
         LOG.error("Skipping an invalid line of {}/{}: {}", directory.path(), FILE, e.getMessage());
       }
     }
     kept.forEach(
         (id, losses) -> {
-          List<Open> known = of(id);
+          List<Open> known = lossesOf(id);
           known.addAll(0, losses); // entries recorded meanwhile are newer
-          makeRoom(known);
+          evictOldest(known);
         });
   }
 
-  private static void makeRoom(List<Open> known) {
-    if (known.size() > MAX_OF_PARTITION) {
-      known.subList(0, known.size() - MAX_OF_PARTITION).clear();
+  private static void evictOldest(List<Open> known) {
+    if (known.size() > MAX_PER_PARTITION) {
+      known.subList(0, known.size() - MAX_PER_PARTITION).clear();
     }
   }
 
-  private List<Open> of(LogId id) {
+  private List<Open> lossesOf(LogId id) {
     return byPartition.computeIfAbsent(id, key -> new ArrayList<>());
   }
 
   /** Records that this broker was elected. */
-  void note(LogId id, ElectionLoss loss) {
+  void onElected(LogId id, ElectionLoss loss) {
     if (loss.certainty() == State.EXACT) {
       return; // a complete handover
     }
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
-    List<Open> known = of(id);
-    known.add(new Open(loss, state == null ? DirectoryId.LOST : folderOf(loss, state), false));
-    makeRoom(known);
+    List<Open> known = lossesOf(id);
+    known.add(new Open(loss, state == null ? DirectoryId.LOST : directoryIdOf(loss, state), false));
+    evictOldest(known);
     if (!changed) {
       changed = true;
       shard.timers().schedule(0, this::writeChanges); // one write for all changes of this event
     }
   }
 
-  private static Uuid folderOf(ElectionLoss loss, PartitionRegistration state) {
+  private static Uuid directoryIdOf(ElectionLoss loss, PartitionRegistration state) {
     return Replicas.contains(state.replicas, loss.oldLeaderId())
         ? state.directory(loss.oldLeaderId())
         : DirectoryId.LOST;
   }
 
-  /** An old leader whose replica is removed or recreated in another log directory returns without its log. */
+  /**
+   * An old leader whose replica is removed or recreated in another log directory returns without
+   * its log.
+   */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (delta.topicsDelta() != null) {
-      byPartition.forEach(this::noteRemoved);
+      byPartition.forEach(this::detectRemovedLogs);
       writeChanges();
     }
   }
 
-  private void noteRemoved(LogId id, List<Open> losses) {
+  private void detectRemovedLogs(LogId id, List<Open> losses) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     for (Open one : losses) {
-      if (one.loss.certainty() == State.GONE && one.noted != State.GONE) {
-        one.noted = State.GONE; // or after a restart its return to the ISR would look like a truncation
+      if (one.loss.certainty() == State.GONE && one.recordedState != State.GONE) {
+        one.recordedState =
+            State.GONE; // or after a restart its return to the ISR would look like a truncation
         changed = true;
       }
-      if (state != null && !one.hasItsLog(state) && !one.folder.equals(DirectoryId.LOST)) {
-        boolean known = !DirectoryId.reserved(one.folder);
-        one.folder = known ? DirectoryId.LOST : folderOf(one.loss, state);
+      if (state != null && !one.hasItsLog(state) && !one.dir.equals(DirectoryId.LOST)) {
+        boolean known = !DirectoryId.reserved(one.dir);
+        one.dir = known ? DirectoryId.LOST : directoryIdOf(one.loss, state);
         changed = true;
       }
     }
@@ -269,7 +284,7 @@ public final class OpenLosses implements MetadataListener {
   }
 
   private void writeChanges() {
-    Directory to = folder;
+    Directory to = dir;
     if (!changed || writing || stopped || to == null) {
       return;
     }
@@ -285,7 +300,7 @@ public final class OpenLosses implements MetadataListener {
           to.writeAtomically(FILE, file.toString().getBytes(StandardCharsets.UTF_8));
           return lines;
         },
-        (done, failure) -> written(failure));
+        (done, failure) -> onWritten(failure));
   }
 
   /** Reads the lines of other shards. Runs in the background. */
@@ -309,9 +324,9 @@ public final class OpenLosses implements MetadataListener {
   }
 
   /** Formatted in the background, since a failover leaves thousands. */
-  private record Line(Uuid topicId, Uuid folder, LostTailEntry entry) {
+  private record Line(Uuid topicId, Uuid dir, LostTailEntry entry) {
     void appendTo(StringBuilder file) {
-      file.append(topicId).append(':').append(folder).append(' ');
+      file.append(topicId).append(':').append(dir).append(' ');
       file.append(entry.toLine()).append('\n');
     }
   }
@@ -320,11 +335,11 @@ public final class OpenLosses implements MetadataListener {
     List<Line> lines = new ArrayList<>();
     byPartition.forEach(
         (id, losses) ->
-            losses.forEach(loss -> lines.add(new Line(id.topicId(), loss.folder, loss.entry(id)))));
+            losses.forEach(loss -> lines.add(new Line(id.topicId(), loss.dir, loss.entry(id)))));
     return lines;
   }
 
-  private void written(@Nullable Throwable failure) {
+  private void onWritten(@Nullable Throwable failure) {
     writing = false;
     if (failure != null && !failing) {
       LOG.warn("Failed to write {}; retrying: {}", FILE, text(failure));

@@ -8,7 +8,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.fetch.LeaderConnection;
-import dev.tidemark.replica.fetch.OffsetsQuestion;
+import dev.tidemark.replica.fetch.ListOffsetsQuery;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Endpoint;
@@ -26,9 +26,15 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to one leader broker's inter-broker listener. The address comes from the broker's registration, and may change with a new registration. Owned by the data shard. */
+/**
+ * A connection to one leader broker's inter-broker listener. The address comes from the broker's
+ * registration, and may change with a new registration. Owned by the data shard.
+ */
 final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
-  /** Each request uses a fixed version, which is raised one release after the first that supports it. */
+  /**
+   * Each request uses a fixed version, which is raised one release after the first that supports
+   * it.
+   */
   static final short FETCH_VERSION = 18;
 
   static final short LIST_OFFSETS_VERSION = 9;
@@ -39,7 +45,7 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   private final MetadataView view;
   private final Dialer dialer;
   private final Timers timers;
-  private final ReplicationConfig settings;
+  private final ReplicationConfig config;
   private @Nullable PeerConnection connection;
   private @Nullable Endpoint endpoint;
 
@@ -50,30 +56,30 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
       MetadataView view,
       Dialer dialer,
       Timers timers,
-      ReplicationConfig settings) {
+      ReplicationConfig config) {
     this.brokerId = brokerId;
     this.leaderId = leaderId;
     this.route = route;
     this.view = view;
     this.dialer = dialer;
     this.timers = timers;
-    this.settings = settings;
+    this.config = config;
   }
 
   @Override
   public void fetch(FetchRequestData request, FetchReply reply) {
-    PeerConnection to = connection();
-    if (to == null) {
+    PeerConnection peer = connection();
+    if (peer == null) {
       timers.schedule(0, () -> reply.onReply(Errors.BROKER_NOT_AVAILABLE, null));
       return;
     }
     route.addTo(request);
-    to.send(
+    peer.send(
         ApiKeys.FETCH,
         FETCH_VERSION,
         request,
-        settings.fetching().timeoutMs(),
-        new PeerConnection.Answer() {
+        config.fetching().timeoutMs(),
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             reply.onReply(Errors.NONE, (FetchResponseData) response);
@@ -87,17 +93,17 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   }
 
   @Override
-  public void askOffsets(OffsetsQuestion question, OffsetsReply reply) {
-    ask(
-        question,
+  public void fetchOffsetRange(ListOffsetsQuery query, OffsetsReply reply) {
+    listOffset(
+        query,
         ListOffsetsRequest.EARLIEST_TIMESTAMP,
         (startError, start) -> {
           if (startError != Errors.NONE) {
             reply.onReply(startError, -1, -1);
             return;
           }
-          ask(
-              question,
+          listOffset(
+              query,
               ListOffsetsRequest.LATEST_TIMESTAMP,
               (error, end) ->
                   reply.onReply(
@@ -111,28 +117,28 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
     void onReply(Errors error, long offset);
   }
 
-  private void ask(OffsetsQuestion question, long timestamp, OffsetReply reply) {
+  private void listOffset(ListOffsetsQuery query, long timestamp, OffsetReply reply) {
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(brokerId)
             .setTopics(
                 List.of(
                     new ListOffsetsTopic()
-                        .setName(question.id().topic())
+                        .setName(query.id().topic())
                         .setPartitions(
                             List.of(
                                 new ListOffsetsPartition()
-                                    .setPartitionIndex(question.id().partition())
-                                    .setCurrentLeaderEpoch(question.leaderEpoch())
+                                    .setPartitionIndex(query.id().partition())
+                                    .setCurrentLeaderEpoch(query.leaderEpoch())
                                     .setTimestamp(timestamp)))));
     listOffsets(
         request,
-        settings.fetching().timeoutMs(),
+        config.fetching().timeoutMs(),
         response -> {
           if (response == null) {
             reply.onReply(Errors.NETWORK_EXCEPTION, -1);
           } else {
-            tell(response, reply);
+            complete(response, reply);
           }
         });
   }
@@ -142,17 +148,17 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
       ListOffsetsRequestData request,
       long timeoutMs,
       Consumer<@Nullable ListOffsetsResponseData> done) {
-    PeerConnection to = connection();
-    if (to == null) {
+    PeerConnection peer = connection();
+    if (peer == null) {
       timers.schedule(0, () -> done.accept(null));
       return;
     }
-    to.send(
+    peer.send(
         ApiKeys.LIST_OFFSETS,
         LIST_OFFSETS_VERSION,
         request,
         timeoutMs,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             done.accept((ListOffsetsResponseData) response);
@@ -165,13 +171,13 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
         });
   }
 
-  private static void tell(ListOffsetsResponseData response, OffsetReply reply) {
+  private static void complete(ListOffsetsResponseData response, OffsetReply reply) {
     if (response.topics().size() != 1 || response.topics().get(0).partitions().size() != 1) {
       reply.onReply(Errors.UNKNOWN_SERVER_ERROR, -1);
       return;
     }
-    ListOffsetsPartitionResponse answer = response.topics().get(0).partitions().get(0);
-    reply.onReply(Errors.forCode(answer.errorCode()), answer.offset());
+    ListOffsetsPartitionResponse partition = response.topics().get(0).partitions().get(0);
+    reply.onReply(Errors.forCode(partition.errorCode()), partition.offset());
   }
 
   @Override
@@ -185,15 +191,15 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   /** The connection to the leader's current address; null if that is unknown. */
   private @Nullable PeerConnection connection() {
     BrokerRegistration broker = view.image().cluster().broker(leaderId);
-    Endpoint now = broker == null ? null : broker.listeners().get(settings.listener());
-    if (now == null || !now.equals(endpoint)) {
+    Endpoint current = broker == null ? null : broker.listeners().get(config.listener());
+    if (current == null || !current.equals(endpoint)) {
       drop();
-      endpoint = now;
+      endpoint = current;
     }
-    if (now != null && connection == null) {
+    if (current != null && connection == null) {
       connection =
           new PeerConnection(
-              dialer, timers, "broker-" + brokerId + "-fetcher", now.host(), now.port());
+              dialer, timers, "broker-" + brokerId + "-fetcher", current.host(), current.port());
     }
     return connection;
   }

@@ -5,7 +5,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.replica.ElectionLoss;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.RoleListener;
-import dev.tidemark.replica.fetch.FollowerFetcher;
+import dev.tidemark.replica.fetch.ReplicaFetcher;
 import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
@@ -22,9 +22,13 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Assigns followers to fetchers, one fetcher per shard of each leader broker. A fetcher starts with its first follower and stops with its last. Followers change fetchers at the end of the event, so that one metadata update results in one Fetch request. Owned by the data shard. */
+/**
+ * Assigns followers to fetchers, one fetcher per shard of each leader broker. A fetcher starts with
+ * its first follower and stops with its last. Followers change fetchers at the end of the event, so
+ * that one metadata update results in one Fetch request. Owned by the data shard.
+ */
 final class ReplicaFetchers implements RoleListener {
-  private static final int NOBODY = -1;
+  private static final int NO_LEADER = -1;
 
   private static final Comparator<Source> ORDER =
       Comparator.comparingInt(Source::brokerId)
@@ -36,9 +40,9 @@ final class ReplicaFetchers implements RoleListener {
 
   private final Timers timers;
   private final IntFunction<ShardPlacement> placements;
-  private final Function<Source, FollowerFetcher> newFetcher;
+  private final Function<Source, ReplicaFetcher> newFetcher;
   private final BiConsumer<LogId, ElectionLoss> elections;
-  private final Map<Source, FollowerFetcher> byLeader = new TreeMap<>(ORDER);
+  private final Map<Source, ReplicaFetcher> byLeader = new TreeMap<>(ORDER);
   private final Map<PartitionFollower, Source> leaders = new LinkedHashMap<>();
   private Set<PartitionFollower> moving = new LinkedHashSet<>();
   private boolean stopped;
@@ -47,7 +51,7 @@ final class ReplicaFetchers implements RoleListener {
   ReplicaFetchers(
       Timers timers,
       IntFunction<ShardPlacement> placements,
-      Function<Source, FollowerFetcher> newFetcher,
+      Function<Source, ReplicaFetcher> newFetcher,
       BiConsumer<LogId, ElectionLoss> elections) {
     this.timers = timers;
     this.placements = placements;
@@ -69,8 +73,8 @@ final class ReplicaFetchers implements RoleListener {
   @Override
   public void onFollowingEnded(PartitionFollower follower) {
     moving.remove(follower);
-    leave(follower);
-    endIdle();
+    unassign(follower);
+    stopIdleFetchers();
   }
 
   @Override
@@ -79,7 +83,7 @@ final class ReplicaFetchers implements RoleListener {
   }
 
   private @Nullable Source sourceOf(PartitionFollower follower) {
-    if (follower.leaderId() == NOBODY) {
+    if (follower.leaderId() == NO_LEADER) {
       return null;
     }
     LogId id = follower.log().id();
@@ -108,25 +112,26 @@ final class ReplicaFetchers implements RoleListener {
       if (Objects.equals(leaders.get(follower), leader)) {
         continue; // its leader has changed back
       }
-      leave(follower);
+      unassign(follower);
       if (leader != null) {
         leaders.put(follower, leader);
         joining.computeIfAbsent(leader, id -> new ArrayList<>()).add(follower);
       }
     }
-    joining.forEach((leader, some) -> byLeader.computeIfAbsent(leader, newFetcher).add(some));
-    endIdle();
+    joining.forEach(
+        (leader, followers) -> byLeader.computeIfAbsent(leader, newFetcher).add(followers));
+    stopIdleFetchers();
   }
 
-  private void leave(PartitionFollower follower) {
+  private void unassign(PartitionFollower follower) {
     Source leader = leaders.remove(follower);
-    FollowerFetcher fetcher = leader == null ? null : byLeader.get(leader);
+    ReplicaFetcher fetcher = leader == null ? null : byLeader.get(leader);
     if (fetcher != null) {
       fetcher.remove(follower);
     }
   }
 
-  private void endIdle() {
+  private void stopIdleFetchers() {
     byLeader
         .values()
         .removeIf(
@@ -145,7 +150,7 @@ final class ReplicaFetchers implements RoleListener {
 
   void stop() {
     stopped = true;
-    byLeader.values().forEach(FollowerFetcher::stop);
+    byLeader.values().forEach(ReplicaFetcher::stop);
     byLeader.clear();
     leaders.clear();
     moving.clear();

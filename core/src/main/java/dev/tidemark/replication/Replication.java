@@ -18,10 +18,10 @@ import dev.tidemark.replica.IsrProposals;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.ReplicaRepairs;
 import dev.tidemark.replica.RoleListener;
-import dev.tidemark.replica.fetch.FollowerFetcher;
 import dev.tidemark.replica.fetch.FollowerThrottle;
 import dev.tidemark.replica.fetch.LedPartitions;
-import dev.tidemark.replica.fetch.ServedSession;
+import dev.tidemark.replica.fetch.ReplicaFetchSession;
+import dev.tidemark.replica.fetch.ReplicaFetcher;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class Replication {
   private final Share share;
   private final MetadataView view;
   private final Dialer dialer;
-  private final ReplicationConfig settings;
+  private final ReplicationConfig config;
   private final BrokerRegistry brokers;
   private final IsrProposals proposals;
   private final ReplicaRepairs repairs;
@@ -49,11 +49,11 @@ public final class Replication {
   private final ReplicationThrottles throttles;
 
   /**
- * Creates one data shard's replication.
- *
- * @param dialer the data shard's dialer
- * @param ownEpoch this broker's broker epoch
- */
+   * Creates one data shard's replication.
+   *
+   * @param dialer the data shard's dialer
+   * @param ownEpoch this broker's broker epoch
+   */
   public Replication(
       int nodeId,
       Shard shard,
@@ -62,7 +62,7 @@ public final class Replication {
       Dialer dialer,
       ControllerChannel channel,
       LongSupplier ownEpoch,
-      ReplicationConfig settings,
+      ReplicationConfig config,
       SharedThrottles sharedThrottles,
       ReplicaRepairs repairs) {
     this.repairs = repairs;
@@ -71,21 +71,21 @@ public final class Replication {
     this.share = share;
     this.view = view;
     this.dialer = dialer;
-    this.settings = settings;
+    this.config = config;
     this.throttles = new ReplicationThrottles(nodeId, sharedThrottles);
     throttles.apply(view.image());
     view.addListener(throttles);
     this.brokers = new ImageBrokers(view, ownEpoch);
     this.proposals = new AlterPartitionSender(nodeId, brokers, channel, shard.timers());
     this.shared = context(shard.background(), Checkpoints.NONE);
-    this.losses = new OpenLosses(nodeId, shard, view, settings.checkpointIntervalMs());
+    this.losses = new OpenLosses(nodeId, shard, view, config.checkpointIntervalMs());
     view.addListener(losses);
     this.fetchers =
         new ReplicaFetchers(
             shard.timers(),
             id -> RegisteredShards.of(view.image().cluster().broker(id)),
             this::newFetcher,
-            losses::note);
+            losses::onElected);
     view.addListener(
         (delta, image) -> {
           if (delta.clusterDelta() != null) {
@@ -95,30 +95,30 @@ public final class Replication {
   }
 
   /**
- * Creates the context for the replicas in one log directory.
- *
- * @param slowWork the log directory's background queues
- * @param checkpoints the log directory's checkpoint
- */
-  public ReplicaContext context(Background slowWork, Checkpoints checkpoints) {
+   * Creates the context for the replicas in one log directory.
+   *
+   * @param dirWork the log directory's background queues
+   * @param checkpoints the log directory's checkpoint
+   */
+  public ReplicaContext context(Background dirWork, Checkpoints checkpoints) {
     return new ReplicaContext(
         nodeId,
-        slowWork,
+        dirWork,
         shard.timers(),
         shard.replicaClock(),
         proposals,
         brokers,
         checkpoints,
-        settings.lag(),
+        config.lag(),
         contacts,
-        settings.lostTailMaxBytes(),
+        config.lostTailMaxBytes(),
         repairs);
   }
 
-  private FollowerFetcher newFetcher(ReplicaFetchers.Source source) {
+  private ReplicaFetcher newFetcher(ReplicaFetchers.Source source) {
     RemoteLeaderEndpoint leader = endpoint(source.brokerId(), source.share());
-    FollowerThrottle throttle = new FollowerThrottle(throttles.ofFollowers(), this::isInSync);
-    return new FollowerFetcher(source.brokerId(), settings.fetching(), leader, throttle, shared);
+    FollowerThrottle throttle = new FollowerThrottle(throttles.followerThrottle(), this::isInSync);
+    return new ReplicaFetcher(source.brokerId(), config.fetching(), leader, throttle, shared);
   }
 
   /** A new connection for read points, which is opened with its first request. */
@@ -130,8 +130,7 @@ public final class Replication {
 
   private RemoteLeaderEndpoint endpoint(int leaderId, Share leaderShare) {
     ShardRouteField route = new ShardRouteField(share, leaderShare);
-    return new RemoteLeaderEndpoint(
-        nodeId, leaderId, route, view, dialer, shard.timers(), settings);
+    return new RemoteLeaderEndpoint(nodeId, leaderId, route, view, dialer, shard.timers(), config);
   }
 
   private boolean isInSync(LogId id) {
@@ -150,23 +149,24 @@ public final class Replication {
   }
 
   /** False for a standalone node, which has no followers and follows no other broker. */
-  public boolean hasOthers() {
-    return !settings.standalone();
+  public boolean isClustered() {
+    return !config.standalone();
   }
 
   /** Creates the fetch session for one connection of a follower broker. */
-  public ServedSession newSession(LedPartitions partitions) {
-    return new ServedSession(partitions, settings.serving(), throttles.ofLeaders(), shared);
+  public ReplicaFetchSession newSession(LedPartitions partitions) {
+    return new ReplicaFetchSession(
+        partitions, config.serving(), throttles.leaderThrottle(), shared);
   }
 
   /** The interval at which leaders check for lagging followers, at least 1. */
   public long lagCheckIntervalMs() {
-    return Math.max(1, settings.lag().timeMaxMs() / 2);
+    return Math.max(1, config.lag().timeMaxMs() / 2);
   }
 
   /** The interval at which high watermarks and recovery points are checkpointed. */
   public long checkpointIntervalMs() {
-    return settings.checkpointIntervalMs();
+    return config.checkpointIntervalMs();
   }
 
   /** Stops all fetching. */
@@ -176,10 +176,13 @@ public final class Replication {
     losses.stop();
   }
 
-  /** Followers may fetch only on the inter-broker listener: either this broker's or the one that the follower registered. The two differ during a rolling restart that changes it. */
+  /**
+   * Followers may fetch only on the inter-broker listener: either this broker's or the one that the
+   * follower registered. The two differ during a rolling restart that changes it.
+   */
   public boolean servesFollowersOn(int followerId, String listenerName) {
-    if (!hasOthers() || settings.listener().equals(listenerName)) {
-      return hasOthers();
+    if (!isClustered() || config.listener().equals(listenerName)) {
+      return isClustered();
     }
     BrokerRegistration follower = view.image().cluster().broker(followerId);
     return follower != null && InterBrokerListener.isOf(follower, listenerName);

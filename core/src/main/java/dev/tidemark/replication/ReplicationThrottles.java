@@ -15,30 +15,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a broker's leader and follower throttles in line with the broker and topic configs (KIP-73). Owned by the data shard. */
+/**
+ * Keeps a broker's leader and follower throttles in line with the broker and topic configs
+ * (KIP-73). Owned by the data shard.
+ */
 final class ReplicationThrottles implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationThrottles.class);
 
   private final int nodeId;
   private final EffectiveConfigs effective;
-  private final ReplicationThrottle ofLeaders;
-  private final ReplicationThrottle ofFollowers;
+  private final ReplicationThrottle leaderThrottle;
+  private final ReplicationThrottle followerThrottle;
 
   ReplicationThrottles(int nodeId, SharedThrottles shared) {
     this.nodeId = nodeId;
     this.effective = new EffectiveConfigs(nodeId, Map.of());
-    this.ofLeaders = shared.ofLeaders().forShard();
-    this.ofFollowers = shared.ofFollowers().forShard();
+    this.leaderThrottle = shared.leaderThrottle().forShard();
+    this.followerThrottle = shared.followerThrottle().forShard();
   }
 
   /** The throttle for the records that this broker sends to followers. */
-  ReplicationThrottle ofLeaders() {
-    return ofLeaders;
+  ReplicationThrottle leaderThrottle() {
+    return leaderThrottle;
   }
 
   /** The throttle for the records that this broker's followers fetch. */
-  ReplicationThrottle ofFollowers() {
-    return ofFollowers;
+  ReplicationThrottle followerThrottle() {
+    return followerThrottle;
   }
 
   /** Applies the initial metadata image. */
@@ -62,8 +65,10 @@ final class ReplicationThrottles implements MetadataListener {
   }
 
   private void applyRates(MetadataImage image) {
-    ofLeaders.bytesPerSecond(rate(image, QuotaConfig.LEADER_REPLICATION_THROTTLED_RATE_CONFIG));
-    ofFollowers.bytesPerSecond(rate(image, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));
+    leaderThrottle.bytesPerSecond(
+        rate(image, QuotaConfig.LEADER_REPLICATION_THROTTLED_RATE_CONFIG));
+    followerThrottle.bytesPerSecond(
+        rate(image, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));
   }
 
   private long rate(MetadataImage image, String key) {
@@ -84,10 +89,10 @@ final class ReplicationThrottles implements MetadataListener {
       return;
     }
     Map<String, String> configs = image.configs().configMapForResource(resource);
-    ofLeaders.replicas(
+    leaderThrottle.replicas(
         resource.name(),
         replicas(configs.get(QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG)));
-    ofFollowers.replicas(
+    followerThrottle.replicas(
         resource.name(),
         replicas(configs.get(QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG)));
   }

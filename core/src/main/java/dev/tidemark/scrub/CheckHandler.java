@@ -28,14 +28,14 @@ public final class CheckHandler implements RequestHandler {
       next.handle(request);
       return;
     }
-    request.takesLonger(); // one scan per connection, however many requests it pipelines
+    request.suspend(); // one scan per connection, however many requests it pipelines
     scrubbers.<Optional<RangeCheck>>call(
         scrubbers.placement().ownerOf(query.topic(), query.partition()),
         (scrubber, done) -> scrubber.check(query, check -> done.accept(Optional.ofNullable(check))),
         check -> {
           if (check.isEmpty()) {
-            request.answer(CheckField.notAvailable());
-            request.tookIn();
+            request.respond(CheckField.notAvailable());
+            request.endSuspension();
           } else {
             respond(request, check.get());
           }
@@ -51,9 +51,9 @@ public final class CheckHandler implements RequestHandler {
           if (response == null) {
             request.fail(Objects.requireNonNull(failure));
           } else {
-            request.answer(response);
+            request.respond(response);
           }
-          request.tookIn();
+          request.endSuspension();
         });
   }
 }

@@ -26,7 +26,9 @@ final class KnownDamage {
     return entries.isEmpty();
   }
 
-  /** The number of failed repairs of a known range that overlaps this one, or -1 if there is none. */
+  /**
+   * The number of failed repairs of a known range that overlaps this one, or -1 if there is none.
+   */
   int attempts(LogId id, Damage damage) {
     return entries.stream()
         .filter(overlapping(id, damage.startOffset(), damage.endOffset()))

@@ -32,7 +32,10 @@ final class LocalChecks {
     this.logs = logs;
   }
 
-  /** Calls back, possibly immediately, with the result, or null if the replica cannot be scanned now. */
+  /**
+   * Calls back, possibly immediately, with the result, or null if the replica cannot be scanned
+   * now.
+   */
   void check(CheckQuery query, Consumer<@Nullable Scanned> callback) {
     check(query, 1, callback);
   }
@@ -71,10 +74,10 @@ final class LocalChecks {
     if (!logs.isOpen() || log.failure() != null) {
       return null;
     }
-    return logs.onlineFolders().stream()
-        .filter(folder -> folder.holds(log.id()))
+    return logs.onlineLogDirs().stream()
+        .filter(logDir -> logDir.holds(log.id()))
         .findFirst()
-        .map(folder -> logs.failedIn(folder).work())
+        .map(logDir -> logs.failedIn(logDir).work())
         .orElse(null);
   }
 }

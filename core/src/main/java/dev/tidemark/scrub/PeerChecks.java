@@ -32,23 +32,30 @@ public final class PeerChecks {
     this.listener = listener;
   }
 
-  /** Calls back, possibly immediately, with the result, or null if the broker or its replica is unavailable. */
+  /**
+   * Calls back, possibly immediately, with the result, or null if the broker or its replica is
+   * unavailable.
+   */
   void check(int brokerId, CheckQuery query, Consumer<@Nullable RangeCheck> callback) {
     BrokerRegistration broker = view.image().cluster().broker(brokerId);
-    Endpoint at = broker == null || broker.fenced() ? null : broker.listeners().get(listener);
-    if (at == null) {
+    Endpoint endpoint = broker == null || broker.fenced() ? null : broker.listeners().get(listener);
+    if (endpoint == null) {
       callback.accept(null);
       return;
     }
     connection =
         new PeerConnection(
-            dialer, shard.timers(), "broker-" + nodeId + "-fetcher", at.host(), at.port());
+            dialer,
+            shard.timers(),
+            "broker-" + nodeId + "-fetcher",
+            endpoint.host(),
+            endpoint.port());
     connection.send(
         ApiKeys.DESCRIBE_LOG_DIRS,
         CheckField.VERSION,
         CheckField.request(query),
         TIMEOUT_MS,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             close();

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to repair one damaged range. It patches the range from any replica whose batches fit. Failing that, the whole replica is copied again, but only if the other ISR members meet min ISR. See docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the data shard. */
+/**
+ * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
+ * Failing that, the whole replica is copied again, but only if the other ISR members meet min ISR.
+ * See docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the data shard.
+ */
 final class Repair {
   enum Outcome {
     PATCHED,
@@ -19,7 +23,8 @@ final class Repair {
   }
 
   /** The dependencies shared by all repairs. */
-  record Context(LocalChecks local, PeerChecks peers, ReplicaPeers replicas, Pace pace) {}
+  record Context(
+      LocalChecks local, PeerChecks peers, ReplicaPeers replicas, ScrubThrottle throttle) {}
 
   private final Context context;
   private final LocalChecks.Scanned found;
@@ -59,24 +64,27 @@ final class Repair {
     }
   }
 
-  /** May take several scans: each ends with its segment, and the other replica may have rolled at other offsets. */
-  private void collect(int broker, long offset, byte[] before, Runnable otherwise) {
-    ask(
+  /**
+   * May take several scans: each ends with its segment, and the other replica may have rolled at
+   * other offsets.
+   */
+  private void collect(int broker, long offset, byte[] before, Runnable fallback) {
+    scanPeer(
         broker,
         new CheckQuery(id.topic(), id.partition(), offset, damage.endOffset(), true),
         check -> {
           // A range that another replica has deleted is about to be deleted here too.
           if (check == null || check.logStartOffset() >= damage.endOffset()) {
-            otherwise.run();
+            fallback.run();
             return;
           }
           byte[] batches = Arrays.copyOf(before, before.length + check.batches().length);
           System.arraycopy(check.batches(), 0, batches, before.length, check.batches().length);
           if (check.nextOffset() < damage.endOffset() && batches.length <= damage.bytes()) {
-            collect(broker, check.nextOffset(), batches, otherwise);
+            collect(broker, check.nextOffset(), batches, fallback);
           } else if (!patch(batches)) {
             needsCopy = true;
-            otherwise.run();
+            fallback.run();
           }
         });
   }
@@ -105,7 +113,10 @@ final class Repair {
     }
   }
 
-  /** Checks that every possible source of the copy is intact up to this replica's high watermark: the leader or, if this replica leads, each possible successor. */
+  /**
+   * Checks that every possible source of the copy is intact up to this replica's high watermark:
+   * the leader or, if this replica leads, each possible successor.
+   */
   private void verify(List<Integer> sources, int index, long offset) {
     long endOffset = found.check().highWatermark();
     if (index == sources.size()) {
@@ -113,7 +124,7 @@ final class Repair {
     } else if (offset >= endOffset) {
       verify(sources, index + 1, 0);
     } else {
-      ask(
+      scanPeer(
           sources.get(index),
           new CheckQuery(id.topic(), id.partition(), offset, endOffset, false),
           check -> {
@@ -136,8 +147,11 @@ final class Repair {
     }
   }
 
-  /** Calls back after the throttle delay, with null unless the scan found an intact part of the range. */
-  private void ask(int broker, CheckQuery query, Consumer<@Nullable RangeCheck> next) {
+  /**
+   * Calls back after the throttle delay, with null unless the scan found an intact part of the
+   * range.
+   */
+  private void scanPeer(int broker, CheckQuery query, Consumer<@Nullable RangeCheck> next) {
     context
         .peers()
         .check(
@@ -150,7 +164,7 @@ final class Repair {
                       && check.nextOffset() > query.startOffset()
                       && check.topicId().equals(id.topicId().toString());
               context
-                  .pace()
+                  .throttle()
                   .afterReading(
                       check == null ? 0 : check.bytesRead(),
                       () -> next.accept(isIntact ? check : null));

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads all committed batches of this broker's replicas in throttled passes, and repairs the damage that a pass or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it holds one timer. Owned by the data shard. */
+/**
+ * Reads all committed batches of this broker's replicas in throttled passes, and repairs the damage
+ * that a pass or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it
+ * holds one timer. Owned by the data shard.
+ */
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
   private static final long FIRST_PASS_MS = 600_000;
@@ -32,7 +36,7 @@ public final class Scrubber {
   private final Shard shard;
   private final Partitions partitions;
   private final long intervalMs;
-  private final Pace pace;
+  private final ScrubThrottle throttle;
   private final LocalChecks local;
   private final Repair.Context repairs;
   private final KnownDamage known = new KnownDamage();
@@ -58,17 +62,17 @@ public final class Scrubber {
     this.intervalMs = config.get(SupportedConfigs.TIDEMARK_SCRUB_INTERVAL_MS);
     long nodeRate = config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND);
     long rate = Math.max(Math.min(1, nodeRate), nodeRate / partitions.share().placement().count());
-    this.pace = new Pace(shard.timers(), rate);
+    this.throttle = new ScrubThrottle(shard.timers(), rate);
     this.local = new LocalChecks(partitions, logs);
-    this.repairs = new Repair.Context(local, peers, replicas, pace);
+    this.repairs = new Repair.Context(local, peers, replicas, throttle);
   }
 
   public void start() {
-    pace.afterMs(Math.min(FIRST_PASS_MS, intervalMs), this::beginPass);
+    throttle.afterMs(Math.min(FIRST_PASS_MS, intervalMs), this::startPass);
   }
 
   public void stop() {
-    pace.stop();
+    throttle.stop();
     repairs.peers().close();
   }
 
@@ -98,7 +102,7 @@ public final class Scrubber {
         query,
         scanned -> {
           if (scanned != null) {
-            boolean isNew = note(scanned, query.startOffset());
+            boolean isNew = recordScan(scanned, query.startOffset());
             Damage damage = scanned.check().damage();
             // Two replicas with the same damage must not keep triggering each other's repairs.
             if (damage != null && (isNew || !query.withBatches())) {
@@ -110,7 +114,7 @@ public final class Scrubber {
   }
 
   /** Updates the known damage from a scan. Returns whether a range was added. */
-  private boolean note(LocalChecks.Scanned scanned, long startOffset) {
+  private boolean recordScan(LocalChecks.Scanned scanned, long startOffset) {
     LogId id = scanned.log().id();
     Damage damage = scanned.check().damage();
     long intactTo = damage == null ? scanned.check().nextOffset() : damage.startOffset();
@@ -130,24 +134,27 @@ public final class Scrubber {
   }
 
   private void suspect(LogId id, Damage damage) {
-    if (pace.isOn() && known.attempts(id, damage) >= 0) {
+    if (throttle.isEnabled() && known.attempts(id, damage) >= 0) {
       suspects.add(new Range(id, damage.startOffset(), damage.endOffset()));
       wake();
     }
   }
 
-  /** Scans for damage at an offset that could not be read, and then from the log start offset up to it. */
+  /**
+   * Scans for damage at an offset that could not be read, and then from the log start offset up to
+   * it.
+   */
   public void suspect(LogId id, long offset) {
-    if (pace.isOn() && suspects.stream().noneMatch(one -> one.id().equals(id))) {
+    if (throttle.isEnabled() && suspects.stream().noneMatch(one -> one.id().equals(id))) {
       suspects.add(new Range(id, offset, offset + 1));
       suspects.add(new Range(id, 0, offset));
       wake();
     }
   }
 
-  private void beginPass() {
+  private void startPass() {
     List<Range> all = new ArrayList<>();
-    partitions.lookAtEachReplica(
+    partitions.visitReplicas(
         replica -> {
           if (replica.log().sizeInBytes() > 0) {
             all.add(new Range(replica.log().id(), 0, replica.highWatermark()));
@@ -164,7 +171,7 @@ public final class Scrubber {
   private void wake() {
     if (!isBusy) {
       isBusy = true;
-      pace.afterMs(0, this::step);
+      throttle.afterMs(0, this::step);
     }
   }
 
@@ -181,7 +188,7 @@ public final class Scrubber {
         isInPass = false;
         pass = new ArrayDeque<>(0);
         lastPassMs = shard.clock().wallMs();
-        pace.afterMs(intervalMs, this::beginPass);
+        throttle.afterMs(intervalMs, this::startPass);
       }
     }
   }
@@ -191,17 +198,17 @@ public final class Scrubber {
     local.check(
         new CheckQuery(id.topic(), id.partition(), range.startOffset(), range.endOffset(), false),
         scanned -> {
-          if (scanned == null || !scanned.log().id().equals(id) || !pace.isOn()) {
-            pace.afterMs(0, this::step);
+          if (scanned == null || !scanned.log().id().equals(id) || !throttle.isEnabled()) {
+            throttle.afterMs(0, this::step);
             return;
           }
           RangeCheck check = scanned.check();
           bytesRead += check.bytesRead();
-          note(scanned, range.startOffset());
+          recordScan(scanned, range.startOffset());
           if (check.nextOffset() < Math.min(range.endOffset(), check.highWatermark())) {
             remainder.accept(new Range(id, check.nextOffset(), range.endOffset()));
           }
-          Runnable next = () -> pace.afterReading(check.bytesRead(), this::step);
+          Runnable next = () -> throttle.afterReading(check.bytesRead(), this::step);
           if (check.damage() == null) {
             next.run();
           } else {
@@ -238,7 +245,7 @@ public final class Scrubber {
       return;
     }
     isRetryScheduled = true;
-    pace.afterMs(
+    throttle.afterMs(
         Math.min(RETRY_MS, intervalMs),
         () -> {
           isRetryScheduled = false;

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls from one data shard to an object of which each shard has its own instance.
  *
- * <p>A call to the caller's own shard is a plain method call. Any other call runs as an event of the target shard, and its callbacks run as events of the calling shard. Calls from one shard to another start in the order in which they were made, and so do the callbacks.
+ * <p>A call to the caller's own shard is a plain method call. Any other call runs as an event of
+ * the target shard, and its callbacks run as events of the calling shard. Calls from one shard to
+ * another start in the order in which they were made, and so do the callbacks.
  */
 public final class ShardCalls<T> {
   private final List<Shard> shards;
@@ -39,11 +41,11 @@ public final class ShardCalls<T> {
   }
 
   /**
- * Creates the calls of one shard.
- *
- * @param here the index of the calling shard
- * @param instances by shard index; each instance is looked up only on its own shard
- */
+   * Creates the calls of one shard.
+   *
+   * @param here the index of the calling shard
+   * @param instances by shard index; each instance is looked up only on its own shard
+   */
   public ShardCalls(List<Shard> shards, int here, IntFunction<T> instances) {
     this.shards = List.copyOf(shards);
     this.here = here;
@@ -94,10 +96,11 @@ public final class ShardCalls<T> {
   }
 
   /**
- * Calls one shard.
- *
- * @param onFailure receives exceptions that the call or {@code done} throws outside the caller's event
- */
+   * Calls one shard.
+   *
+   * @param onFailure receives exceptions that the call or {@code done} throws outside the caller's
+   *     event
+   */
   public <R> void call(
       int index, Call<T, R> call, Consumer<R> done, Consumer<RuntimeException> onFailure) {
     if (index == here) {
@@ -108,14 +111,17 @@ public final class ShardCalls<T> {
         index,
         target -> {
           try {
-            call.start(target, back(done, onFailure));
+            call.start(target, onCallerShard(done, onFailure));
           } catch (RuntimeException e) {
             shards.get(here).execute(() -> onFailure.accept(e));
           }
         });
   }
 
-  /** Like {@link #call}, but cancelable. A result that is already in flight still arrives after a cancellation. */
+  /**
+   * Like {@link #call}, but cancelable. A result that is already in flight still arrives after a
+   * cancellation.
+   */
   public <R> Runnable await(
       int index, Wait<T, R> wait, Consumer<R> done, Consumer<RuntimeException> onFailure) {
     Runnable[] cancel = {() -> {}}; // used on the target shard only
@@ -159,7 +165,7 @@ public final class ShardCalls<T> {
     throw failure;
   }
 
-  private <R> Consumer<R> back(Consumer<R> done, Consumer<RuntimeException> onFailure) {
+  private <R> Consumer<R> onCallerShard(Consumer<R> done, Consumer<RuntimeException> onFailure) {
     return result -> {
       try {
         shards

@@ -20,7 +20,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches work for other brokers, with one connection and one request in flight for each. Owned by the data shard.
+ * Batches work for other brokers, with one connection and one request in flight for each. Owned by
+ * the data shard.
  *
  * @param <T> the type of the queued items
  */
@@ -76,7 +77,7 @@ final class BrokerQueues<T> implements MetadataListener {
     List.copyOf(destinations.values()).forEach(Destination::closeIfOutdated);
   }
 
-  private final class Destination implements PeerConnection.Answer {
+  private final class Destination implements PeerConnection.ResponseHandler {
     private final int brokerId;
     private final ArrayDeque<T> queued = new ArrayDeque<>();
     private List<T> inFlight = List.of();

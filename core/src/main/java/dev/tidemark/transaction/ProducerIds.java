@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/** Allocates producer ids from blocks that the controller has reserved. The next block is requested when the current one is exhausted, and callers wait for it. Owned by the data shard. */
+/**
+ * Allocates producer ids from blocks that the controller has reserved. The next block is requested
+ * when the current one is exhausted, and callers wait for it. Owned by the data shard.
+ */
 public final class ProducerIds {
   /** The limit on callers that wait for a block. Further callers get a retriable error. */
   private static final int MAX_WAITING = 10_000;
@@ -13,7 +16,7 @@ public final class ProducerIds {
   private final BlockSource source;
   private final ArrayDeque<Reply<Long>> waiting = new ArrayDeque<>();
   private ProducerIdsBlock block = ProducerIdsBlock.EMPTY;
-  private boolean asking;
+  private boolean requestInFlight;
 
   public ProducerIds(BlockSource source) {
     this.source = source;
@@ -28,7 +31,7 @@ public final class ProducerIds {
   /** Requests a block before the first producer needs one. */
   public void prefetch() {
     if (block.equals(ProducerIdsBlock.EMPTY)) {
-      ask();
+      requestBlock();
     }
   }
 
@@ -38,30 +41,32 @@ public final class ProducerIds {
     if (id.isPresent()) {
       reply.succeed(id.get());
     } else if (waiting.size() >= MAX_WAITING) {
-      reply.fail(new CoordinatorLoadInProgressException("Too many producers are waiting for a producer id"));
+      reply.fail(
+          new CoordinatorLoadInProgressException(
+              "Too many producers are waiting for a producer id"));
     } else {
       waiting.add(reply);
-      ask();
+      requestBlock();
     }
   }
 
-  private void ask() {
-    if (asking) {
+  private void requestBlock() {
+    if (requestInFlight) {
       return;
     }
-    asking = true;
+    requestInFlight = true;
     source.next(
         new Reply<>() {
           @Override
           public void succeed(ProducerIdsBlock next) {
-            asking = false;
+            requestInFlight = false;
             block = next;
             serveWaiting();
           }
 
           @Override
           public void fail(Throwable cause) {
-            asking = false;
+            requestInFlight = false;
             while (!waiting.isEmpty()) {
               waiting.remove().fail(cause);
             }

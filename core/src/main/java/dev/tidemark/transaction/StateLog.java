@@ -2,11 +2,11 @@ package dev.tidemark.transaction;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -51,7 +51,10 @@ final class StateLog implements HighWatermarkListener {
     return leader.leaderEpoch();
   }
 
-  /** Replays the whole log, and runs {@code done} once all of it is committed. Acting earlier could send markers for a decision that the next failover loses. */
+  /**
+   * Replays the whole log, and runs {@code done} once all of it is committed. Acting earlier could
+   * send markers for a decision that the next failover loses.
+   */
   void load(BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
     shard.execute(() -> loadFrom(0, replay, done));
   }
@@ -84,12 +87,12 @@ final class StateLog implements HighWatermarkListener {
       }
       TransactionLogFormat.read(read.copyAndRelease(Integer.MAX_VALUE), replay);
       shard.execute(() -> loadFrom(read.nextOffset(), replay, done));
-    } catch (IOException | OffsetOutOfRange | RuntimeException e) {
+    } catch (IOException | LogOffsetOutOfRangeException | RuntimeException e) {
       LOG.error(
           "Cannot load the transactions of {} from offset {}. Retrying; if this replica is damaged, run 'tidemark failover --partition {}'.",
           log.id(),
           offset,
-          log.id().folderName(),
+          log.id().dirName(),
           e);
       shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> loadFrom(offset, replay, done));
     }
@@ -103,7 +106,7 @@ final class StateLog implements HighWatermarkListener {
     try {
       leader.append(batch, AppendOrigin.COORDINATOR);
       return Errors.NONE;
-    } catch (RefusedAppend e) {
+    } catch (AppendRejectedException e) {
       return e.error() == Errors.NOT_ENOUGH_REPLICAS
           ? Errors.COORDINATOR_NOT_AVAILABLE
           : Errors.NOT_COORDINATOR;
@@ -112,7 +115,11 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
-  /** Runs {@code action} in a later event, once everything appended so far is committed. It never runs if the leadership ends first. There is no timeout, since an appended record may always commit later. */
+  /**
+   * Runs {@code action} in a later event, once everything appended so far is committed. It never
+   * runs if the leadership ends first. There is no timeout, since an appended record may always
+   * commit later.
+   */
   void whenCommitted(Runnable action) {
     waiters.add(new Waiter(leader.log().logEndOffset(), action));
     onHighWatermark(leader);

@@ -114,7 +114,10 @@ final class StatePartition {
     }
   }
 
-  /** If this wall clock is behind the one that started the transaction, the deadline is at most one timeout from now. */
+  /**
+   * If this wall clock is behind the one that started the transaction, the deadline is at most one
+   * timeout from now.
+   */
   void trackTimeout(TransactionalId id, TransactionRecord record) {
     if (record.isOngoing()) {
       long ageMs = Math.max(0, context.clock().wallMs() - record.startMs());

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class StatePartitions implements MetadataListener {
   private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
 
-  /** How often to check for a log that the metadata assigns to this broker, but that is not open yet. */
+  /**
+   * How often to check for a log that the metadata assigns to this broker, but that is not open
+   * yet.
+   */
   private static final long OPEN_POLL_MS = 50;
 
   private final int nodeId;

@@ -107,15 +107,18 @@ public final class TransactionCoordinator {
       boolean version2,
       boolean sharesResponse,
       Consumer<Map<TopicPartition, Errors>> done) {
-    List<TopicPartition> asked =
+    List<TopicPartition> requested =
         TransactionRecord.sorted(
             request.topics().stream().flatMap(t -> TopicPartitions.of(t.name(), t.partitions())));
     Predicate<TopicPartition> exists =
         partition -> TopicPartitions.find(context.view().image(), partition) != null;
-    if (!asked.stream().allMatch(exists)) {
+    if (!requested.stream().allMatch(exists)) {
       done.accept(
           results(
-              asked, exists, Errors.OPERATION_NOT_ATTEMPTED, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+              requested,
+              exists,
+              Errors.OPERATION_NOT_ATTEMPTED,
+              Errors.UNKNOWN_TOPIC_OR_PARTITION));
       return;
     }
     long id = request.producerId();
@@ -125,21 +128,24 @@ public final class TransactionCoordinator {
         new Operation(
             request.verifyOnly()
                 ? TransactionRules.verify(id, epoch)
-                : TransactionRules.add(id, epoch, asked, version2),
+                : TransactionRules.add(id, epoch, requested, version2),
             sharesResponse,
             (error, record) ->
                 done.accept(
                     results(
-                        asked,
+                        requested,
                         partition -> record == null || record.contains(partition),
                         error,
                         Errors.TRANSACTION_ABORTABLE))));
   }
 
   private static Map<TopicPartition, Errors> results(
-      List<TopicPartition> asked, Predicate<TopicPartition> test, Errors ifTrue, Errors ifFalse) {
+      List<TopicPartition> requested,
+      Predicate<TopicPartition> test,
+      Errors ifTrue,
+      Errors ifFalse) {
     Map<TopicPartition, Errors> results = new LinkedHashMap<>();
-    asked.forEach(partition -> results.put(partition, test.test(partition) ? ifTrue : ifFalse));
+    requested.forEach(partition -> results.put(partition, test.test(partition) ? ifTrue : ifFalse));
     return results;
   }
 

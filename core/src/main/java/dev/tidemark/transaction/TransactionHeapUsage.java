@@ -4,7 +4,9 @@ import dev.tidemark.env.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Estimates the heap usage of transactional ids, and admits new ones while it is below the limit. */
+/**
+ * Estimates the heap usage of transactional ids, and admits new ones while it is below the limit.
+ */
 final class TransactionHeapUsage {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionHeapUsage.class);
   private static final int ID_BYTES = 256;

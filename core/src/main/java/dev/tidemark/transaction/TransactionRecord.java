@@ -8,7 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 
 /**
- * The state of one transactional id, as stored in a record of {@code __transaction_state}. The methods return the next state; {@link TransactionRules} decides which of them is allowed.
+ * The state of one transactional id, as stored in a record of {@code __transaction_state}. The
+ * methods return the next state; {@link TransactionRules} decides which of them is allowed.
  *
  * @param partitions the partitions in the current transaction, sorted
  * @param startMs when the transaction started, on the wall clock; -1 before the first

@@ -19,7 +19,11 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies with a producer's coordinator that a partition is in the transaction, before the first transactional write to it (KIP-890). Otherwise its marker might never be written. Owned by the data shard. */
+/**
+ * Verifies with a producer's coordinator that a partition is in the transaction, before the first
+ * transactional write to it (KIP-890). Otherwise its marker might never be written. Owned by the
+ * data shard.
+ */
 public final class TransactionVerifier implements WriteVerifier {
   private static final short REQUEST_VERSION = 5;
 

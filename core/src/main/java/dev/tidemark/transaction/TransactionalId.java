@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the requests of one transactional id, one at a time.
  *
- * <p>A record stays pending until it commits or the leadership ends, even if its request has timed out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while markers are written, wait here in order instead of being retried after a backoff. The exception is a request that shares a response with other ids: its sender retries it ({@link ConcurrentRetry}).
+ * <p>A record stays pending until it commits or the leadership ends, even if its request has timed
+ * out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while
+ * markers are written, wait here in order instead of being retried after a backoff. The exception
+ * is a request that shares a response with other ids: its sender retries it ({@link
+ * ConcurrentRetry}).
  */
 final class TransactionalId {
   private static final long COMMIT_TIMEOUT_MS = 5_000;
@@ -111,7 +115,7 @@ final class TransactionalId {
     }
   }
 
-  private void begin(Operation operation) {
+  private void startOperation(Operation operation) {
     running = operation;
     operation.waitUntil(
         operation.sharesResponse()
@@ -146,7 +150,7 @@ final class TransactionalId {
     }
     Probe step = next.isOngoing() ? Probe.TXN_PARTITIONS_APPENDED : Probe.TXN_INIT_APPENDED;
     (next.isPrepared() ? Probe.TXN_DECISION_APPENDED : step).reached();
-    begin(operation);
+    startOperation(operation);
     partition
         .log()
         .whenCommitted(
@@ -164,7 +168,7 @@ final class TransactionalId {
   }
 
   private void allocateProducerId(Operation operation) {
-    begin(operation);
+    startOperation(operation);
     context()
         .producerIds()
         .next(
@@ -203,7 +207,11 @@ final class TransactionalId {
     }
   }
 
-  /** Appends the completion record without waiting for its commit. If it is lost, the next coordinator repeats the markers. That is harmless, because no later transaction can start without a record that commits after this one. */
+  /**
+   * Appends the completion record without waiting for its commit. If it is lost, the next
+   * coordinator repeats the markers. That is harmless, because no later transaction can start
+   * without a record that commits after this one.
+   */
   private void complete(TransactionRecord prepared) {
     TransactionRecord completed = prepared.completed(context().clock().wallMs());
     if (partition.log().append(encode(completed)) == Errors.NONE) {

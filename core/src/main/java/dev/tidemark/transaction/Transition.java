@@ -19,15 +19,18 @@ sealed interface Transition {
   /** Allocate a producer id, then decide again. */
   record NeedsProducerId() implements Transition {}
 
-  /** The rule for one request. It is never evaluated while a write or the markers of its id are pending. */
+  /**
+   * The rule for one request. It is never evaluated while a write or the markers of its id are
+   * pending.
+   */
   @FunctionalInterface
   interface Rule {
     /**
- * Decides on the committed state.
- *
- * @param current null if the transactional id is unknown
- * @param newProducerId -1 until the rule has requested one
- */
+     * Decides on the committed state.
+     *
+     * @param current null if the transactional id is unknown
+     * @param newProducerId -1 until the rule has requested one
+     */
     Transition decide(@Nullable TransactionRecord current, long newProducerId, long nowMs);
   }
 }

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests whose cost or result would be out of proportion to their size. */
 class AmplificationTest {
-  private static final int OFTEN = 600;
+  private static final int REPETITIONS = 600;
   private static final String LONG = "x".repeat(32_000);
 
   private SimBroker node = SimBroker.create(Map.of("offsets.topic.num.partitions", "1"));
@@ -68,7 +68,7 @@ class AmplificationTest {
   }
 
   private AbstractResponse call(ApiMessage data, int version) {
-    return node.send(request(data, version)).answer();
+    return node.send(request(data, version)).response();
   }
 
   private int results(ApiMessage data, int version) {
@@ -91,7 +91,7 @@ class AmplificationTest {
   @ValueSource(booleans = {false, true})
   void aResponseHasOneEntryForEachKey(boolean denied) {
     denyEverything(denied);
-    List<String> names = Collections.nCopies(OFTEN, "t");
+    List<String> names = Collections.nCopies(REPETITIONS, "t");
     var partition = new DeleteRecordsRequestData.DeleteRecordsPartition();
     var records =
         new DeleteRecordsRequestData.DeleteRecordsTopic()
@@ -103,12 +103,13 @@ class AmplificationTest {
     assertThat(results(new DeleteTopicsRequestData().setTopicNames(names), 5)).isOne();
     assertThat(
             results(
-                new DeleteRecordsRequestData().setTopics(Collections.nCopies(OFTEN, records)), 2))
+                new DeleteRecordsRequestData().setTopics(Collections.nCopies(REPETITIONS, records)),
+                2))
         .isOne();
     assertThat(
             results(
                 new DescribeTopicPartitionsRequestData()
-                    .setTopics(Collections.nCopies(OFTEN, described)),
+                    .setTopics(Collections.nCopies(REPETITIONS, described)),
                 0))
         .isOne();
   }
@@ -129,8 +130,8 @@ class AmplificationTest {
             .topics()
             .add(new DeleteTopicsRequestData.DeleteTopicState().setName(null).setTopicId(id));
       }
-      assertThat(node.send(request(metadata, 12)).isAnswered()).isEqualTo(count == 256);
-      assertThat(node.send(request(deletion, 6)).isAnswered()).isEqualTo(count == 256);
+      assertThat(node.send(request(metadata, 12)).hasResponse()).isEqualTo(count == 256);
+      assertThat(node.send(request(deletion, 6)).hasResponse()).isEqualTo(count == 256);
     }
   }
 
@@ -175,7 +176,7 @@ class AmplificationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void textThatGrowsBeyondAStringWhenItIsEncodedAgainIsRejected(boolean inHeader) {
+  void aStringThatExceedsItsLengthLimitWhenEncodedAgainIsRejected(boolean inHeader) {
     String text = "~".repeat(11_000);
     ByteBuffer frame =
         frame(
@@ -202,7 +203,7 @@ class AmplificationTest {
   }
 
   @Test
-  void aMemberIdThatCouldNotBeDescribedIsNotMade() {
+  void aJoinIsRejectedIfTheMemberIdWouldBeTooLongToDescribe() {
     startCoordinator(1);
     var join =
         new JoinGroupRequestData()
@@ -227,7 +228,7 @@ class AmplificationTest {
   }
 
   @Test
-  void aFetchSessionKeepsNoNameThatNoTopicCanHave() {
+  void aFetchWithAnOverlongTopicNameGetsNoSession() {
     for (int length : List.of(249, 250)) {
       var topic =
           new FetchRequestData.FetchTopic()
@@ -267,13 +268,13 @@ class AmplificationTest {
   }
 
   @Test
-  void anOffsetThatIsFetchedOftenIsReturnedOnce() {
+  void anOffsetThatIsRequestedRepeatedlyIsReturnedOnce() {
     startCoordinator(1);
     commit("g", IntStream.of(0), "m".repeat(4_000));
     var topic =
         new OffsetFetchRequestData.OffsetFetchRequestTopic()
             .setName("t")
-            .setPartitionIndexes(Collections.nCopies(OFTEN, 0));
+            .setPartitionIndexes(Collections.nCopies(REPETITIONS, 0));
     var response =
         (OffsetFetchResponseData)
             call(new OffsetFetchRequestData().setGroupId("g").setTopics(List.of(topic, topic)), 7)
@@ -367,14 +368,14 @@ class AmplificationTest {
         node.send(
             request(new ListTransactionsRequestData().setTransactionalIdPattern("[12]x{50}.*"), 2));
     node.advanceMs(500);
-    assertThat(listing.isAnswered()).isFalse();
+    assertThat(listing.hasResponse()).isFalse();
     node.release();
-    assertThat(((ListTransactionsResponseData) listing.answer().data()).transactionStates())
+    assertThat(((ListTransactionsResponseData) listing.response().data()).transactionStates())
         .hasSize(2);
   }
 
   @Test
-  void theConfigsOfGroupsThatNeedNotExistAreBounded() {
+  void theConfigsOfNonexistentGroupsAreBounded() {
     var described = new DescribeConfigsRequestData();
     var altered = new AlterConfigsRequestData();
     byte group = ConfigResource.Type.GROUP.id();

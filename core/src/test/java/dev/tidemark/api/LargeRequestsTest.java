@@ -66,7 +66,7 @@ class LargeRequestsTest {
   private final SimClient client = new SimClient(node, node.clock());
 
   private AbstractResponse call(ApiMessage data, int version) {
-    return node.send(request(data, version)).answer();
+    return node.send(request(data, version)).response();
   }
 
   private static MetadataRequestData metadata(List<String> names) {
@@ -109,10 +109,10 @@ class LargeRequestsTest {
 
     SimExchange large = node.send(request(produce(-1), 12));
 
-    assertThat(large.isAnswered()).isFalse();
+    assertThat(large.hasResponse()).isFalse();
     assertThat(endOffset(0)).isZero();
     node.release();
-    assertThat(large.answer().errorCounts())
+    assertThat(large.response().errorCounts())
         .isEqualTo(Map.of(Errors.NONE, 2, Errors.UNKNOWN_TOPIC_OR_PARTITION, MANY - 1));
   }
 
@@ -129,11 +129,11 @@ class LargeRequestsTest {
     assertThat(endOffset(1)).isZero();
     node.release();
     assertThat(endOffset(1)).isOne();
-    assertThat(large.isAnswered()).isTrue();
+    assertThat(large.hasResponse()).isTrue();
   }
 
   @Test
-  void recordsWithoutAcksOutliveTheirConnectionAndAnErrorInAnEarlierSlice() {
+  void anAcksZeroProduceSurvivesADisconnectAndAnErrorInAnEarlierSlice() {
     client.create("t", 2);
     node.hold("large-requests");
     node.send(request(produce(0), 12)).abandon();
@@ -189,7 +189,7 @@ class LargeRequestsTest {
 
   /** These names have nearly equal hash codes. */
   @Test
-  void theNamesOfALargeClusterAreAnswered() {
+  void metadataForAllTopicNamesOfALargeClusterIsServed() {
     node = SimBroker.create(Map.of("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER));
     List<String> names =
         IntStream.range(0, 25_000).mapToObj(i -> "tenant" + i / 100 + "-t" + i % 100).toList();
@@ -202,13 +202,13 @@ class LargeRequestsTest {
     }
 
     for (var request : List.of(request(metadata(names), 12), request(described, 0))) {
-      assertThat(node.send(request).isAnswered()).as(request.apiKey().name).isTrue();
+      assertThat(node.send(request).hasResponse()).as(request.apiKey().name).isTrue();
     }
     assertThat(call(dirs, 4).errorCounts()).containsOnlyKeys(Errors.CLUSTER_AUTHORIZATION_FAILED);
   }
 
   @Test
-  void twentyThousandConsecutivePartitionsAreAnswered() {
+  void twentyThousandConsecutivePartitionsAreServed() {
     var topic = new DeleteRecordsRequestData.DeleteRecordsTopic().setName("t");
     for (int i = 0; i < 20_000; i++) {
       topic
@@ -217,7 +217,7 @@ class LargeRequestsTest {
     }
     var request = new DeleteRecordsRequestData().setTopics(List.of(topic));
 
-    assertThat(node.send(new DeleteRecordsRequest.Builder(request).build()).isAnswered()).isTrue();
+    assertThat(node.send(new DeleteRecordsRequest.Builder(request).build()).hasResponse()).isTrue();
   }
 
   @Test
@@ -291,11 +291,11 @@ class LargeRequestsTest {
 
     assertThat(List.of(endOffset(0), endOffset(3))).containsExactly(20_000L, 0L);
     node.release();
-    assertThat(large.answer().errorCounts()).isEqualTo(Map.of(Errors.NONE, 4));
+    assertThat(large.response().errorCounts()).isEqualTo(Map.of(Errors.NONE, 4));
   }
 
   @Test
-  void aRequestThatTakesEffectAsAWholeGetsAnErrorBeyondItsLimit() {
+  void anAtomicRequestFailsBeyondItsLimit() {
     var member = new LeaveGroupRequestData.MemberIdentity();
     var leave =
         new LeaveGroupRequestData().setGroupId("g").setMembers(Collections.nCopies(64_001, member));
@@ -304,7 +304,7 @@ class LargeRequestsTest {
   }
 
   @Test
-  void aLimitIsReportedInTheResponsesOneErrorCodeIfItHasOne() {
+  void anExceededLimitIsReportedInTheTopLevelErrorCodeIfThereIsOne() {
     var join = new JoinGroupRequestData().setGroupId("g").setProtocolType("p");
     for (int i = 0; i < 257; i++) {
       join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("a"));
@@ -337,7 +337,7 @@ class LargeRequestsTest {
   }
 
   @Test
-  void onlySoManyTopicsMayHaveTheSameHashCode() {
+  void theNumberOfTopicsWithTheSameHashCodeIsLimited() {
     List<Map<Errors, Integer>> results = new ArrayList<>();
     for (int first : List.of(0, 50)) {
       var creation = new CreateTopicsRequestData();
@@ -428,24 +428,24 @@ class LargeRequestsTest {
 
   private ApiMessage inSteps(ApiMessage data, int version) {
     SimExchange exchange = node.post(request(data, version));
-    assertThat(eventsUntilAnswered(exchange)).as("events").isGreaterThan(6);
-    return exchange.answer().data();
+    assertThat(eventsUntilResponse(exchange)).as("events").isGreaterThan(6);
+    return exchange.response().data();
   }
 
   private int eventsFor(FetchRequestData fetch) {
-    return eventsUntilAnswered(node.post(request(fetch, 12)));
+    return eventsUntilResponse(node.post(request(fetch, 12)));
   }
 
-  private int eventsUntilAnswered(SimExchange exchange) {
+  private int eventsUntilResponse(SimExchange exchange) {
     int events = 0;
-    for (; !exchange.isAnswered(); events++) {
+    for (; !exchange.hasResponse(); events++) {
       assertThat(node.runNext()).isTrue();
     }
     return events;
   }
 
   @Test
-  void aConsumerFetchesOnlySoManyPartitionsThatDoNotExist() {
+  void theNumberOfUnknownPartitionsInAConsumerFetchIsLimited() {
     var tooMany = (FetchResponseData) call(fetch(0, 25_001), 12).data();
     assertThat(Errors.forCode(tooMany.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
 

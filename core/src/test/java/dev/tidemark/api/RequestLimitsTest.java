@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 
 /** Limits on the work and the response size that a small request can cause. */
 class RequestLimitsTest {
-  private static final int OFTEN = 20_000;
+  private static final int REPETITIONS = 20_000;
 
   private final SimBroker node = SimBroker.create(Map.of());
 
@@ -71,24 +71,24 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aTopicThatIsNamedOftenIsToldOnce() {
+  void aRepeatedTopicIsReturnedOnce() {
     create(100);
     MetadataRequestData data =
         new MetadataRequestData()
-            .setTopics(Collections.nCopies(OFTEN, new MetadataRequestTopic().setName("t0")));
+            .setTopics(Collections.nCopies(REPETITIONS, new MetadataRequestTopic().setName("t0")));
     MetadataResponse answer =
         node.call(new MetadataRequest(data, (short) 12), MetadataResponse.class);
     assertThat(answer.data().topics()).hasSize(1);
   }
 
   @Test
-  void configsThatAreAskedForOftenAreToldOnce() {
+  void repeatedConfigResourcesAreDescribedOnce() {
     create(1);
     DescribeConfigsRequestData data =
         new DescribeConfigsRequestData()
             .setResources(
                 Collections.nCopies(
-                    OFTEN,
+                    REPETITIONS,
                     new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName("t0")));
@@ -98,11 +98,11 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aGroupThatIsNamedOftenIsDescribedOnce() {
+  void aRepeatedGroupIsDescribedOnce() {
     create(1);
     findCoordinator();
     DescribeGroupsRequestData data =
-        new DescribeGroupsRequestData().setGroups(Collections.nCopies(OFTEN, "g"));
+        new DescribeGroupsRequestData().setGroups(Collections.nCopies(REPETITIONS, "g"));
     DescribeGroupsResponse answer =
         node.call(
             new DescribeGroupsRequest.Builder(data).build((short) 6), DescribeGroupsResponse.class);
@@ -110,7 +110,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aRequestMayHaveOnlySoManyNames() {
+  void theNumberOfNamesInARequestIsLimited() {
     List<String> keys = IntStream.range(0, 100_001).mapToObj(i -> "g" + i).toList();
     ApiMessage coordinators = new FindCoordinatorRequestData().setCoordinatorKeys(keys);
     ApiMessage groups = new DescribeGroupsRequestData().setGroups(keys);
@@ -124,7 +124,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aRequestMayHaveOnlySoManyEntries() {
+  void theNumberOfEntriesInARequestIsLimited() {
     var topic = new OffsetFetchRequestData.OffsetFetchRequestTopic().setName("t");
     topic.setPartitionIndexes(IntStream.range(0, 250_000).boxed().toList());
     ByteBuffer frame =
@@ -137,12 +137,12 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aGroupWhoseOffsetsAreAskedForOftenInOneRequestIsRefused() {
+  void anOffsetFetchThatRepeatsAGroupIsRejected() {
     OffsetFetchRequestData data =
         new OffsetFetchRequestData()
             .setGroups(
                 Collections.nCopies(
-                    OFTEN, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
+                    REPETITIONS, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
     OffsetFetchResponse answer =
         node.call(
             OffsetFetchRequest.Builder.forTopicNames(data, false).build((short) 9),
@@ -151,7 +151,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aRequestCreatesOnlySoManyPartitions() {
+  void theNumberOfPartitionsThatARequestCreatesIsLimited() {
     assertThat(create(6000, 6000).errorCounts()).containsOnlyKeys(Errors.POLICY_VIOLATION);
     assertThat(create(1_000_000).errorCounts()).containsOnlyKeys(Errors.POLICY_VIOLATION);
     assertThat(create(1_000_000, -2_000_000).errorCounts())
@@ -161,7 +161,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void whatAMemberTellsMustBeStorable() {
+  void memberMetadataThatIsTooLargeToStoreIsRejected() {
     JoinGroupRequestData data =
         new JoinGroupRequestData()
             .setGroupId("g")
@@ -178,7 +178,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void theTextOfACommittedOffsetIsBounded() {
+  void theMetadataOfACommittedOffsetIsBounded() {
     create(1);
     findCoordinator();
     OffsetCommitResponse answer = commit("x".repeat(4097));
@@ -216,7 +216,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aLargeRequestMayHaveOnlySoManyFields() {
+  void theNumberOfFieldsInALargeRequestIsLimited() {
     List<String> groups = Collections.nCopies(1_600_000, "");
     assertThatThrownBy(
             () ->

@@ -76,7 +76,9 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.junit.jupiter.api.Test;
 
-/** Sends every version of every request: a response may set only the fields that its version has. */
+/**
+ * Sends every version of every request: a response may set only the fields that its version has.
+ */
 class RequestVersionsTest {
   private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
 
@@ -93,7 +95,7 @@ class RequestVersionsTest {
   private final SimBroker node = SimBroker.create(Map.of("group.initial.rebalance.delay.ms", "0"));
 
   @Test
-  void every_version_of_every_request_is_answered() {
+  void every_version_of_every_request_gets_a_response() {
     Map<ApiKeys, IntFunction<ApiMessage>> samples = samples();
     Set<ApiKeys> expected = node.apis();
     expected.removeAll(TESTED_ELSEWHERE);
@@ -101,12 +103,12 @@ class RequestVersionsTest {
     samples.forEach(
         (api, sample) -> {
           for (short version = api.oldestVersion(); version <= api.latestVersion(); version++) {
-            answered(api, version, sample.apply(version));
+            assertResponds(api, version, sample.apply(version));
           }
         });
   }
 
-  private void answered(ApiKeys api, short version, ApiMessage data) {
+  private void assertResponds(ApiKeys api, short version, ApiMessage data) {
     AbstractRequest request =
         AbstractRequest.parseRequest(
                 api,
@@ -115,8 +117,8 @@ class RequestVersionsTest {
             .request;
     SimExchange sent = node.send(request);
     node.advanceMs(10);
-    assertThat(sent.isAnswered()).as(api + " version " + version).isTrue();
-    assertThatCode(sent::answer).as(api + " version " + version).doesNotThrowAnyException();
+    assertThat(sent.hasResponse()).as(api + " version " + version).isTrue();
+    assertThatCode(sent::response).as(api + " version " + version).doesNotThrowAnyException();
   }
 
   private static Map<ApiKeys, IntFunction<ApiMessage>> samples() {

@@ -58,10 +58,10 @@ class ServingLeaseTest {
 
   ServingLeaseTest() {
     new LeasedRegistry(registry, lease)
-        .leaderTells(ApiKeys.LIST_OFFSETS, AccessRule.OPEN, handled::add)
-        .coordinatorTells(ApiKeys.HEARTBEAT, AccessRule.OPEN, handled::add)
-        .coordinatorTells(ApiKeys.LIST_GROUPS, AccessRule.OPEN, handled::add)
-        .coordinatorCommits(ApiKeys.OFFSET_COMMIT, AccessRule.OPEN, handled::add);
+        .leaderRead(ApiKeys.LIST_OFFSETS, AccessRule.OPEN, handled::add)
+        .coordinatorRead(ApiKeys.HEARTBEAT, AccessRule.OPEN, handled::add)
+        .coordinatorRead(ApiKeys.LIST_GROUPS, AccessRule.OPEN, handled::add)
+        .coordinatorWrite(ApiKeys.OFFSET_COMMIT, AccessRule.OPEN, handled::add);
   }
 
   private void receive(AbstractRequest request, int correlationId) {
@@ -82,7 +82,7 @@ class ServingLeaseTest {
   }
 
   @Test
-  void aRequestThatMeetsALapsedLeaseIsHandledOnceItIsRenewed() {
+  void aRequestThatFindsTheLeaseExpiredIsHandledAfterTheRenewal() {
     receive(listOffsets(), 1);
     shard.advance(MARGIN_MS - 1);
     assertThat(handled).isEmpty();
@@ -91,22 +91,22 @@ class ServingLeaseTest {
     assertThat(handled).hasSize(1);
     assertThat(lease.waiting()).isZero();
     assertThat(peer.framesInUse).isZero();
-    handled.remove().answer(new ListOffsetsResponseData());
-    assertThat(peer.answered()).containsExactly(1);
+    handled.remove().respond(new ListOffsetsResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1);
   }
 
   @Test
-  void withoutARenewalTheHandlerRefusesWhatIsNotLedHereAfterTheMargin() {
+  void withoutARenewalARequestReachesItsHandlerAfterTheMargin() {
     receive(listOffsets(), 1);
     shard.advance(MARGIN_MS);
     assertThat(handled).hasSize(1);
     assertThat(peer.framesInUse).isZero();
-    handled.remove().answer(new ListOffsetsResponseData());
-    assertThat(peer.answered()).as("a refusal leaves without a lease").containsExactly(1);
+    handled.remove().respond(new ListOffsetsResponseData());
+    assertThat(peer.respondedIds()).as("a refusal leaves without a lease").containsExactly(1);
   }
 
   @Test
-  void afterARevocationARequestOutwaitsAnElectionEvenWithAShortSession() {
+  void afterARevocationARequestWaitsForAnElectionEvenWithAShortSession() {
     granted.renew(3_000);
     granted.lose();
     receive(listOffsets(), 1);
@@ -122,7 +122,7 @@ class ServingLeaseTest {
     granted.lose();
     receive(listOffsets(), 1);
     shard.advance(900);
-    granted.beginElection();
+    granted.startElection();
     shard.advance(2_099);
     assertThat(handled).isEmpty();
     shard.advance(1);
@@ -139,49 +139,49 @@ class ServingLeaseTest {
   }
 
   @Test
-  void withoutARenewalAGroupsMemberIsToldToLookForTheCoordinator() {
+  void withoutARenewalAGroupMemberHasToFindTheCoordinatorAgain() {
     receive(heartbeat(), 1);
     shard.advance(MARGIN_MS);
     assertThat(handled).isEmpty();
-    assertThat(peer.answered()).containsExactly(1);
+    assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(peer.closed).isFalse();
   }
 
   @Test
-  void whatComesBehindAWaitingRequestWaitsToo() {
+  void requestsBehindAWaitingRequestWaitToo() {
     receive(listOffsets(), 1);
     receive(offsetCommit(), 2);
     granted.renew();
     assertThat(handled).hasSize(1);
-    handled.remove().answer(new ListOffsetsResponseData());
+    handled.remove().respond(new ListOffsetsResponseData());
     shard.runAll();
     assertThat(handled).hasSize(1);
-    handled.remove().answer(new OffsetCommitResponseData());
-    assertThat(peer.answered()).containsExactly(1, 2);
+    handled.remove().respond(new OffsetCommitResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
   }
 
   @Test
-  void anAnswerThatTellsHowThingsStandDoesNotLeaveAfterTheLease() {
+  void aResponseFromLocalStateIsNotSentAfterTheLeaseExpires() {
     granted.renew();
     receive(heartbeat(), 1);
     shard.advance(SESSION_MS - MARGIN_MS); // the process was paused
-    handled.remove().answer(new HeartbeatResponseData());
-    assertThat(peer.answered()).isEmpty();
+    handled.remove().respond(new HeartbeatResponseData());
+    assertThat(peer.respondedIds()).isEmpty();
     assertThat(peer.closed).isTrue();
   }
 
   @Test
-  void anAnswerThatRestsOnTheInSyncReplicasLeavesWhateverTheLease() {
+  void aResponseToACommittedWriteIsSentWithoutALease() {
     granted.renew();
     receive(offsetCommit(), 1);
     granted.lose();
-    handled.remove().answer(new OffsetCommitResponseData());
-    assertThat(peer.answered()).containsExactly(1);
+    handled.remove().respond(new OffsetCommitResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(peer.closed).isFalse();
   }
 
   @Test
-  void aClientThatIsGoneIsNotWaitedFor() {
+  void aRequestOfADisconnectedClientStopsWaiting() {
     receive(listOffsets(), 1);
     connection.onClosed(peer);
     granted.renew();

@@ -12,13 +12,16 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The core is deterministic: it gets time, randomness, threads, files and sockets only through {@code dev.tidemark.env}, so that the simulator can supply them. */
+/**
+ * The core is deterministic: it gets time, randomness, threads, files and sockets only through
+ * {@code dev.tidemark.env}, so that the simulator can supply them.
+ */
 @AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class DeterminismTest {
   private static final String WHY = "the simulator must be able to repeat a run from its seed";
 
   @ArchTest
-  static final ArchRule NO_CLOCK_OF_ITS_OWN =
+  static final ArchRule NO_SYSTEM_CLOCK =
       noClasses()
           .should()
           .callMethod(System.class, "currentTimeMillis")
@@ -39,7 +42,7 @@ class DeterminismTest {
           .because(WHY);
 
   @ArchTest
-  static final ArchRule NO_CHANCE_OF_ITS_OWN =
+  static final ArchRule NO_UNSEEDED_RANDOMNESS =
       noClasses()
           .should()
           .callMethod(Math.class, "random")
@@ -56,7 +59,7 @@ class DeterminismTest {
           .because(WHY);
 
   @ArchTest
-  static final ArchRule NO_THREADS_OF_ITS_OWN =
+  static final ArchRule NO_THREADS =
       noClasses()
           .should()
           .dependOnClassesThat(assignableTo(Thread.class))
@@ -64,7 +67,8 @@ class DeterminismTest {
           .dependOnClassesThat()
           .haveNameMatching(
               "java\\.util\\.concurrent\\.(Executors|ForkJoinPool|ThreadLocalRandom|Timer|.*Executor"
-                  + "|(?!AbstractExecutorService).*ExecutorService" // AbstractExecutorService has no threads
+                  + "|(?!AbstractExecutorService).*ExecutorService" // AbstractExecutorService has
+                                                                    // no threads
                   + "|locks\\..*|CountDownLatch|Semaphore|.*BlockingQueue)")
           .orShould()
           .callMethodWhere(target(nameMatching("parallelStream")))
@@ -73,7 +77,7 @@ class DeterminismTest {
           .because(WHY);
 
   @ArchTest
-  static final ArchRule NO_FILES_AND_SOCKETS_OF_ITS_OWN =
+  static final ArchRule NO_FILES_OR_SOCKETS =
       noClasses()
           .should()
           .dependOnClassesThat()
@@ -83,12 +87,15 @@ class DeterminismTest {
                   + "|Paths)|java\\.net\\.(Socket|ServerSocket|URL)")
           .because(WHY);
 
-  /** The iteration order of {@code Set.of} and {@code Map.of} differs between JVMs. Classes that use them only for lookups are listed as exceptions. */
+  /**
+   * The iteration order of {@code Set.of} and {@code Map.of} differs between JVMs. Classes that use
+   * them only for lookups are listed as exceptions.
+   */
   @ArchTest
   static final ArchRule NO_UNMODIFIABLE_SETS_AND_MAPS_TO_ITERATE =
       noClasses()
           .that()
-          .doNotHaveFullyQualifiedName("dev.tidemark.metadata.TopicSettings") // get
+          .doNotHaveFullyQualifiedName("dev.tidemark.metadata.EffectiveTopicConfig") // get
           .and()
           .doNotHaveFullyQualifiedName("dev.tidemark.metadata.DynamicKeys") // contains, anyMatch
           .and()
@@ -96,7 +103,7 @@ class DeterminismTest {
           .and()
           .doNotHaveFullyQualifiedName("dev.tidemark.group.OffsetsWriter") // one entry
           .and()
-          .doNotHaveFullyQualifiedName("dev.tidemark.quorum.RaftSettings") // one entry
+          .doNotHaveFullyQualifiedName("dev.tidemark.quorum.RaftClientConfigs") // one entry
           .and()
           .doNotHaveFullyQualifiedName("dev.tidemark.config.ConfigParser") // get
           .and()
@@ -120,7 +127,7 @@ class DeterminismTest {
 
   /** The iteration order of these collections differs between runs or JVMs. */
   @ArchTest
-  static final ArchRule NO_COLLECTIONS_ORDERED_BY_CHANCE =
+  static final ArchRule NO_COLLECTIONS_WITH_RANDOM_ORDER =
       noClasses()
           .should()
           .dependOnClassesThat()

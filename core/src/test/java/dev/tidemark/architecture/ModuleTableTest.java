@@ -109,7 +109,7 @@ class ModuleTableTest {
       slices().matching(ROOT + "(**)").should().beFreeOfCycles();
 
   @ArchTest
-  static final ArchRule CORE_KNOWS_NO_MODULE_AROUND_IT =
+  static final ArchRule CORE_DEPENDS_ON_NO_OUTER_MODULE =
       noClasses()
           .should()
           .dependOnClassesThat()
@@ -122,7 +122,7 @@ class ModuleTableTest {
               "dev.tidemark.bench..");
 
   @ArchTest
-  static final ArchRule CORE_KNOWS_NO_NETWORK_LIBRARY_AND_NO_COMMAND_LINE =
+  static final ArchRule CORE_DEPENDS_ON_NO_NETWORK_OR_CLI_LIBRARY =
       noClasses()
           .should()
           .dependOnClassesThat()

@@ -29,7 +29,7 @@ class AuthorizerConfigsTest {
     "early.start.listeners, PLAINTEXT, controller listeners",
     "early.start.listeners, 'CONTROLLER,OTHER', only listeners of this node"
   })
-  void aMistakeStopsTheStart(String key, String value, String remedy) {
+  void anInvalidValueFailsStartup(String key, String value, String remedy) {
     assertThatThrownBy(() -> with(key, value)).hasMessageContainingAll(key, remedy);
   }
 
@@ -38,7 +38,7 @@ class AuthorizerConfigsTest {
     "super.users, 'User:CN=broker,O=Example; User:admin;'",
     "early.start.listeners, 'controller,PLAINTEXT'"
   })
-  void whatKafkaAcceptsIsAccepted(String key, String value) {
+  void valuesThatKafkaAcceptsAreAccepted(String key, String value) {
     assertThat(with(key, value).warnings()).isEmpty();
   }
 

@@ -32,7 +32,7 @@ class BrokerConfigTest {
           "default.replication.factor");
 
   @Test
-  void every_honoured_key_is_one_of_kafkas_with_the_same_default() {
+  void every_supported_key_is_a_kafka_key_with_the_same_default() {
     for (ConfigDefinition<?> setting : kafkasKeys()) {
       ConfigKey key = Objects.requireNonNull(BrokerKeys.find(setting.name()), setting.name());
       if (!OTHER_DEFAULT.contains(setting.name())) {
@@ -47,7 +47,7 @@ class BrokerConfigTest {
   }
 
   @Test
-  void every_honoured_key_accepts_kafkas_own_default() {
+  void every_supported_key_accepts_kafkas_default() {
     for (ConfigDefinition<?> setting : kafkasKeys()) {
       ConfigKey key = Objects.requireNonNull(BrokerKeys.find(setting.name()));
       if (key.hasDefault() && key.defaultValue != null && key.defaultValue != "") {
@@ -115,14 +115,14 @@ class BrokerConfigTest {
         .containsExactly("CONTROLLER://:9093");
     assertThat(settings.allListeners().advertisedControllers().get(0).host())
         .isEqualTo("localhost");
-    assertThat(settings.cluster().isAlone()).isFalse();
+    assertThat(settings.cluster().isStandalone()).isFalse();
     assertThat(settings.warnings())
         .containsExactly(
             "num.network.threads is a key of Kafka that has no effect in Tidemark; it is ignored.");
   }
 
   @Test
-  void a_node_that_is_only_a_broker_is_told_where_controllers_are() {
+  void a_broker_only_node_is_configured_with_the_controllers_addresses() {
     Map<String, String> broker =
         Map.of("process.roles", "broker", "controller.listener.names", "CONTROLLER");
     assertThatThrownBy(() -> BrokerConfig.parse(broker))
@@ -136,11 +136,12 @@ class BrokerConfigTest {
     assertThat(settings.bootstrapServers())
         .containsExactly(new QuorumAddress("a", 1), new QuorumAddress("::1", 2));
     told.put("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093");
-    assertThatThrownBy(() -> BrokerConfig.parse(told)).hasMessageContaining("a broker-only node cannot have a controller listener");
+    assertThatThrownBy(() -> BrokerConfig.parse(told))
+        .hasMessageContaining("a broker-only node cannot have a controller listener");
   }
 
   @Test
-  void a_node_that_is_only_a_controller_listens_to_controllers_alone() {
+  void a_controller_only_node_has_only_controller_listeners() {
     Map<String, String> controller = new TreeMap<>();
     controller.put("process.roles", "controller");
     controller.put("controller.listener.names", "CONTROLLER");
@@ -154,7 +155,7 @@ class BrokerConfigTest {
   }
 
   @Test
-  void a_controller_without_the_listener_that_is_named_is_refused_and_no_cluster_by_itself() {
+  void a_controller_that_lacks_its_named_listener_is_rejected_instead_of_running_standalone() {
     Map<String, String> node = new TreeMap<>();
     node.put("controller.listener.names", "CONTROLER");
     node.put("listeners", "PLAINTEXT://:9092,PLAINTEXT2://:9093");
@@ -178,7 +179,7 @@ class BrokerConfigTest {
   }
 
   @Test
-  void aConfigThatOnlyMakesHeartbeatsRarerKeepsKafkasSession() {
+  void raisingOnlyTheHeartbeatIntervalSelectsKafkasSessionTimeout() {
     Map.of("100", 3_000, "500", 3_000, "501", 9_000, "4500", 9_000)
         .forEach(
             (intervalMs, sessionMs) ->
@@ -190,7 +191,7 @@ class BrokerConfigTest {
   }
 
   @Test
-  void heartbeats_come_at_least_twice_within_a_session() {
+  void at_least_two_heartbeats_fit_in_a_session() {
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("broker.session.timeout.ms", "900")))
         .hasMessageContaining("broker.heartbeat.interval.ms")
         .hasMessageContaining("900");
@@ -199,7 +200,7 @@ class BrokerConfigTest {
   }
 
   @Test
-  void an_unknown_key_is_warned_of_with_the_nearest_known_one() {
+  void an_unknown_key_gets_a_warning_with_the_closest_known_key() {
     assertThat(BrokerConfig.parse(Map.of("num.partitons", "3")).warnings())
         .containsExactly("Unknown key num.partitons; it is ignored. Did you mean num.partitions?");
     assertThat(BrokerConfig.parse(Map.of("qqq", "3")).warnings())
@@ -207,14 +208,14 @@ class BrokerConfigTest {
   }
 
   @Test
-  void a_key_that_is_only_set_while_brokers_run_is_warned_of_with_the_command_that_sets_it() {
+  void a_dynamic_only_key_gets_a_warning_with_the_command_that_sets_it() {
     assertThat(BrokerConfig.parse(Map.of("leader.replication.throttled.rate", "1000")).warnings())
         .containsExactly(
             "leader.replication.throttled.rate=1000 is ignored in this file, because it is a dynamic config. Set it with 'tidemark config set --cluster leader.replication.throttled.rate=1000' (or --broker ID).");
   }
 
   @Test
-  void group_settings_that_contradict_each_other_are_rejected() {
+  void contradictory_group_configs_are_rejected() {
     assertThatThrownBy(
             () -> BrokerConfig.parse(Map.of("group.consumer.session.timeout.ms", "30000")))
         .isInstanceOf(InvalidConfigException.class)
@@ -222,7 +223,7 @@ class BrokerConfigTest {
   }
 
   @Test
-  void a_bad_value_is_refused_with_key_value_and_range() {
+  void an_invalid_value_is_rejected_with_key_value_and_range() {
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("num.partitions", "0")))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessage("Invalid value '0' for num.partitions: must be a whole number of at least 1.");

@@ -2,7 +2,7 @@ package dev.tidemark.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.metadata.TopicSettings;
+import dev.tidemark.metadata.EffectiveTopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the tables in docs/configuration.md match the code. Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate them. */
+/**
+ * Checks that the tables in docs/configuration.md match the code. Pass {@code
+ * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate them.
+ */
 class ConfigurationDocTest {
   private static final Path DOC = Path.of("../docs/configuration.md");
 
@@ -28,7 +31,7 @@ class ConfigurationDocTest {
   }
 
   @Test
-  void each_tidemark_key_has_its_meaning() throws IOException {
+  void each_tidemark_key_is_documented() throws IOException {
     String doc = Files.readString(DOC);
     int start = doc.indexOf("## Tidemark keys");
     String section = doc.substring(start, doc.indexOf("\n## ", start));
@@ -76,7 +79,7 @@ class ConfigurationDocTest {
   }
 
   private static String topicKeys() {
-    return TopicSettings.keys().stream()
+    return EffectiveTopicConfig.keys().stream()
         .filter(key -> !key.startsWith("internal."))
         .map(key -> "`" + key + "`")
         .collect(Collectors.joining(", ", "", ".\n"));

@@ -25,7 +25,7 @@ class ProtectionsTest {
     return line.substring(0, line.indexOf('='));
   }
 
-  private static void assertStops(Map<String, String> base, String line) {
+  private static void assertStartupFails(Map<String, String> base, String line) {
     assertThatThrownBy(() -> parse(base, line))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessageContaining(key(line));
@@ -62,8 +62,8 @@ class ProtectionsTest {
         "max.connection=5",
         "tidemark.http.ssl.enabled=true"
       })
-  void aProtectionThatWouldNotApplyStopsTheStart(String line) {
-    assertStops(SECURED, line);
+  void aProtectionThatWouldNotApplyFailsStartup(String line) {
+    assertStartupFails(SECURED, line);
   }
 
   @ParameterizedTest
@@ -79,8 +79,8 @@ class ProtectionsTest {
         "security.protocol=SASL_SSL",
         "allow.everyone.if.no.acl.found=false"
       })
-  void aPlaintextNodeDoesNotStartIfItsFileAsksForMore(String line) {
-    assertStops(Map.of(), line);
+  void aPlaintextNodeDoesNotStartIfItsConfigRequiresSecurity(String line) {
+    assertStartupFails(Map.of(), line);
   }
 
   @ParameterizedTest
@@ -102,7 +102,7 @@ class ProtectionsTest {
         "note=x # authorizer.class.name=x",
         "sasl.jaas.config=M required ssl.truststore.location=ca;"
       })
-  void aKeyThatAsksForNoProtectionOnlyWarns(String line) {
+  void aKeyThatRequiresNoProtectionOnlyWarns(String line) {
     assertThat(parse(Map.of(), line).warnings()).singleElement().asString().contains(key(line));
   }
 
@@ -118,7 +118,7 @@ class ProtectionsTest {
 
     assertThat(parse(controller, "listener.name.users.ssl.client.auth=required").warnings())
         .hasSize(2);
-    assertStops(controller, "listener.name.controler.ssl.client.auth=required");
+    assertStartupFails(controller, "listener.name.controler.ssl.client.auth=required");
   }
 
   @Test
@@ -129,7 +129,7 @@ class ProtectionsTest {
     assertThat(
             parse(Map.of("listeners", "A://:1", map, "A:SASL_SSL,PEERS:SASL_SSL"), line).warnings())
         .hasSize(1);
-    assertStops(Map.of("listeners", "A://:1", map, "A:PLAINTEXT,PEERS:SASL_SSL"), line);
+    assertStartupFails(Map.of("listeners", "A://:1", map, "A:PLAINTEXT,PEERS:SASL_SSL"), line);
   }
 
   @ParameterizedTest
@@ -139,18 +139,18 @@ class ProtectionsTest {
     Map<String, String> broker =
         new HashMap<>(
             Map.of("listeners", "A://:1", "listener.security.protocol.map", "A:SSL,PEERS:SSL"));
-    assertStops(broker, "listener.name.peers." + own);
+    assertStartupFails(broker, "listener.name.peers." + own);
 
     broker.put("listener.name.a." + key(own), own.substring(own.indexOf('=') + 1));
 
     assertThat(parse(broker, "listener.name.peers." + own).nodeId()).isEqualTo(1);
-    assertStops(broker, "listener.name.pears." + own);
+    assertStartupFails(broker, "listener.name.pears." + own);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"${env:ANN", "${vault:a:b)", "$(env:ANN)", "$env:ANN", "{file:/a:b}"})
   void aMistypedPlaceholderDoesNotBecomeAPassword(String typed) {
-    assertStops(
+    assertStartupFails(
         SECURED, "listener.name.users.plain.sasl.jaas.config=M required user_a=\"" + typed + "\";");
   }
 
@@ -167,7 +167,7 @@ class ProtectionsTest {
   }
 
   @Test
-  void aClientCertificateThatOnlySaslListenersWouldAskForIsPointedOut() {
+  void clientAuthThatOnlySaslListenersCouldUseGetsAWarning() {
     assertThat(parse(Map.of("listeners", "SASL_SSL://:1"), "ssl.client.auth=required").warnings())
         .singleElement()
         .asString()

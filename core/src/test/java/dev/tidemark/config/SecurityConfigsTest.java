@@ -31,7 +31,7 @@ class SecurityConfigsTest {
     "listener.name.plaintext.principal.builder.class, com.example.Principals",
     "client.quota.callback.class, com.example.Quotas"
   })
-  void aDemandForSecurityStopsTheStart(String key, String value) {
+  void anUnmetSecurityRequirementFailsStartup(String key, String value) {
     assertThatThrownBy(() -> brokerWith(key, value))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessageContainingAll(key, "not supported");
@@ -43,7 +43,7 @@ class SecurityConfigsTest {
     "security.inter.broker.protocol, PLAINTEXT",
     "listener.security.protocol.map, 'PLAINTEXT:PLAINTEXT,UNUSED:SSL'"
   })
-  void aValueThatDemandsNothingIsAccepted(String key, String value) {
+  void aValueThatRequiresNoSecurityIsAccepted(String key, String value) {
     assertThat(brokerWith(key, value).warnings()).isEmpty();
   }
 
@@ -80,7 +80,7 @@ class SecurityConfigsTest {
   }
 
   @Test
-  void aMisspeltTlsKeyIsReported() {
+  void aMisspelledTlsKeyIsReported() {
     BrokerConfig config =
         BrokerConfig.parse(Map.of("listeners", "SSL://:9092", "ssl.keystore.tpye", "PEM"));
 
@@ -88,7 +88,7 @@ class SecurityConfigsTest {
   }
 
   @Test
-  void anInterBrokerProtocolThatNoListenerHasStopsTheStart() {
+  void anInterBrokerProtocolThatNoListenerHasFailsStartup() {
     assertThatThrownBy(() -> brokerWith("security.inter.broker.protocol", "SSL"))
         .hasMessageContaining("no listener has that protocol");
   }

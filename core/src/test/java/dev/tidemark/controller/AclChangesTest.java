@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -67,7 +67,7 @@ class AclChangesTest {
   @Test
   void tooManyBroadFiltersAreRejected() {
     assertThatThrownBy(() -> deleted(i -> filter(null, null, "host" + i)))
-        .isInstanceOf(Refusal.class)
+        .isInstanceOf(RejectedException.class)
         .hasMessageContaining("comparisons");
   }
 }

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.List;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.junit.jupiter.api.Test;
@@ -10,20 +10,20 @@ import org.junit.jupiter.api.Test;
 class BrokerFencingTest {
   private final ControlledCluster cluster = ControlledCluster.of(3);
 
-  private void answerProbes(BrokerProbe.Outcome outcome) {
-    List<ControlledCluster.Probed> asked = List.copyOf(cluster.probes);
+  private void completeProbes(BrokerProbe.Outcome outcome) {
+    List<ControlledCluster.PendingProbe> asked = List.copyOf(cluster.probes);
     cluster.probes.clear();
     asked.forEach(probed -> probed.whenDone().accept(outcome));
     cluster.data.runAll();
   }
 
   @Test
-  void silence_for_a_session_fences_and_elects_another() {
+  void a_session_timeout_fences_the_broker_and_elects_another_leader() {
     cluster.create("t", 1, 2, 3);
 
-    cluster.pass(ControlledCluster.SESSION_MS - 600, 2, 3);
+    cluster.advance(ControlledCluster.SESSION_MS - 600, 2, 3);
     assertThat(cluster.broker(1).fenced()).isFalse();
-    cluster.pass(1_000, 2, 3);
+    cluster.advance(1_000, 2, 3);
 
     assertThat(cluster.broker(1).fenced()).isTrue();
     PartitionRegistration partition = cluster.partition("t");
@@ -33,42 +33,42 @@ class BrokerFencingTest {
   }
 
   @Test
-  void a_broker_that_thaws_is_not_unfenced_before_it_knows_what_was_taken_from_it() {
+  void a_fenced_broker_is_not_unfenced_before_it_has_applied_its_fencing() {
     cluster.create("t", 1, 2, 3);
     long known = cluster.lastOffset();
-    cluster.pass(ControlledCluster.SESSION_MS + 500, 2, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 500, 2, 3);
 
-    assertThat(cluster.answered(cluster.heartbeat(1).setCurrentMetadataOffset(known)).isFenced())
+    assertThat(cluster.roundTrip(cluster.heartbeat(1).setCurrentMetadataOffset(known)).isFenced())
         .isTrue();
-    assertThat(cluster.beat(1).isFenced()).isFalse();
+    assertThat(cluster.sendHeartbeat(1).isFenced()).isFalse();
   }
 
   @Test
-  void a_new_controller_does_not_unfence_it_earlier() {
+  void a_new_controller_does_not_unfence_a_broker_earlier() {
     cluster.create("t", 1, 2, 3);
     long known = cluster.lastOffset();
-    cluster.pass(ControlledCluster.SESSION_MS + 500, 2, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 500, 2, 3);
     cluster.failOver();
 
-    assertThat(cluster.answered(cluster.heartbeat(1).setCurrentMetadataOffset(known)).isFenced())
+    assertThat(cluster.roundTrip(cluster.heartbeat(1).setCurrentMetadataOffset(known)).isFenced())
         .isTrue();
-    assertThat(cluster.beat(1).isFenced()).isFalse();
+    assertThat(cluster.sendHeartbeat(1).isFenced()).isFalse();
   }
 
   @Test
   void heartbeats_keep_a_broker_unfenced() {
-    cluster.pass(5 * ControlledCluster.SESSION_MS, 1, 2, 3);
+    cluster.advance(5 * ControlledCluster.SESSION_MS, 1, 2, 3);
 
     assertThat(cluster.broker(1).fenced()).isFalse();
   }
 
   /** KAFKA-13173. */
   @Test
-  void brokers_that_fall_silent_together_are_fenced_one_after_the_other() {
+  void brokers_that_time_out_together_are_fenced_one_after_the_other() {
     cluster.create("t", 1, 2, 3);
     cluster.create("u", 2, 1, 3);
 
-    cluster.pass(ControlledCluster.SESSION_MS + 500, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 500, 3);
 
     assertThat(cluster.partition("t").leader).isEqualTo(3);
     assertThat(cluster.partition("u").leader).isEqualTo(3);
@@ -79,12 +79,12 @@ class BrokerFencingTest {
 
   /** KAFKA-13173: fencing the first broker elects the second. */
   @Test
-  void a_broker_that_was_elected_by_the_same_decision_is_fenced_there_as_well() {
+  void a_broker_that_was_elected_and_fenced_in_one_decision_loses_the_leadership() {
     cluster.create("t", 1, 2, 3);
     cluster.setIsr("t", 1);
     assertThat(cluster.elr("t")).containsExactly(2, 3);
 
-    cluster.pass(ControlledCluster.SESSION_MS + 500, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 500, 3);
 
     assertThat(cluster.partition("t").leader).isEqualTo(3);
     assertThat(cluster.isr("t")).containsExactly(3);
@@ -92,70 +92,70 @@ class BrokerFencingTest {
   }
 
   @Test
-  void a_broken_connection_alone_fences_nobody() {
+  void a_broken_connection_alone_does_not_fence_a_broker() {
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
-    answerProbes(BrokerProbe.Outcome.UNCLEAR);
+    completeProbes(BrokerProbe.Outcome.UNCLEAR);
     cluster.control.advance(1_000);
 
     assertThat(cluster.broker(1).fenced()).isFalse();
   }
 
   @Test
-  void a_heartbeat_during_the_probe_voids_its_refusals() {
+  void a_heartbeat_during_the_probe_invalidates_its_refused_connections() {
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
-    answerProbes(BrokerProbe.Outcome.REFUSED);
-    cluster.beat(1);
-    cluster.control.advance(FencingProbes.PAUSE_MS);
-    answerProbes(BrokerProbe.Outcome.REFUSED);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
+    cluster.sendHeartbeat(1);
+    cluster.control.advance(FencingProbes.BACKOFF_MS);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
 
     assertThat(cluster.broker(1).fenced()).isFalse();
   }
 
   @Test
-  void a_listener_that_refuses_twice_fences_at_once() {
+  void two_refused_connections_fence_a_broker_at_once() {
     cluster.create("t", 1, 2, 3);
 
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
-    answerProbes(BrokerProbe.Outcome.REFUSED);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
     assertThat(cluster.broker(1).fenced()).isFalse();
-    cluster.control.advance(FencingProbes.PAUSE_MS);
-    answerProbes(BrokerProbe.Outcome.REFUSED);
+    cluster.control.advance(FencingProbes.BACKOFF_MS);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
 
     assertThat(cluster.broker(1).fenced()).isTrue();
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
   @Test
-  void a_listener_that_refuses_once_and_then_does_not_proves_nothing() {
+  void a_single_refused_connection_does_not_fence_a_broker() {
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
-    answerProbes(BrokerProbe.Outcome.REFUSED);
-    cluster.control.advance(FencingProbes.PAUSE_MS);
-    answerProbes(BrokerProbe.Outcome.UNCLEAR);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
+    cluster.control.advance(FencingProbes.BACKOFF_MS);
+    completeProbes(BrokerProbe.Outcome.UNCLEAR);
 
     assertThat(cluster.broker(1).fenced()).isFalse();
   }
 
   @Test
-  void what_is_found_out_of_an_old_run_does_not_touch_the_new_one() {
+  void a_probe_of_an_old_incarnation_does_not_affect_the_new_one() {
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
-    answerProbes(BrokerProbe.Outcome.REFUSED);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
     cluster.join(1);
-    cluster.control.advance(FencingProbes.PAUSE_MS);
-    answerProbes(BrokerProbe.Outcome.REFUSED);
+    cluster.control.advance(FencingProbes.BACKOFF_MS);
+    completeProbes(BrokerProbe.Outcome.REFUSED);
 
     assertThat(cluster.broker(1).fenced()).isFalse();
   }
 
   @Test
-  void a_lost_connection_of_an_old_run_asks_nobody() {
+  void a_lost_connection_of_an_old_incarnation_starts_no_probe() {
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1) - 1);
 
     assertThat(cluster.probes).isEmpty();
   }
 
   @Test
-  void where_a_refusal_proves_nothing_nobody_is_asked() {
-    cluster.failOver(new BrokerControlSettings("", 9_000, 9_000, false, false, 1_000, false));
+  void no_probe_is_sent_where_a_refused_connection_proves_nothing() {
+    cluster.failOver(new BrokerControlConfig("", 9_000, 9_000, false, false, 1_000, false));
     cluster.probes.clear();
 
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
@@ -164,27 +164,27 @@ class BrokerFencingTest {
   }
 
   @Test
-  void a_new_controller_asks_after_everyone_and_else_waits_a_whole_session() {
+  void a_new_controller_probes_all_brokers_and_otherwise_waits_a_full_session() {
     cluster.create("t", 1, 2, 3);
     cluster.control.advance(ControlledCluster.SESSION_MS - 1_000);
     cluster.failOver();
 
     assertThat(cluster.probes)
-        .extracting(ControlledCluster.Probed::brokerId)
+        .extracting(ControlledCluster.PendingProbe::brokerId)
         .containsExactly(1, 2, 3);
     cluster.probes.clear();
-    cluster.pass(ControlledCluster.SESSION_MS - 1_000, 2, 3);
+    cluster.advance(ControlledCluster.SESSION_MS - 1_000, 2, 3);
     assertThat(cluster.broker(1).fenced()).isFalse();
-    cluster.pass(1_500, 2, 3);
+    cluster.advance(1_500, 2, 3);
     assertThat(cluster.broker(1).fenced()).isTrue();
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
   @Test
-  void a_heartbeat_that_waits_to_be_decided_counts_from_when_it_came() {
-    cluster.pass(ControlledCluster.SESSION_MS - 500, 2, 3);
+  void a_queued_heartbeat_counts_from_its_arrival() {
+    cluster.advance(ControlledCluster.SESSION_MS - 500, 2, 3);
     cluster.log.hold();
-    cluster.controller.unregisterBroker(3, new Answer<>());
+    cluster.controller.unregisterBroker(3, new CapturedReply<>());
     cluster.send(cluster.heartbeat(1));
     cluster.control.advance(1_000);
     while (cluster.log.heldCommits() > 0) {
@@ -196,12 +196,12 @@ class BrokerFencingTest {
   }
 
   @Test
-  void more_partitions_than_one_batch_holds_are_taken_from_a_dead_broker_in_several() {
+  void fencing_a_broker_with_many_partitions_takes_several_batches() {
     List<List<Integer>> half = java.util.Collections.nCopies(6_000, List.of(1, 2));
     cluster.create("t", half);
     cluster.create("u", half);
 
-    cluster.pass(ControlledCluster.SESSION_MS + 500, 2, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 500, 2, 3);
 
     assertThat(cluster.broker(1).fenced()).isTrue();
     assertThat(cluster.partition("t", 5_999).leader).isEqualTo(2);

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class BrokerRegistrationTest {
   private final ControlledCluster cluster = new ControlledCluster();
 
-  private void assertRefused(BrokerRegistrationRequestData request, Errors error) {
-    Answer<Long> answer = cluster.register(request);
+  private void assertRejected(BrokerRegistrationRequestData request, Errors error) {
+    CapturedReply<Long> answer = cluster.register(request);
     assertThat(Errors.forException(answer.failure)).isEqualTo(error);
   }
 
@@ -32,12 +32,12 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void a_broker_of_another_cluster_is_refused() {
-    assertRefused(cluster.registration(1).setClusterId("another"), Errors.INCONSISTENT_CLUSTER_ID);
+  void a_broker_of_another_cluster_is_rejected() {
+    assertRejected(cluster.registration(1).setClusterId("another"), Errors.INCONSISTENT_CLUSTER_ID);
   }
 
   @Test
-  void a_registration_that_was_asked_for_twice_is_answered_twice_with_one_epoch() {
+  void a_repeated_registration_returns_the_same_epoch() {
     BrokerRegistrationRequestData request = cluster.registration(1);
     long first = cluster.register(request).get();
     int batches = cluster.log.batches.size();
@@ -47,28 +47,28 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void asking_twice_takes_no_lease_from_a_broker_that_serves() {
+  void a_repeated_registration_does_not_revoke_the_lease() {
     BrokerRegistrationRequestData request = cluster.registration(1);
     cluster.register(request).get();
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
 
     cluster.register(request).get();
-    cluster.pass(ControlledCluster.SESSION_MS - 1_000);
+    cluster.advance(ControlledCluster.SESSION_MS - 1_000);
 
     assertThat(cluster.broker(1).fenced()).isFalse();
   }
 
   @Test
-  void a_living_broker_keeps_its_id_against_one_with_other_folders() {
+  void a_live_broker_keeps_its_id_against_one_with_other_log_dirs() {
     cluster.join(1);
 
-    assertRefused(
+    assertRejected(
         cluster.registration(1).setLogDirs(List.of(new Uuid(5, 5))),
         Errors.DUPLICATE_BROKER_REGISTRATION);
   }
 
   @Test
-  void a_new_run_on_the_same_folder_proves_the_old_one_dead() {
+  void a_new_incarnation_on_the_same_log_dir_proves_the_old_one_dead() {
     cluster.join(1);
     long first = cluster.broker(1).epoch();
 
@@ -79,41 +79,41 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void other_folders_are_taken_when_the_broker_was_silent_for_a_session() {
+  void other_log_dirs_are_accepted_after_a_session_timeout() {
     cluster.join(1);
-    cluster.pass(ControlledCluster.SESSION_MS);
+    cluster.advance(ControlledCluster.SESSION_MS);
 
     assertThat(cluster.register(cluster.registration(1).setLogDirs(List.of(new Uuid(5, 5)))).get())
         .isPositive();
   }
 
   @Test
-  void folders_are_checked() {
+  void log_dirs_are_validated() {
     cluster.join(2);
-    assertRefused(cluster.registration(1).setLogDirs(List.of()), Errors.INVALID_REGISTRATION);
-    assertRefused(
+    assertRejected(cluster.registration(1).setLogDirs(List.of()), Errors.INVALID_REGISTRATION);
+    assertRejected(
         cluster.registration(1).setLogDirs(List.of(Uuid.ZERO_UUID)), Errors.INVALID_REGISTRATION);
     Uuid one = new Uuid(5, 5);
-    assertRefused(
+    assertRejected(
         cluster.registration(1).setLogDirs(List.of(one, one)), Errors.INVALID_REGISTRATION);
-    assertRefused(
-        cluster.registration(1).setLogDirs(List.of(one, ControlledCluster.folder(2))),
+    assertRejected(
+        cluster.registration(1).setLogDirs(List.of(one, ControlledCluster.directoryId(2))),
         Errors.INVALID_REGISTRATION);
   }
 
   @Test
-  void listeners_are_checked() {
+  void listeners_are_validated() {
     BrokerRegistrationRequestData none = cluster.registration(1);
     none.listeners().clear();
-    assertRefused(none, Errors.INVALID_REGISTRATION);
+    assertRejected(none, Errors.INVALID_REGISTRATION);
 
     BrokerRegistrationRequestData port = cluster.registration(1);
     listener(port).setPort(0);
-    assertRefused(port, Errors.INVALID_REGISTRATION);
+    assertRejected(port, Errors.INVALID_REGISTRATION);
 
     BrokerRegistrationRequestData protocol = cluster.registration(1);
     listener(protocol).setSecurityProtocol((short) 77);
-    assertRefused(protocol, Errors.INVALID_REGISTRATION);
+    assertRejected(protocol, Errors.INVALID_REGISTRATION);
   }
 
   private static BrokerRegistrationRequestData.Listener listener(
@@ -122,32 +122,32 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void a_broker_must_support_what_the_cluster_has_made_final() {
+  void a_broker_must_support_the_finalized_features() {
     BrokerRegistrationRequestData old = cluster.registration(1);
     Objects.requireNonNull(old.features().find("metadata.version"))
         .setMaxSupportedVersion((short) 7);
-    assertRefused(old, Errors.UNSUPPORTED_VERSION);
+    assertRejected(old, Errors.UNSUPPORTED_VERSION);
 
     BrokerRegistrationRequestData kafkas = cluster.registration(1);
     kafkas
         .features()
         .remove(Objects.requireNonNull(kafkas.features().find(MetadataBootstrap.TIDEMARK_FEATURE)));
-    assertRefused(kafkas, Errors.UNSUPPORTED_VERSION);
+    assertRejected(kafkas, Errors.UNSUPPORTED_VERSION);
   }
 
   @Test
-  void a_broker_without_an_incarnation_is_refused() {
-    assertRefused(
+  void a_broker_without_an_incarnation_id_is_rejected() {
+    assertRejected(
         cluster.registration(1).setIncarnationId(Uuid.ZERO_UUID), Errors.INVALID_REGISTRATION);
   }
 
   @Test
-  void after_a_clean_stop_a_broker_stays_eligible_to_lead() {
+  void after_a_clean_shutdown_a_broker_stays_eligible_to_lead() {
     cluster.join(1);
     cluster.join(2);
     cluster.create("t", 1, 2);
 
-    cluster.register(cluster.registrationAfterCleanStop(1)).get();
+    cluster.register(cluster.registrationAfterCleanShutdown(1)).get();
 
     assertThat(cluster.partition("t").leader).isEqualTo(2);
     assertThat(cluster.isr("t")).containsExactly(2);
@@ -155,11 +155,11 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void after_an_unclean_stop_a_broker_is_in_no_isr_and_not_eligible() {
+  void after_an_unclean_shutdown_a_broker_is_in_no_isr_or_elr() {
     cluster.join(1);
     cluster.join(2);
     cluster.create("t", 1, 2);
-    cluster.register(cluster.registrationAfterCleanStop(1)).get();
+    cluster.register(cluster.registrationAfterCleanShutdown(1)).get();
     assertThat(cluster.elr("t")).containsExactly(1);
 
     cluster.register(cluster.registration(1)).get();
@@ -169,7 +169,7 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void a_new_run_moves_leaderships_at_once_because_the_old_one_is_dead() {
+  void a_new_incarnation_moves_leaderships_at_once_because_the_old_one_is_dead() {
     cluster.join(1);
     cluster.join(2);
     cluster.create("t", 1, 2);
@@ -182,13 +182,13 @@ class BrokerRegistrationTest {
   }
 
   @Test
-  void a_broker_whose_disks_are_new_is_not_taken_for_what_it_was_after_it_was_unregistered() {
+  void a_broker_that_rejoins_after_being_unregistered_is_not_in_the_elr() {
     cluster.join(1);
     cluster.join(2);
     cluster.create("t", 1, 2);
-    cluster.pass(ControlledCluster.SESSION_MS, 1);
+    cluster.advance(ControlledCluster.SESSION_MS, 1);
     assertThat(cluster.elr("t")).containsExactly(2);
-    Answer<Integer> gone = new Answer<>();
+    CapturedReply<Integer> gone = new CapturedReply<>();
     cluster.controller.unregisterBroker(2, gone);
     cluster.data.runAll();
 
@@ -199,9 +199,11 @@ class BrokerRegistrationTest {
     assertThat(Replicas.toList(cluster.partition("t").isr)).containsExactly(1);
   }
 
-  /** A standalone broker sends no heartbeats, so it would not register again until its next start. */
+  /**
+   * A standalone broker sends no heartbeats, so it would not register again until its next start.
+   */
   @Test
-  void the_broker_of_a_lone_node_is_not_forgotten() {
+  void the_broker_of_a_standalone_node_cannot_be_unregistered() {
     BrokerIncarnation lone =
         new BrokerIncarnation(
             9,
@@ -209,12 +211,12 @@ class BrokerRegistrationTest {
             List.of(new BrokerIncarnation.Listener("PLAINTEXT", "host9", 9092, (short) 0)),
             Optional.empty(),
             List.of(new Uuid(9, 2)));
-    Answer<Long> epoch = new Answer<>();
+    CapturedReply<Long> epoch = new CapturedReply<>();
     cluster.failOver(ControlledCluster.STANDALONE);
     cluster.controller.registerBroker(lone.registration(ControlledCluster.CLUSTER_ID, -1), epoch);
     cluster.data.runAll();
     assertThat(epoch.get()).isNotNegative();
-    Answer<Integer> gone = new Answer<>();
+    CapturedReply<Integer> gone = new CapturedReply<>();
 
     cluster.controller.unregisterBroker(9, gone);
     cluster.data.runAll();

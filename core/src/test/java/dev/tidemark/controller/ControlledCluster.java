@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.log.EpochStart;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
 import dev.tidemark.protocol.SyncedTopicsField;
@@ -39,10 +39,10 @@ import org.apache.kafka.metadata.Replicas;
 
 /** A controller in virtual time, with brokers whose requests the test sends. */
 final class ControlledCluster {
-  static final BrokerControlSettings DEFAULTS =
-      new BrokerControlSettings("", 9_000, 9_000, true, true, 300_000, false);
-  static final BrokerControlSettings STANDALONE =
-      new BrokerControlSettings("", 9_000, 9_000, true, true, 300_000, true);
+  static final BrokerControlConfig DEFAULTS =
+      new BrokerControlConfig("", 9_000, 9_000, true, true, 300_000, false);
+  static final BrokerControlConfig STANDALONE =
+      new BrokerControlConfig("", 9_000, 9_000, true, true, 300_000, true);
   static final String CLUSTER_ID = "the-cluster";
   static final long SESSION_MS = 9_000;
   static final int NO_LEADER = -1;
@@ -52,13 +52,13 @@ final class ControlledCluster {
   final FakeMetadataLog log = new FakeMetadataLog();
   final MetadataView view = new MetadataView();
   final Map<Integer, Long> epochs = new TreeMap<>();
-  final List<Probed> probes = new ArrayList<>();
+  final List<PendingProbe> probes = new ArrayList<>();
   final Map<Integer, String> racks = new TreeMap<>();
   Controller controller;
   private int runs;
 
   /** A probe that the controller has started and the test completes. */
-  record Probed(int brokerId, Consumer<BrokerProbe.Outcome> whenDone) {}
+  record PendingProbe(int brokerId, Consumer<BrokerProbe.Outcome> whenDone) {}
 
   ControlledCluster() {
     controller = newController(DEFAULTS);
@@ -81,20 +81,20 @@ final class ControlledCluster {
     start();
   }
 
-  void failOver(BrokerControlSettings settings) {
+  void failOver(BrokerControlConfig settings) {
     control.reseed();
     controller = newController(settings);
     start();
   }
 
-  private Controller newController(BrokerControlSettings settings) {
+  private Controller newController(BrokerControlConfig settings) {
     return new Controller(
         log,
         view,
         control,
         data,
         new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-        new BrokerControlSettings(
+        new BrokerControlConfig(
             CLUSTER_ID,
             settings.sessionTimeoutMs(),
             settings.maxSessionTimeoutMs(),
@@ -102,7 +102,7 @@ final class ControlledCluster {
             settings.autoRebalance(),
             settings.rebalanceIntervalMs(),
             settings.standalone()),
-        (broker, whenDone) -> probes.add(new Probed(broker.id(), whenDone)));
+        (broker, whenDone) -> probes.add(new PendingProbe(broker.id(), whenDone)));
   }
 
   private void start() {
@@ -114,32 +114,32 @@ final class ControlledCluster {
     data.runAll();
   }
 
-  static Uuid folder(int brokerId) {
+  static Uuid directoryId(int brokerId) {
     return new Uuid(1_000 + brokerId, 1);
   }
 
   /** The registration of broker {@code id} with one log directory, after an unclean shutdown. */
   BrokerRegistrationRequestData registration(int id) {
     BrokerRegistrationRequestData request =
-        BrokerRegistering.request(
+        RegistrationDecision.request(
                 new BrokerIncarnation(
                     id,
                     new Uuid(id, ++runs),
                     List.of(
                         new BrokerIncarnation.Listener("PLAINTEXT", "host" + id, 9092, (short) 0)),
                     java.util.Optional.ofNullable(racks.get(id)),
-                    List.of(folder(id))),
+                    List.of(directoryId(id))),
                 -1)
             .setClusterId(CLUSTER_ID);
     return request;
   }
 
-  BrokerRegistrationRequestData registrationAfterCleanStop(int id) {
+  BrokerRegistrationRequestData registrationAfterCleanShutdown(int id) {
     return registration(id).setPreviousBrokerEpoch(epochs.getOrDefault(id, -1L));
   }
 
-  Answer<Long> register(BrokerRegistrationRequestData request) {
-    Answer<Long> answer = new Answer<>();
+  CapturedReply<Long> register(BrokerRegistrationRequestData request) {
+    CapturedReply<Long> answer = new CapturedReply<>();
     controller.registerBroker(request, answer);
     data.runAll();
     if (answer.result != null) {
@@ -150,8 +150,8 @@ final class ControlledCluster {
 
   /** Registers and unfences a broker. */
   void join(int id) {
-    register(registrationAfterCleanStop(id)).get();
-    beat(id);
+    register(registrationAfterCleanShutdown(id)).get();
+    sendHeartbeat(id);
   }
 
   long lastOffset() {
@@ -165,16 +165,16 @@ final class ControlledCluster {
         .setCurrentMetadataOffset(lastOffset());
   }
 
-  Answer<BrokerHeartbeatResponseData> send(BrokerHeartbeatRequestData request) {
-    Answer<BrokerHeartbeatResponseData> answer = new Answer<>();
+  CapturedReply<BrokerHeartbeatResponseData> send(BrokerHeartbeatRequestData request) {
+    CapturedReply<BrokerHeartbeatResponseData> answer = new CapturedReply<>();
     controller.heartbeat(request, answer);
     data.runAll();
     return answer;
   }
 
   /** Sends the heartbeat of a broker that has applied all metadata, and returns the response. */
-  BrokerHeartbeatResponseData beat(int id) {
-    return answered(heartbeat(id));
+  BrokerHeartbeatResponseData sendHeartbeat(int id) {
+    return roundTrip(heartbeat(id));
   }
 
   /** The log directories are those of the last incarnation, and no topic was synced. */
@@ -200,20 +200,20 @@ final class ControlledCluster {
             logEndOffset,
             0,
             epochs);
-    answered(ReplicaReportsField.put(heartbeat(id), List.of(report)));
+    roundTrip(ReplicaReportsField.put(heartbeat(id), List.of(report)));
   }
 
-  BrokerHeartbeatResponseData answered(BrokerHeartbeatRequestData request) {
-    Answer<BrokerHeartbeatResponseData> answer = send(request);
-    if (!answer.isThere()) {
-      control.advance(ClusterControl.PATIENT_MS);
+  BrokerHeartbeatResponseData roundTrip(BrokerHeartbeatRequestData request) {
+    CapturedReply<BrokerHeartbeatResponseData> answer = send(request);
+    if (!answer.isDone()) {
+      control.advance(ClusterControl.MAX_ACK_DELAY_MS);
       data.runAll();
     }
-    return answer(answer);
+    return response(answer);
   }
 
   /** Returns the response in its wire form. */
-  static BrokerHeartbeatResponseData answer(Answer<BrokerHeartbeatResponseData> answer) {
+  static BrokerHeartbeatResponseData response(CapturedReply<BrokerHeartbeatResponseData> answer) {
     return answer.failure == null
         ? answer.get()
         : new BrokerHeartbeatResponseData()
@@ -221,7 +221,7 @@ final class ControlledCluster {
   }
 
   /** Advances time while only these brokers send heartbeats, with up-to-date metadata. */
-  void pass(long ms, Integer... alive) {
+  void advance(long ms, Integer... alive) {
     long left = ms;
     while (left > 0) {
       long step = Math.min(left, 500);
@@ -231,7 +231,7 @@ final class ControlledCluster {
         send(heartbeat(id));
       }
     }
-    control.advance(ClusterControl.PATIENT_MS);
+    control.advance(ClusterControl.MAX_ACK_DELAY_MS);
     data.runAll();
   }
 
@@ -252,7 +252,7 @@ final class ControlledCluster {
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request.topics().mustAdd(topic);
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     controller.createTopics(request, answer);
     data.runAll();
     var result = answer.get().topics().iterator().next();
@@ -316,7 +316,7 @@ final class ControlledCluster {
             new AlterPartitionRequestData.TopicData()
                 .setTopicId(topicId(topic))
                 .setPartitions(List.of(proposal)));
-    Answer<AlterPartitionResponseData> answer = new Answer<>();
+    CapturedReply<AlterPartitionResponseData> answer = new CapturedReply<>();
     controller.alterPartition(request, answer);
     data.runAll();
     return answer.get().topics().get(0).partitions().get(0);
@@ -333,7 +333,7 @@ final class ControlledCluster {
         trySetConfig(type, name, key, value).get().responses().get(0).errorCode());
   }
 
-  Answer<IncrementalAlterConfigsResponseData> trySetConfig(
+  CapturedReply<IncrementalAlterConfigsResponseData> trySetConfig(
       ConfigResource.Type type, String name, String key, String value) {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
@@ -348,7 +348,7 @@ final class ControlledCluster {
                 .setValue(value)
                 .setConfigOperation(OpType.SET.id()));
     request.resources().mustAdd(resource);
-    Answer<IncrementalAlterConfigsResponseData> answer = new Answer<>();
+    CapturedReply<IncrementalAlterConfigsResponseData> answer = new CapturedReply<>();
     controller.incrementalAlterConfigs(request, answer);
     data.runAll();
     return answer;

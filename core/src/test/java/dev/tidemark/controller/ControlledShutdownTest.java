@@ -9,11 +9,11 @@ class ControlledShutdownTest {
   private final ControlledCluster cluster = ControlledCluster.of(3);
 
   private BrokerHeartbeatResponseData wantShutDown(int id) {
-    return cluster.answered(cluster.heartbeat(id).setWantShutDown(true));
+    return cluster.roundTrip(cluster.heartbeat(id).setWantShutDown(true));
   }
 
   @Test
-  void leaderships_move_before_the_broker_may_stop() {
+  void leaderships_move_before_the_broker_may_shut_down() {
     cluster.create("t", 1, 2, 3);
 
     BrokerHeartbeatResponseData first = wantShutDown(1);
@@ -25,16 +25,17 @@ class ControlledShutdownTest {
     assertThat(wantShutDown(1).shouldShutDown()).isFalse(); // acknowledges; another is elected
     assertThat(cluster.partition("t").leader).isEqualTo(2);
 
-    cluster.beat(2);
-    assertThat(wantShutDown(1).shouldShutDown()).isFalse(); // broker 3 has not applied the change yet
-    cluster.beat(3);
+    cluster.sendHeartbeat(2);
+    assertThat(wantShutDown(1).shouldShutDown())
+        .isFalse(); // broker 3 has not applied the change yet
+    cluster.sendHeartbeat(3);
     BrokerHeartbeatResponseData last = wantShutDown(1);
     assertThat(last.shouldShutDown()).isTrue();
     assertThat(last.isFenced()).isTrue();
   }
 
   @Test
-  void a_stopping_broker_is_elected_nowhere() {
+  void a_broker_in_controlled_shutdown_is_not_elected() {
     cluster.create("t", 1);
 
     wantShutDown(1);
@@ -42,30 +43,30 @@ class ControlledShutdownTest {
 
     assertThat(cluster.partition("t").leader).isEqualTo(ControlledCluster.NO_LEADER);
     assertThat(cluster.elr("t")).containsExactly(1);
-    cluster.register(cluster.registrationAfterCleanStop(1)).get();
-    cluster.beat(1);
+    cluster.register(cluster.registrationAfterCleanShutdown(1)).get();
+    cluster.sendHeartbeat(1);
     assertThat(cluster.partition("t").leader).isEqualTo(1);
     assertThat(cluster.isr("t")).containsExactly(1);
   }
 
   @Test
-  void a_broker_that_leads_nothing_stops_after_the_others_know_that_it_left_the_isrs() {
+  void a_broker_that_leads_nothing_shuts_down_after_the_others_apply_its_isr_removal() {
     cluster.create("t", 1, 2, 3);
 
     wantShutDown(2);
 
     assertThat(cluster.isr("t")).containsExactly(1, 3);
-    cluster.beat(1);
-    cluster.beat(3);
+    cluster.sendHeartbeat(1);
+    cluster.sendHeartbeat(3);
     wantShutDown(2);
-    cluster.beat(1);
-    cluster.beat(3);
+    cluster.sendHeartbeat(1);
+    cluster.sendHeartbeat(3);
     assertThat(wantShutDown(2).shouldShutDown()).isTrue();
   }
 
   @Test
-  void a_fenced_broker_may_stop_at_once() {
-    cluster.register(cluster.registrationAfterCleanStop(1)).get();
+  void a_fenced_broker_may_shut_down_at_once() {
+    cluster.register(cluster.registrationAfterCleanShutdown(1)).get();
 
     assertThat(wantShutDown(1).shouldShutDown()).isTrue();
   }

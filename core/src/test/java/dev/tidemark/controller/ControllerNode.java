@@ -1,9 +1,9 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.quorum.QuorumListener;
-import dev.tidemark.quorum.QuorumSettings;
+import dev.tidemark.quorum.QuorumNodeConfig;
 import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -25,7 +25,7 @@ final class ControllerNode {
 
   private final SimNode machine;
   private final VirtualNetwork network;
-  private final QuorumSettings settings;
+  private final QuorumNodeConfig settings;
   private MetadataView view = new MetadataView();
   private List<MetadataImage> images = new ArrayList<>();
   private SimShard control;
@@ -33,7 +33,7 @@ final class ControllerNode {
   private Controller controller;
   private boolean isRunning;
 
-  ControllerNode(SimNode machine, VirtualNetwork network, QuorumSettings settings) {
+  ControllerNode(SimNode machine, VirtualNetwork network, QuorumNodeConfig settings) {
     this.machine = machine;
     this.network = network;
     this.settings = settings;
@@ -58,7 +58,7 @@ final class ControllerNode {
         control,
         machine.newShard("data"),
         new ControllerConfig(id(), 1, OptionalInt.empty(), true, Map.of()),
-        new BrokerControlSettings(CLUSTER, 9_000, 9_000, true, true, 300_000, false),
+        new BrokerControlConfig(CLUSTER, 9_000, 9_000, true, true, 300_000, false),
         BrokerProbe.none());
   }
 

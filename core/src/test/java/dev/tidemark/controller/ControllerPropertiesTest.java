@@ -33,7 +33,7 @@ class ControllerPropertiesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void whatever_happens_the_metadata_hold_together_and_nobody_leads_twice(long firstSeed) {
+  void metadata_stays_consistent_and_no_partition_has_two_leaders_in_any_history(long firstSeed) {
     int elections = 0;
     for (int i = 0; i < HISTORIES; i++) {
       History history = new History(firstSeed * 1_000 + i);
@@ -70,11 +70,11 @@ class ControllerPropertiesTest {
       try {
         runAll();
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + ": " + e.getMessage() + whatLedThere(), e);
+        throw new AssertionError("seed " + seed + ": " + e.getMessage() + describeHistory(), e);
       }
     }
 
-    private String whatLedThere() {
+    private String describeHistory() {
       StringBuilder text = new StringBuilder();
       trace
           .subList(Math.max(0, trace.size() - SHOWN_STEPS), trace.size())
@@ -98,10 +98,10 @@ class ControllerPropertiesTest {
       for (int i = 0; i < STEPS; i++) {
         step();
         cluster.data.runAll();
-        nobodyLeadsTwice();
+        checkSingleLeader();
       }
       heal();
-      theLogLeadsToTheImage();
+      checkLogMatchesImage();
     }
 
     private ModelBroker any() {
@@ -130,8 +130,8 @@ class ControllerPropertiesTest {
             broker.apply(1 + random.nextInt(5));
           }
         }
-        case 9 -> pass(random.nextInt(4_000));
-        case 10, 11 -> pass(random.nextInt(300));
+        case 9 -> advance(random.nextInt(4_000));
+        case 10, 11 -> advance(random.nextInt(300));
         case 12 -> stopOrStart(broker);
         case 13 -> freezeOrThaw(broker);
         case 14, 15, 16 -> alterIsrs();
@@ -139,11 +139,11 @@ class ControllerPropertiesTest {
         case 18, 19 -> reassign();
         case 20 -> createOrDelete();
         case 21 -> configure();
-        case 22 -> controllerTrouble();
+        case 22 -> injectControllerFault();
         case 23, 24, 25, 26 -> work();
         default -> {
           if (broker.isReachable() && random.nextInt(3) == 0) {
-            broker.beginShutdown();
+            broker.startShutdown();
           }
         }
       }
@@ -156,26 +156,26 @@ class ControllerPropertiesTest {
           broker.heartbeat(false);
         }
       }
-      pass(ClusterControl.ACK_TICK_MS);
+      advance(ClusterControl.ACK_TICK_MS);
     }
 
-    private void pass(long ms) {
+    private void advance(long ms) {
       long left = ms;
       while (left > 0) {
         long step = Math.min(left, 100);
         cluster.control.advance(step);
         cluster.data.runAll();
-        answerProbes();
-        nobodyLeadsTwice();
+        completeProbes();
+        checkSingleLeader();
         left -= step;
       }
     }
 
     /** A probe reports a refused connection only for a process that is not running. */
-    private void answerProbes() {
-      List<ControlledCluster.Probed> asked = List.copyOf(cluster.probes);
+    private void completeProbes() {
+      List<ControlledCluster.PendingProbe> asked = List.copyOf(cluster.probes);
       cluster.probes.clear();
-      for (ControlledCluster.Probed probed : asked) {
+      for (ControlledCluster.PendingProbe probed : asked) {
         boolean runs = brokers.get(probed.brokerId() - 1).isRunning();
         probed.whenDone().accept(runs ? BrokerProbe.Outcome.UNCLEAR : BrokerProbe.Outcome.REFUSED);
       }
@@ -187,7 +187,7 @@ class ControllerPropertiesTest {
         broker.start();
       } else if (random.nextInt(3) == 0) {
         long epoch = broker.epoch();
-        broker.die();
+        broker.kill();
         if (random.nextBoolean()) {
           cluster.controller.onConnectionLost(broker.id, epoch);
         }
@@ -196,7 +196,7 @@ class ControllerPropertiesTest {
         records.losePower(broker);
         broker.start();
       } else {
-        broker.die();
+        broker.kill();
         broker.start();
       }
     }
@@ -251,7 +251,7 @@ class ControllerPropertiesTest {
       request
           .topicPartitions()
           .add(new TopicPartitions().setTopic(anyTopic()).setPartitions(List.of(0, 1)));
-      cluster.controller.electLeaders(request, new Answer<>());
+      cluster.controller.electLeaders(request, new CapturedReply<>());
     }
 
     private void reassign() {
@@ -269,13 +269,14 @@ class ControllerPropertiesTest {
                       new ReassignableTopic()
                           .setName(anyTopic())
                           .setPartitions(List.of(partition))));
-      cluster.controller.alterPartitionReassignments(request, new Answer<>());
+      cluster.controller.alterPartitionReassignments(request, new CapturedReply<>());
     }
 
     private void createOrDelete() {
       if (random.nextInt(5) == 0) {
         cluster.controller.deleteTopics(
-            new DeleteTopicsRequestData().setTopicNames(List.of(anyTopic())), new Answer<>());
+            new DeleteTopicsRequestData().setTopicNames(List.of(anyTopic())),
+            new CapturedReply<>());
         return;
       }
       CreateTopicsRequestData request = new CreateTopicsRequestData();
@@ -286,7 +287,7 @@ class ControllerPropertiesTest {
                   .setName("t" + topics++)
                   .setNumPartitions(2)
                   .setReplicationFactor((short) (1 + random.nextInt(3))));
-      cluster.controller.createTopics(request, new Answer<>());
+      cluster.controller.createTopics(request, new CapturedReply<>());
     }
 
     private void configure() {
@@ -304,22 +305,22 @@ class ControllerPropertiesTest {
       }
     }
 
-    private void controllerTrouble() {
+    private void injectControllerFault() {
       switch (random.nextInt(3)) {
         case 0 -> cluster.failOver();
         case 1 -> cluster.log.failNext();
         default -> {
           ModelBroker broker = any();
           if (random.nextInt(3) == 0) {
-            cluster.controller.unregisterBroker(broker.id, new Answer<>());
+            cluster.controller.unregisterBroker(broker.id, new CapturedReply<>());
             cluster.data.runAll();
-            broker.die();
+            broker.kill();
           }
         }
       }
     }
 
-    private void nobodyLeadsTwice() {
+    private void checkSingleLeader() {
       for (TopicImage topic : cluster.view.image().topics().topicsByName().values()) {
         for (int index : topic.partitions().keySet()) {
           PartitionKey key = new PartitionKey(topic.id(), index);
@@ -332,11 +333,14 @@ class ControllerPropertiesTest {
       }
     }
 
-    /** Starts all brokers and advances time: every partition with an electable replica must get a leader. */
+    /**
+     * Starts all brokers and advances time: every partition with an electable replica must get a
+     * leader.
+     */
     private void heal() {
       for (ModelBroker broker : brokers) {
         if (broker.isRunning()) {
-          broker.die();
+          broker.kill();
         }
         broker.start();
         if (!broker.isRunning()) {
@@ -344,12 +348,12 @@ class ControllerPropertiesTest {
         }
       }
       for (int i = 0; i < 12; i++) {
-        pass(2_000);
+        advance(2_000);
         for (ModelBroker broker : brokers) {
           broker.apply(1_000);
           broker.heartbeat(false);
         }
-        pass(100);
+        advance(100);
       }
       for (TopicImage topic : cluster.view.image().topics().topicsByName().values()) {
         topic
@@ -366,7 +370,7 @@ class ControllerPropertiesTest {
       }
     }
 
-    private void theLogLeadsToTheImage() {
+    private void checkLogMatchesImage() {
       MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
       for (MetadataBatch batch : cluster.log.batches) {
         MetadataReplay.replay(delta, batch.records());

@@ -19,23 +19,23 @@ import org.junit.jupiter.api.Test;
 class ControllerRoleTest {
   private final ControlledCluster cluster = ControlledCluster.of(1);
 
-  private Answer<CreateTopicsResponseData> create(String name) {
+  private CapturedReply<CreateTopicsResponseData> create(String name) {
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request
         .topics()
         .mustAdd(
             new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     cluster.controller.createTopics(request, answer);
     return answer;
   }
 
   @Test
-  void a_deposed_controller_decides_nothing_and_what_waits_fails() {
+  void a_deposed_controller_rejects_requests_and_fails_pending_ones() {
     cluster.log.hold();
-    Answer<CreateTopicsResponseData> inFlight = create("one");
-    Answer<CreateTopicsResponseData> waiting = create("two");
-    Answer<BrokerHeartbeatResponseData> heartbeat = cluster.send(cluster.heartbeat(1));
+    CapturedReply<CreateTopicsResponseData> inFlight = create("one");
+    CapturedReply<CreateTopicsResponseData> waiting = create("two");
+    CapturedReply<BrokerHeartbeatResponseData> heartbeat = cluster.send(cluster.heartbeat(1));
 
     cluster.log.depose();
 
@@ -46,8 +46,8 @@ class ControllerRoleTest {
   }
 
   @Test
-  void a_heartbeat_that_waits_for_its_record_is_not_granted_by_a_deposed_controller() {
-    Answer<BrokerHeartbeatResponseData> heartbeat = cluster.send(cluster.heartbeat(1));
+  void a_deposed_controller_does_not_grant_a_pending_heartbeat() {
+    CapturedReply<BrokerHeartbeatResponseData> heartbeat = cluster.send(cluster.heartbeat(1));
 
     cluster.log.depose();
     cluster.control.advance(1_000);
@@ -66,7 +66,7 @@ class ControllerRoleTest {
   }
 
   @Test
-  void a_start_fails_when_they_cannot_be_written() {
+  void startup_fails_if_the_first_records_cannot_be_written() {
     FakeMetadataLog log = new FakeMetadataLog();
     log.failNext();
     Controller controller =

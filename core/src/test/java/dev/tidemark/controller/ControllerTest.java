@@ -59,7 +59,7 @@ class ControllerTest {
   }
 
   private long register(Uuid incarnation) {
-    Answer<Long> answer = new Answer<>();
+    CapturedReply<Long> answer = new CapturedReply<>();
     controller.registerBroker(
         new BrokerIncarnation(
                 1,
@@ -82,7 +82,7 @@ class ControllerTest {
     for (CreatableTopic topic : topics) {
       request.topics().mustAdd(topic);
     }
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     controller.createTopics(request, answer);
     data.runAll();
     return answer.get().topics().stream().toList();
@@ -108,7 +108,7 @@ class ControllerTest {
   }
 
   @Test
-  void a_new_cluster_has_its_features_and_asks_for_two_in_sync_replicas() {
+  void a_new_cluster_has_its_features_and_a_min_isr_of_two() {
     assertThat(view.image().features().metadataVersion()).isPresent();
     assertThat(view.image().features().finalizedVersions())
         .containsEntry("group.version", (short) 1)
@@ -132,7 +132,7 @@ class ControllerTest {
   }
 
   @Test
-  void a_topic_is_published_before_its_creation_is_answered() {
+  void a_topic_is_published_before_the_create_topics_response() {
     ControllerCalls calls = new ControllerCalls(controller, control, data);
     boolean[] seen = {false};
     calls.<CreateTopicsResponseData>call(
@@ -159,7 +159,7 @@ class ControllerTest {
   }
 
   @Test
-  void a_topic_without_counts_gets_the_defaults_and_all_effective_configs_are_told() {
+  void a_topic_without_counts_gets_the_defaults_and_all_effective_configs_are_returned() {
     CreatableTopicResult result =
         create(
             topic("orders")
@@ -189,7 +189,7 @@ class ControllerTest {
   }
 
   @Test
-  void bad_topics_are_refused_with_kafkas_error_codes() {
+  void invalid_topics_are_rejected_with_kafkas_error_codes() {
     create(topic("has_under"));
     assertThat(error(create(topic("has_under")))).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
     assertThat(error(create(topic("has.under")))).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
@@ -263,12 +263,12 @@ class ControllerTest {
   }
 
   @Test
-  void topics_are_deleted_by_name_and_by_id_and_their_configs_go_with_them() {
+  void topics_are_deleted_by_name_and_by_id_along_with_their_configs() {
     create(withConfig(topic("one"), "retention.ms", "5"));
     create(topic("two"));
     Uuid two = image("two").id();
 
-    Answer<DeleteTopicsResponseData> answer = new Answer<>();
+    CapturedReply<DeleteTopicsResponseData> answer = new CapturedReply<>();
     controller.deleteTopics(
         new DeleteTopicsRequestData()
             .setTopics(
@@ -292,17 +292,17 @@ class ControllerTest {
   }
 
   @Test
-  void a_name_is_free_again_for_its_like_after_the_topic_is_deleted() {
+  void a_colliding_name_is_available_after_the_topic_is_deleted() {
     create(topic("a.b"));
     controller.deleteTopics(
-        new DeleteTopicsRequestData().setTopicNames(List.of("a.b")), new Answer<>());
+        new DeleteTopicsRequestData().setTopicNames(List.of("a.b")), new CapturedReply<>());
     data.runAll();
 
     assertThat(error(create(topic("a_b")))).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void a_new_run_of_a_broker_begins_a_new_leader_epoch_in_every_partition() {
+  void a_new_broker_incarnation_bumps_the_leader_epoch_of_every_partition() {
     create(topic("t", 2, 1));
     long firstEpoch = Objects.requireNonNull(view.image().cluster().broker(1)).epoch();
 
@@ -318,7 +318,7 @@ class ControllerTest {
   }
 
   @Test
-  void a_restarted_controller_finds_everything_again() throws Exception {
+  void a_restarted_controller_recovers_all_metadata() throws Exception {
     create(withConfig(topic("a.b", 2, 1), "retention.ms", "5"));
     Uuid id = image("a.b").id();
     MetadataView second = new MetadataView();
@@ -338,7 +338,7 @@ class ControllerTest {
     assertThat(second.image().topics()).isEqualTo(view.image().topics());
     assertThat(second.image().configs()).isEqualTo(view.image().configs());
     assertThat(second.image().topics().getTopic(id)).isNotNull();
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request.topics().mustAdd(topic("a_b"));
     restarted.createTopics(request, answer);
@@ -347,10 +347,10 @@ class ControllerTest {
   }
 
   @Test
-  void a_restarted_controller_knows_no_configs_of_a_topic_that_is_gone() throws Exception {
+  void a_restarted_controller_has_no_configs_for_a_deleted_topic() throws Exception {
     create(withConfig(topic("t"), "retention.ms", "5"));
     controller.deleteTopics(
-        new DeleteTopicsRequestData().setTopicNames(List.of("t")), new Answer<>());
+        new DeleteTopicsRequestData().setTopicNames(List.of("t")), new CapturedReply<>());
     MetadataView second = new MetadataView();
     new Controller(
             log,
@@ -372,13 +372,13 @@ class ControllerTest {
   }
 
   @Test
-  void producer_ids_are_handed_out_once_and_only_to_the_current_run() {
+  void producer_ids_are_allocated_once_and_only_to_the_current_incarnation() {
     long epoch = Objects.requireNonNull(view.image().cluster().broker(1)).epoch();
-    Answer<ProducerIdsBlock> first = new Answer<>();
+    CapturedReply<ProducerIdsBlock> first = new CapturedReply<>();
     controller.allocateProducerIds(1, epoch, first);
-    Answer<ProducerIdsBlock> second = new Answer<>();
+    CapturedReply<ProducerIdsBlock> second = new CapturedReply<>();
     controller.allocateProducerIds(1, epoch, second);
-    Answer<ProducerIdsBlock> stale = new Answer<>();
+    CapturedReply<ProducerIdsBlock> stale = new CapturedReply<>();
     controller.allocateProducerIds(1, epoch - 1, stale);
 
     assertThat(first.get().firstProducerId()).isZero();
@@ -387,16 +387,16 @@ class ControllerTest {
   }
 
   @Test
-  void what_is_asked_while_a_batch_is_in_flight_waits_and_sees_its_outcome() {
+  void a_request_waits_for_the_batch_in_flight_and_sees_its_outcome() {
     log.hold();
-    Answer<CreateTopicsResponseData> first = new Answer<>();
-    Answer<CreateTopicsResponseData> second = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> first = new CapturedReply<>();
+    CapturedReply<CreateTopicsResponseData> second = new CapturedReply<>();
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request.topics().mustAdd(topic("t"));
     controller.createTopics(request, first);
     controller.createTopics(request.duplicate(), second);
     assertThat(log.heldCommits()).isEqualTo(1);
-    assertThat(first.isThere()).isFalse();
+    assertThat(first.isDone()).isFalse();
 
     log.releaseOne();
 
@@ -408,7 +408,7 @@ class ControllerTest {
   @Test
   void a_failed_write_fails_the_call_and_changes_nothing() {
     log.failNext();
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request.topics().mustAdd(topic("t"));
     controller.createTopics(request, answer);
@@ -420,7 +420,7 @@ class ControllerTest {
   }
 
   @Test
-  void partitions_can_be_added_but_not_taken_away() {
+  void partitions_can_be_added_but_not_removed() {
     create(topic("t", 2, 1));
     CreatePartitionsRequestData request = new CreatePartitionsRequestData();
     request
@@ -430,13 +430,13 @@ class ControllerTest {
                 .setName("t")
                 .setCount(5)
                 .setAssignments(null));
-    Answer<CreatePartitionsResponseData> grown = new Answer<>();
+    CapturedReply<CreatePartitionsResponseData> grown = new CapturedReply<>();
     controller.createPartitions(request, grown);
     data.runAll();
     assertThat(grown.get().results().get(0).errorCode()).isZero();
     assertThat(image("t").partitions()).hasSize(5);
 
-    Answer<CreatePartitionsResponseData> same = new Answer<>();
+    CapturedReply<CreatePartitionsResponseData> same = new CapturedReply<>();
     controller.createPartitions(request, same);
     assertThat(same.get().results().get(0).errorCode()).isEqualTo(Errors.INVALID_PARTITIONS.code());
   }
@@ -460,7 +460,7 @@ class ControllerTest {
   }
 
   @Test
-  void topic_settings_follow_config_changes() {
+  void effective_topic_configs_follow_config_changes() {
     TopicConfigs configs = new TopicConfigs(1, Map.of("log.retention.hours", "2"), 5000);
     view.addListener((delta, image) -> configs.onMetadataUpdate(delta));
     create(topic("t"));
@@ -482,14 +482,14 @@ class ControllerTest {
   }
 
   @Test
-  void the_cluster_keeps_a_floor_of_in_sync_replicas_that_no_single_broker_changes() {
+  void min_isr_can_be_set_for_the_cluster_but_not_for_one_broker() {
     assertThat(alterBroker("1", "min.insync.replicas", "1")).isEqualTo(Errors.INVALID_CONFIG);
     assertThat(alterBroker("", "min.insync.replicas", "1")).isEqualTo(Errors.NONE);
     assertThat(alterBroker("9", "log.retention.ms", "9")).isEqualTo(Errors.INVALID_REQUEST);
   }
 
   @Test
-  void dynamic_broker_keys_are_taken_with_good_values_and_others_are_refused() {
+  void valid_dynamic_broker_configs_are_accepted_and_others_rejected() {
     for (String key : List.of("num.io.threads", "log.cleaner.threads", "max.connections")) {
       assertThat(alterBroker("", key, "9")).as(key).isEqualTo(Errors.NONE);
     }
@@ -502,7 +502,7 @@ class ControllerTest {
   }
 
   @Test
-  void the_older_alteration_replaces_all_configs_of_a_topic() {
+  void legacy_alter_configs_replaces_all_configs_of_a_topic() {
     create(withConfig(topic("t"), "retention.ms", "5"));
     AlterConfigsRequestData request = new AlterConfigsRequestData();
     AlterConfigsRequestData.AlterConfigsResource resource =
@@ -513,7 +513,7 @@ class ControllerTest {
         .configs()
         .mustAdd(new AlterConfigsRequestData.AlterableConfig().setName("flush.ms").setValue("9"));
     request.resources().mustAdd(resource);
-    Answer<AlterConfigsResponseData> answer = new Answer<>();
+    CapturedReply<AlterConfigsResponseData> answer = new CapturedReply<>();
     controller.alterConfigs(request, answer);
     data.runAll();
 
@@ -555,7 +555,7 @@ class ControllerTest {
                 .setValue(value)
                 .setConfigOperation(operation.id()));
     request.resources().mustAdd(resource);
-    Answer<IncrementalAlterConfigsResponseData> answer = new Answer<>();
+    CapturedReply<IncrementalAlterConfigsResponseData> answer = new CapturedReply<>();
     controller.incrementalAlterConfigs(request, answer);
     data.runAll();
     return Errors.forCode(answer.get().responses().get(0).errorCode());

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
-import dev.tidemark.quorum.QuorumSettings;
+import dev.tidemark.quorum.QuorumNodeConfig;
 import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.QuorumVoter;
-import dev.tidemark.quorum.SnapshotSettings;
+import dev.tidemark.quorum.SnapshotConfig;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.Trace;
@@ -42,7 +42,7 @@ class ControllersOnRaftTest {
   private final List<ControllerNode> nodes = new ArrayList<>();
 
   /** Captures the result of one call. */
-  private static final class Got<T> implements Reply<T> {
+  private static final class CallResult<T> implements Reply<T> {
     @Nullable T result;
     @Nullable Throwable failure;
 
@@ -75,7 +75,7 @@ class ControllersOnRaftTest {
           new ControllerNode(
               machine,
               network,
-              new QuorumSettings(
+              new QuorumNodeConfig(
                   id,
                   new Uuid(7, id),
                   ControllerNode.CLUSTER,
@@ -84,7 +84,7 @@ class ControllersOnRaftTest {
                   addresses,
                   true,
                   QuorumTimeouts.DEFAULTS,
-                  SnapshotSettings.DEFAULTS,
+                  SnapshotConfig.DEFAULTS,
                   List.of(),
                   Map.of())));
     }
@@ -107,7 +107,7 @@ class ControllersOnRaftTest {
   }
 
   private static BrokerRegistrationRequestData registration(int id) {
-    return BrokerRegistering.request(
+    return RegistrationDecision.request(
             new BrokerIncarnation(
                 id,
                 new Uuid(id, 1),
@@ -119,7 +119,7 @@ class ControllersOnRaftTest {
   }
 
   private long register(ControllerNode on, int brokerId) {
-    Got<Long> got = new Got<>();
+    CallResult<Long> got = new CallResult<>();
     on.call(controller -> controller.registerBroker(registration(brokerId), got));
     await("broker " + brokerId + " registered", () -> got.result != null || got.failure != null);
     long epoch = Objects.requireNonNull(got.result, () -> String.valueOf(got.failure));
@@ -127,8 +127,9 @@ class ControllersOnRaftTest {
     return epoch;
   }
 
-  private Got<BrokerHeartbeatResponseData> beat(ControllerNode on, int brokerId, long epoch) {
-    Got<BrokerHeartbeatResponseData> got = new Got<>();
+  private CallResult<BrokerHeartbeatResponseData> sendHeartbeat(
+      ControllerNode on, int brokerId, long epoch) {
+    CallResult<BrokerHeartbeatResponseData> got = new CallResult<>();
     on.call(
         controller ->
             controller.heartbeat(
@@ -141,9 +142,10 @@ class ControllersOnRaftTest {
   }
 
   /** Retries, as a broker does, until the node is the active controller. */
-  private BrokerHeartbeatResponseData answered(ControllerNode on, int brokerId, long epoch) {
+  private BrokerHeartbeatResponseData heartbeatUntilActive(
+      ControllerNode on, int brokerId, long epoch) {
     for (int i = 0; i < 100; i++) {
-      Got<BrokerHeartbeatResponseData> got = beat(on, brokerId, epoch);
+      CallResult<BrokerHeartbeatResponseData> got = sendHeartbeat(on, brokerId, epoch);
       await("an answer to broker " + brokerId, () -> got.result != null || got.failure != null);
       if (got.result != null) {
         return got.result;
@@ -153,7 +155,7 @@ class ControllersOnRaftTest {
     throw new AssertionError("no answer to broker " + brokerId);
   }
 
-  private Got<CreateTopicsResponseData> create(ControllerNode on, String topic) {
+  private CallResult<CreateTopicsResponseData> create(ControllerNode on, String topic) {
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request
         .topics()
@@ -162,7 +164,7 @@ class ControllersOnRaftTest {
                 .setName(topic)
                 .setNumPartitions(2)
                 .setReplicationFactor((short) 1));
-    Got<CreateTopicsResponseData> got = new Got<>();
+    CallResult<CreateTopicsResponseData> got = new CallResult<>();
     on.call(controller -> controller.createTopics(request, got));
     await("topic " + topic, () -> got.result != null || got.failure != null);
     return got;
@@ -185,7 +187,7 @@ class ControllersOnRaftTest {
   }
 
   @Test
-  void whoDoesNotLeadTheLogDecidesNothing() {
+  void aStandbyControllerRejectsRequests() {
     ControllerNode active = active();
     for (ControllerNode node : nodes) {
       if (node != active) {
@@ -195,10 +197,10 @@ class ControllersOnRaftTest {
   }
 
   @Test
-  void theNextControllerGoesOnFromWhatIsCommitted() {
+  void theNextControllerContinuesFromTheCommittedMetadata() {
     ControllerNode first = active();
     long epoch = register(first, 1);
-    assertThat(answered(first, 1, epoch).isFenced()).isFalse();
+    assertThat(heartbeatUntilActive(first, 1, epoch).isFenced()).isFalse();
     assertThat(create(first, "t").failure).isNull();
 
     first.kill();
@@ -206,7 +208,7 @@ class ControllersOnRaftTest {
 
     assertThat(second.id()).isNotEqualTo(first.id());
     await("the topic", () -> second.image().topics().getTopic("t") != null);
-    assertThat(answered(second, 1, epoch).isFenced()).isFalse();
+    assertThat(heartbeatUntilActive(second, 1, epoch).isFenced()).isFalse();
     assertThat(create(second, "u").failure).isNull();
     first.start();
     await(
@@ -216,23 +218,23 @@ class ControllersOnRaftTest {
   }
 
   @Test
-  void aControllerWithoutAMajorityGrantsNothing() {
+  void aControllerWithoutAMajorityGrantsNoLease() {
     ControllerNode cut = active();
     long epoch = register(cut, 1);
-    answered(cut, 1, epoch);
+    heartbeatUntilActive(cut, 1, epoch);
     nodes.stream().filter(node -> node != cut).forEach(ControllerNode::kill);
 
-    Got<BrokerHeartbeatResponseData> got = beat(cut, 1, epoch);
+    CallResult<BrokerHeartbeatResponseData> got = sendHeartbeat(cut, 1, epoch);
     boolean unused = scheduler.runUntil(() -> got.failure != null, LIMIT_MS);
 
     assertThat(got.result).isNull();
   }
 
   @Test
-  void silenceFencesAlsoAfterTheRoleHasMoved() {
+  void aSessionTimeoutFencesABrokerAfterAControllerFailover() {
     ControllerNode first = active();
     long epoch = register(first, 1);
-    answered(first, 1, epoch);
+    heartbeatUntilActive(first, 1, epoch);
     first.kill();
     ControllerNode second = active();
 

@@ -13,13 +13,13 @@ class DirectoryLoadsTest {
   private final DirectoryLoads loads = new DirectoryLoads();
 
   @Test
-  void whatOneDecisionPlacesIsSpreadOverTheFolders() {
+  void theReplicasOfOneDecisionAreSpreadOverTheLogDirs() {
     loads.startDecision();
     assertThat(List.of(choose(), choose(), choose())).containsExactly(A, B, A);
   }
 
   @Test
-  void whatWasPlannedAndNotCommittedIsForgottenByTheNextDecision() {
+  void uncommittedPlacementsDoNotCountInTheNextDecision() {
     loads.startDecision();
     assertThat(choose()).isEqualTo(A);
     loads.startDecision();

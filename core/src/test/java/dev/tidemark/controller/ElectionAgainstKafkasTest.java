@@ -21,7 +21,9 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 
-/** Once a broker is known to have stopped, a partition changes exactly as under Kafka's controller. */
+/**
+ * Once a broker is known to have stopped, a partition changes exactly as under Kafka's controller.
+ */
 class ElectionAgainstKafkasTest {
   private static final PartitionKey KEY = new PartitionKey(new Uuid(1, 2), 0);
   private static final int SEEDS = 3_000;
@@ -105,7 +107,7 @@ class ElectionAgainstKafkasTest {
   }
 
   @Test
-  void a_broker_that_stops_leaves_the_same_leader_isr_and_eligible_replicas() {
+  void a_broker_shutdown_gives_the_same_leader_isr_and_elr() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       Case one = new Case(random);
@@ -170,7 +172,7 @@ class ElectionAgainstKafkasTest {
     }
 
     @Override
-    public boolean keepsEligible() {
+    public boolean isElrEnabled() {
       return true;
     }
 

@@ -42,7 +42,7 @@ class EligibleLeadersTest {
 
   /** Shuts a broker down cleanly, in one step. */
   private void stop(int id) {
-    cluster.register(cluster.registrationAfterCleanStop(id)).get();
+    cluster.register(cluster.registrationAfterCleanShutdown(id)).get();
   }
 
   private void stopUncleanly(int id) {
@@ -50,36 +50,36 @@ class EligibleLeadersTest {
   }
 
   private Errors electUncleanly() {
-    return error(askUncleanly());
+    return error(requestUncleanElection());
   }
 
-  private static Errors error(Answer<ElectLeadersResponseData> answer) {
+  private static Errors error(CapturedReply<ElectLeadersResponseData> answer) {
     return Errors.forCode(result(answer).errorCode());
   }
 
-  private static PartitionResult result(Answer<ElectLeadersResponseData> answer) {
+  private static PartitionResult result(CapturedReply<ElectLeadersResponseData> answer) {
     return answer.get().replicaElectionResults().get(0).partitionResult().get(0);
   }
 
-  private Answer<ElectLeadersResponseData> askUncleanly() {
-    return askUncleanly(-1);
+  private CapturedReply<ElectLeadersResponseData> requestUncleanElection() {
+    return requestUncleanElection(-1);
   }
 
-  private Answer<ElectLeadersResponseData> askUncleanly(int target) {
+  private CapturedReply<ElectLeadersResponseData> requestUncleanElection(int target) {
     ElectLeadersRequestData request =
         new ElectLeadersRequestData().setElectionType((byte) 1).setTimeoutMs(60_000);
     if (target >= 0) {
       ElectionTargetField.put(request, target);
     }
     request.topicPartitions().add(new TopicPartitions().setTopic("t").setPartitions(List.of(0)));
-    Answer<ElectLeadersResponseData> answer = new Answer<>();
+    CapturedReply<ElectLeadersResponseData> answer = new CapturedReply<>();
     cluster.controller.electLeaders(request, answer);
     cluster.data.runAll();
     return answer;
   }
 
   @Test
-  void who_leaves_a_large_isr_is_not_eligible() {
+  void a_replica_that_leaves_a_large_isr_is_not_eligible() {
     stop(3);
 
     assertThat(cluster.isr("t")).containsExactly(1, 2);
@@ -87,7 +87,7 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void who_leaves_an_isr_that_falls_below_its_floor_stays_eligible() {
+  void a_replica_whose_removal_takes_the_isr_below_min_isr_stays_eligible() {
     stop(3);
     stop(2);
 
@@ -96,7 +96,7 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void an_eligible_replica_leads_when_the_isr_is_gone() {
+  void an_eligible_replica_leads_when_the_isr_is_empty() {
     stop(3);
     stop(2);
     stop(1);
@@ -104,9 +104,9 @@ class EligibleLeadersTest {
     assertThat(cluster.isr("t")).isEmpty();
     assertThat(cluster.elr("t")).containsExactly(2, 1);
 
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.beat(2);
+    cluster.sendHeartbeat(2);
 
     assertThat(leader()).isEqualTo(2);
     assertThat(cluster.isr("t")).containsExactly(2);
@@ -115,20 +115,21 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void nobody_is_eligible_any_more_once_the_isr_is_at_its_floor() {
+  void the_elr_is_cleared_once_the_isr_reaches_min_isr() {
     stop(3);
     stop(2);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     cluster.setIsr("t", 1, 3);
 
     assertThat(cluster.elr("t")).isEmpty();
   }
 
-  /** After an outage, each broker that registers passes the leadership to one that is still down. */
+  /**
+   * After an outage, each broker that registers passes the leadership to one that is still down.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void having_led_last_decides_between_diverged_logs_unless_the_disk_was_restored(
-      boolean restored) {
+  void the_last_leader_wins_among_diverged_logs_unless_its_disk_was_restored(boolean restored) {
     stopUncleanly(1);
     stopUncleanly(2);
     assertThat(leader()).isEqualTo(3);
@@ -148,7 +149,7 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void with_both_sets_empty_all_logs_are_awaited_and_the_election_is_unclean() {
+  void with_empty_isr_and_elr_all_logs_are_awaited_and_the_election_is_unclean() {
     stop(3);
     stop(2);
     stop(1);
@@ -160,7 +161,7 @@ class EligibleLeadersTest {
 
     cluster.report(1, "t", 7);
     cluster.report(2, "t", 5);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
     cluster.report(3, "t", 6);
     assertThat(cluster.controller.uncleanElections()).isEqualTo(1);
@@ -173,8 +174,8 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void a_leader_that_recovered_says_so_with_its_next_isr() {
-    with_both_sets_empty_all_logs_are_awaited_and_the_election_is_unclean();
+  void a_recovered_leader_reports_its_recovery_with_its_next_isr_change() {
+    with_empty_isr_and_elr_all_logs_are_awaited_and_the_election_is_unclean();
 
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.NONE);
 
@@ -182,11 +183,11 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void another_leads_only_where_the_topic_allows_it() {
+  void an_unclean_leader_is_elected_only_if_the_topic_allows_it() {
     stop(3);
     stop(2);
     stop(1);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
     cluster.setConfig(ConfigResource.Type.TOPIC, "t", "unclean.leader.election.enable", "true");
@@ -199,36 +200,39 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void another_leads_when_the_operator_says_so() {
+  void an_unclean_leader_is_elected_on_an_operators_request() {
     stop(3);
     stop(2);
     stop(1);
-    Answer<ElectLeadersResponseData> refused = askUncleanly();
+    CapturedReply<ElectLeadersResponseData> refused = requestUncleanElection();
     assertThat(error(refused)).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
     assertThat(result(refused).errorMessage())
         .isEqualTo(
             "t-0: none of its replicas, on brokers [1, 2, 3], is available. Start one of them");
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
 
     assertThat(electUncleanly()).isEqualTo(Errors.NONE);
     assertThat(leader()).isEqualTo(3);
     assertThat(electUncleanly()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
   }
 
-  /** A new controller does not know which brokers hold a lease, so it waits for all leases to expire. */
+  /**
+   * A new controller does not know which brokers hold a lease, so it waits for all leases to
+   * expire.
+   */
   @Test
-  void an_unclean_election_that_is_asked_for_too_early_is_held_until_no_old_leader_may_serve() {
+  void an_early_unclean_election_is_delayed_until_no_old_leader_can_serve() {
     stop(3);
     stop(2);
     stop(1);
     cluster.failOver();
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
 
-    Answer<ElectLeadersResponseData> answer = askUncleanly();
+    CapturedReply<ElectLeadersResponseData> answer = requestUncleanElection();
 
-    assertThat(answer.isThere()).isFalse();
+    assertThat(answer.isDone()).isFalse();
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.pass(2 * ControlledCluster.SESSION_MS, 3);
+    cluster.advance(2 * ControlledCluster.SESSION_MS, 3);
     assertThat(leader()).isEqualTo(3);
     assertThat(cluster.partition("t").leaderRecoveryState)
         .isEqualTo(LeaderRecoveryState.RECOVERING);
@@ -236,20 +240,20 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void an_unclean_election_that_is_asked_for_too_early_is_refused_where_nobody_could_lead() {
+  void an_early_unclean_election_is_rejected_if_there_is_no_candidate() {
     stop(3);
     stop(2);
     stop(1);
     cluster.failOver();
 
     assertThat(electUncleanly()).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    cluster.pass(2 * ControlledCluster.SESSION_MS, 3);
+    cluster.advance(2 * ControlledCluster.SESSION_MS, 3);
 
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
   }
 
   @Test
-  void a_lower_floor_takes_the_eligible_away_in_the_same_batch() {
+  void lowering_min_isr_clears_the_elr_in_the_same_batch() {
     stop(3);
     stop(2);
     assertThat(cluster.elr("t")).containsExactly(2);
@@ -261,7 +265,7 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void a_lower_floor_of_the_cluster_does_so_where_no_topic_has_its_own() {
+  void lowering_the_cluster_min_isr_clears_the_elr_of_topics_without_an_override() {
     cluster.create("own", 1, 2, 3);
     cluster.setConfig(ConfigResource.Type.TOPIC, "own", "min.insync.replicas", "2");
     stop(3);
@@ -274,7 +278,7 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void a_higher_floor_keeps_those_that_are_eligible() {
+  void raising_min_isr_keeps_the_elr() {
     stop(3);
     stop(2);
 
@@ -284,19 +288,19 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void values_per_broker_are_refused() {
+  void per_broker_min_isr_is_rejected() {
     assertThat(cluster.setConfig(ConfigResource.Type.BROKER, "1", "min.insync.replicas", "1"))
         .isEqualTo(Errors.INVALID_CONFIG);
   }
 
   @Test
-  void the_floor_is_no_higher_than_the_number_of_replicas() {
+  void min_isr_is_capped_at_the_number_of_replicas() {
     cluster.create("one", 2);
     assertThat(cluster.elr("one")).isEmpty();
 
     stop(2);
     assertThat(cluster.elr("one")).containsExactly(2);
-    cluster.beat(2);
+    cluster.sendHeartbeat(2);
     assertThat(cluster.partition("one").leader).isEqualTo(2);
     assertThat(cluster.elr("one")).isEmpty();
   }
@@ -311,7 +315,7 @@ class EligibleLeadersTest {
                 .setFeature("eligible.leader.replicas.version")
                 .setMaxVersionLevel((short) 0)
                 .setUpgradeType((byte) 2));
-    Answer<UpdateFeaturesResponseData> answer = new Answer<>();
+    CapturedReply<UpdateFeaturesResponseData> answer = new CapturedReply<>();
     cluster.controller.updateFeatures(request, (short) 2, answer);
     assertThat(answer.get().errorCode()).isZero();
 
@@ -321,9 +325,9 @@ class EligibleLeadersTest {
     assertThat(cluster.isr("t")).containsExactly(1);
     assertThat(cluster.elr("t")).isEmpty();
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.beat(2);
+    cluster.sendHeartbeat(2);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(leader()).isEqualTo(1);
   }
 
@@ -339,7 +343,7 @@ class EligibleLeadersTest {
     cluster.join(2);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
-    cluster.pass(ControlledCluster.SESSION_MS, 2);
+    cluster.advance(ControlledCluster.SESSION_MS, 2);
     cluster.report(2, "t", 1);
     assertThat(leader()).isEqualTo(2);
   }
@@ -350,13 +354,13 @@ class EligibleLeadersTest {
     stop(2);
     stop(1);
     cluster.failOver();
-    cluster.beat(3);
-    assertThat(error(askUncleanly(3))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    cluster.sendHeartbeat(3);
+    assertThat(error(requestUncleanElection(3))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
 
-    cluster.pass(2 * ControlledCluster.SESSION_MS, 3);
-    assertThat(error(askUncleanly(2))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    assertThat(error(askUncleanly(9))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    assertThat(error(askUncleanly(3))).isEqualTo(Errors.NONE);
+    cluster.advance(2 * ControlledCluster.SESSION_MS, 3);
+    assertThat(error(requestUncleanElection(2))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    assertThat(error(requestUncleanElection(9))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    assertThat(error(requestUncleanElection(3))).isEqualTo(Errors.NONE);
     assertThat(leader()).isEqualTo(3);
   }
 }

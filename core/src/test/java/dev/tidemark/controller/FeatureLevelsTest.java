@@ -29,13 +29,13 @@ class FeatureLevelsTest {
                 .setFeature(feature)
                 .setMaxVersionLevel((short) level)
                 .setUpgradeType(type));
-    Answer<UpdateFeaturesResponseData> answer = new Answer<>();
+    CapturedReply<UpdateFeaturesResponseData> answer = new CapturedReply<>();
     cluster.controller.updateFeatures(request, (short) 2, answer);
     return Errors.forCode(answer.get().errorCode());
   }
 
   @Test
-  void a_level_that_a_registered_broker_does_not_know_is_not_made_final() {
+  void a_level_that_a_registered_broker_does_not_support_is_not_finalized() {
     assertThat(update("group.version", 0, SAFE_DOWNGRADE)).isEqualTo(Errors.NONE);
     cluster.join(1);
     BrokerRegistrationRequestData old = cluster.registration(2);
@@ -44,7 +44,7 @@ class FeatureLevelsTest {
 
     assertThat(update("group.version", 1, UPGRADE)).isEqualTo(Errors.INVALID_UPDATE_VERSION);
 
-    cluster.controller.unregisterBroker(2, new Answer<>());
+    cluster.controller.unregisterBroker(2, new CapturedReply<>());
     assertThat(update("group.version", 1, UPGRADE)).isEqualTo(Errors.NONE);
   }
 

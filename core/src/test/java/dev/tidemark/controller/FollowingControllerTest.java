@@ -50,7 +50,7 @@ class FollowingControllerTest {
   }
 
   @Test
-  void a_snapshot_takes_the_place_of_all_that_was_known() throws Exception {
+  void a_snapshot_replaces_all_earlier_state() throws Exception {
     cluster.create("gone", 1, 2);
     cluster.create("kept", 2, 1);
     startFollowing();
@@ -61,7 +61,7 @@ class FollowingControllerTest {
     assertThat(view.image().topics().getTopic("gone")).isNotNull();
 
     cluster.controller.deleteTopics(
-        new DeleteTopicsRequestData().setTopicNames(List.of("gone")), new Answer<>());
+        new DeleteTopicsRequestData().setTopicNames(List.of("gone")), new CapturedReply<>());
     cluster.create("new", 1);
     cluster.data.runAll();
     MetadataImage now = cluster.view.image();

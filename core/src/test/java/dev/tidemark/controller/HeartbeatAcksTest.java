@@ -14,19 +14,19 @@ class HeartbeatAcksTest {
     acks.await(
         new HeartbeatAcks.Waiting() {
           @Override
-          public void answer() {
+          public void respond() {
             answered.add(name);
           }
 
           @Override
-          public void giveUp() {
+          public void abort() {
             answered.add(name + " given up");
           }
         });
   }
 
   @Test
-  void only_what_is_appended_later_serves() {
+  void only_a_later_append_acknowledges_a_heartbeat() {
     acks.onAppend();
     await("late");
     acks.onCommitted();
@@ -38,7 +38,7 @@ class HeartbeatAcksTest {
   }
 
   @Test
-  void a_failed_append_leaves_them_to_the_next_in_their_order() {
+  void after_a_failed_append_the_next_one_acknowledges_the_heartbeats_in_order() {
     await("one");
     acks.onAppend();
     await("two");
@@ -52,7 +52,7 @@ class HeartbeatAcksTest {
   }
 
   @Test
-  void a_controller_that_resigns_answers_nobody() {
+  void a_controller_that_resigns_acknowledges_no_heartbeat() {
     await("one");
     acks.onAppend();
     await("two");

@@ -27,7 +27,7 @@ class IsrAlterationTest {
   }
 
   @Test
-  void a_leader_takes_a_follower_out_and_in_again() {
+  void a_leader_shrinks_and_expands_the_isr() {
     int epoch = cluster.partition("t").partitionEpoch;
 
     AlterPartitionResponseData.PartitionData out =
@@ -53,7 +53,7 @@ class IsrAlterationTest {
   }
 
   @Test
-  void an_old_partition_epoch_is_refused() {
+  void a_stale_partition_epoch_is_rejected() {
     PartitionData old = cluster.proposal("t", 1, 2);
     cluster.setIsr("t", 1, 3);
 
@@ -63,7 +63,7 @@ class IsrAlterationTest {
 
   /** KAFKA-14144. */
   @Test
-  void what_is_there_already_is_accepted_again_because_the_answer_was_lost() {
+  void a_retry_after_a_lost_response_is_accepted() {
     PartitionData proposal = cluster.proposal("t", 1, 3);
     cluster.propose(1, "t", proposal);
     int batches = cluster.log.batches.size();
@@ -76,7 +76,7 @@ class IsrAlterationTest {
   }
 
   @Test
-  void an_old_leader_epoch_is_refused() {
+  void a_stale_leader_epoch_is_rejected() {
     PartitionData old = cluster.proposal("t", 1, 2);
     cluster.join(1);
 
@@ -84,7 +84,7 @@ class IsrAlterationTest {
   }
 
   @Test
-  void epochs_that_are_not_known_here_come_from_a_later_controller() {
+  void unknown_epochs_imply_a_newer_controller() {
     PartitionData leader = cluster.proposal("t", 1, 2);
     assertThat(propose(leader.setLeaderEpoch(5))).isEqualTo(Errors.NOT_CONTROLLER);
     PartitionData partition = cluster.proposal("t", 1, 2);
@@ -92,7 +92,7 @@ class IsrAlterationTest {
   }
 
   @Test
-  void only_the_leader_may_ask() {
+  void only_the_leader_may_alter_the_isr() {
     assertThat(Errors.forCode(cluster.propose(2, "t", cluster.proposal("t", 1, 2)).errorCode()))
         .isEqualTo(Errors.INVALID_REQUEST);
   }
@@ -107,20 +107,20 @@ class IsrAlterationTest {
 
   /** KAFKA-13916, KAFKA-14140. */
   @Test
-  void brokers_that_are_fenced_or_stop_may_not_be_in_an_isr() {
+  void fenced_or_stopping_brokers_may_not_join_an_isr() {
     cluster.setIsr("t", 1);
-    cluster.answered(cluster.heartbeat(2).setWantFence(true));
+    cluster.roundTrip(cluster.heartbeat(2).setWantFence(true));
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.INELIGIBLE_REPLICA);
 
-    cluster.beat(3);
-    cluster.answered(cluster.heartbeat(3).setWantShutDown(true));
+    cluster.sendHeartbeat(3);
+    cluster.roundTrip(cluster.heartbeat(3).setWantShutDown(true));
     assertThat(cluster.broker(3).inControlledShutdown()).isTrue();
     assertThat(cluster.setIsr("t", 1, 3)).isEqualTo(Errors.INELIGIBLE_REPLICA);
   }
 
   /** KIP-903. */
   @Test
-  void a_follower_that_registered_anew_since_the_leader_saw_it_may_not_be_in_an_isr() {
+  void a_follower_with_a_stale_broker_epoch_may_not_join_an_isr() {
     cluster.setIsr("t", 1, 3);
     PartitionData old = cluster.proposal("t", 1, 2, 3);
     cluster.join(2);
@@ -130,17 +130,17 @@ class IsrAlterationTest {
   }
 
   @Test
-  void an_old_run_of_the_leader_is_refused_as_a_whole() {
+  void a_stale_broker_epoch_of_the_leader_fails_the_whole_request() {
     AlterPartitionRequestData request =
         new AlterPartitionRequestData().setBrokerId(1).setBrokerEpoch(cluster.epochs.get(1) - 1);
-    Answer<AlterPartitionResponseData> answer = new Answer<>();
+    CapturedReply<AlterPartitionResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartition(request, answer);
 
     assertThat(answer.failure).isInstanceOf(StaleBrokerEpochException.class);
   }
 
   @Test
-  void unknown_topics_and_partitions_are_told() {
+  void unknown_topics_and_partitions_are_reported() {
     assertThat(propose(cluster.proposal("t", 1, 2).setPartitionIndex(9)))
         .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
@@ -152,14 +152,14 @@ class IsrAlterationTest {
             new AlterPartitionRequestData.TopicData()
                 .setTopicId(new Uuid(3, 3))
                 .setPartitions(List.of(new PartitionData())));
-    Answer<AlterPartitionResponseData> answer = new Answer<>();
+    CapturedReply<AlterPartitionResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartition(request, answer);
     assertThat(answer.get().topics().get(0).partitions().get(0).errorCode())
         .isEqualTo(Errors.UNKNOWN_TOPIC_ID.code());
   }
 
   @Test
-  void a_leader_does_not_begin_to_recover_by_itself() {
+  void a_leader_cannot_put_itself_into_recovery() {
     PartitionData proposal = cluster.proposal("t", 1);
     proposal.setLeaderRecoveryState(LeaderRecoveryState.RECOVERING.value());
 
@@ -167,42 +167,42 @@ class IsrAlterationTest {
   }
 
   @Test
-  void a_leader_must_know_the_last_change_of_the_floor() {
+  void a_leader_must_have_applied_the_last_min_isr_change() {
     cluster.setConfig(ConfigResource.Type.TOPIC, "t", "min.insync.replicas", "3");
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.OPERATION_NOT_ATTEMPTED);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.NONE);
 
     cluster.setConfig(ConfigResource.Type.BROKER, "", "min.insync.replicas", "3");
     assertThat(cluster.setIsr("t", 1)).isEqualTo(Errors.OPERATION_NOT_ATTEMPTED);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(cluster.setIsr("t", 1)).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void nor_does_it_hear_of_an_isr_that_is_there_before_it_knows_the_floor() {
+  void a_proposal_equal_to_the_current_isr_also_needs_the_last_min_isr_change() {
     cluster.setConfig(ConfigResource.Type.TOPIC, "t", "min.insync.replicas", "1");
     PartitionData proposal = cluster.proposal("t", 1, 2);
     cluster.setConfig(ConfigResource.Type.TOPIC, "t", "min.insync.replicas", "3");
-    cluster.answered(cluster.heartbeat(3).setWantFence(true));
+    cluster.roundTrip(cluster.heartbeat(3).setWantFence(true));
     assertThat(cluster.isr("t")).containsExactly(1, 2);
 
     assertThat(propose(proposal)).isEqualTo(Errors.INVALID_UPDATE_VERSION);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(propose(proposal)).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void a_new_controller_does_not_know_when_the_floor_changed_last() {
+  void a_new_controller_does_not_know_when_min_isr_last_changed() {
     cluster.failOver();
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.OPERATION_NOT_ATTEMPTED);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.NONE);
   }
 
   @Test
   void other_configs_and_other_topics_do_not_matter() {
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     cluster.create("u", 1, 2);
     cluster.setConfig(ConfigResource.Type.TOPIC, "u", "min.insync.replicas", "1");
     cluster.setConfig(ConfigResource.Type.TOPIC, "t", "retention.ms", "1");
@@ -220,7 +220,7 @@ class IsrAlterationTest {
     assertThat(three.propose(1, "late", expansion).errorCode())
         .isEqualTo(Errors.OPERATION_NOT_ATTEMPTED.code());
 
-    three.beat(1);
+    three.sendHeartbeat(1);
     three.propose(1, "late", expansion);
 
     assertThat(three.isr("late")).containsExactly(1, 2);

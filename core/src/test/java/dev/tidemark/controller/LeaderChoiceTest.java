@@ -25,37 +25,33 @@ class LeaderChoiceTest {
   }
 
   @Test
-  void the_first_replica_that_is_in_sync_leads() {
+  void the_first_in_sync_replica_leads() {
     assertThat(choose(List.of(1, 2), List.of(), List.of(), true, 1, 2, 3))
         .isEqualTo(new LeaderChoice(1, false));
   }
 
   @Test
-  void then_the_first_that_is_eligible() {
+  void without_an_isr_the_first_eligible_replica_leads() {
     assertThat(choose(List.of(1), List.of(2), List.of(3), true, 2, 3))
         .isEqualTo(new LeaderChoice(2, false));
   }
 
   @Test
-  void having_led_last_makes_nobody_electable() {
-    assertThat(choose(List.of(), List.of(), List.of(2), false, 2, 3))
-        .isEqualTo(LeaderChoice.NOBODY);
-    assertThat(choose(List.of(), List.of(1), List.of(2), false, 2, 3))
-        .isEqualTo(LeaderChoice.NOBODY);
-    assertThat(choose(List.of(1), List.of(), List.of(2), false, 2, 3))
-        .isEqualTo(LeaderChoice.NOBODY);
+  void the_last_leader_is_not_electable_for_that_reason_alone() {
+    assertThat(choose(List.of(), List.of(), List.of(2), false, 2, 3)).isEqualTo(LeaderChoice.NONE);
+    assertThat(choose(List.of(), List.of(1), List.of(2), false, 2, 3)).isEqualTo(LeaderChoice.NONE);
+    assertThat(choose(List.of(1), List.of(), List.of(2), false, 2, 3)).isEqualTo(LeaderChoice.NONE);
   }
 
   @Test
-  void any_other_leads_only_where_that_is_allowed() {
-    assertThat(choose(List.of(1), List.of(), List.of(), false, 2, 3))
-        .isEqualTo(LeaderChoice.NOBODY);
+  void other_replicas_lead_only_in_an_unclean_election() {
+    assertThat(choose(List.of(1), List.of(), List.of(), false, 2, 3)).isEqualTo(LeaderChoice.NONE);
     assertThat(choose(List.of(1), List.of(), List.of(), true, 2, 3))
         .isEqualTo(new LeaderChoice(3, true));
   }
 
   @Test
-  void who_is_no_replica_any_more_does_not_lead() {
-    assertThat(choose(List.of(), List.of(), List.of(9), false, 9)).isEqualTo(LeaderChoice.NOBODY);
+  void a_broker_that_is_no_longer_a_replica_does_not_lead() {
+    assertThat(choose(List.of(), List.of(), List.of(9), false, 9)).isEqualTo(LeaderChoice.NONE);
   }
 }

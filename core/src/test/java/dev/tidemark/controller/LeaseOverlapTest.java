@@ -16,23 +16,23 @@ class LeaseOverlapTest {
   void aHeartbeatThatOvertakesTheFencingKeepsTheSuccessorWaiting() {
     cluster.create("t", 1, 2);
     BrokerHeartbeatRequestData unaware = cluster.heartbeat(1);
-    cluster.answered(unaware);
-    cluster.pass(1_000, 2);
-    cluster.answered(cluster.heartbeat(1).setCurrentMetadataOffset(0).setWantShutDown(true));
-    cluster.pass(8_000, 2);
+    cluster.roundTrip(unaware);
+    cluster.advance(1_000, 2);
+    cluster.roundTrip(cluster.heartbeat(1).setCurrentMetadataOffset(0).setWantShutDown(true));
+    cluster.advance(8_000, 2);
     assertThat(cluster.partition("t").hasLeader()).isFalse();
 
     cluster.log.hold();
     cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", "retention.ms", "1000");
     cluster.control.advance(1_500);
-    Answer<BrokerHeartbeatResponseData> renewal = cluster.send(unaware);
+    CapturedReply<BrokerHeartbeatResponseData> renewal = cluster.send(unaware);
     cluster.log.releaseAll();
-    cluster.pass(200, 2);
+    cluster.advance(200, 2);
 
     assertThat(!renewal.get().isFenced() && cluster.partition("t").leader == 2)
         .as("broker 1 has a lease while broker 2 leads")
         .isFalse();
-    cluster.pass(2 * ControlledCluster.SESSION_MS, 2);
+    cluster.advance(2 * ControlledCluster.SESSION_MS, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
@@ -41,25 +41,25 @@ class LeaseOverlapTest {
     BrokerHeartbeatRequestData late = cluster.heartbeat(1).setWantFence(true);
     cluster.create("t", 1, 2);
 
-    cluster.answered(late);
-    cluster.answered(late);
+    cluster.roundTrip(late);
+    cluster.roundTrip(late);
 
     assertThat(cluster.partition("t").hasLeader()).isFalse();
   }
 
   @Test
   void aNewControllerWaitsForALeaseThatIsLongerThanItsOwnSession() {
-    BrokerRegistrationRequestData request = cluster.registrationAfterCleanStop(1);
+    BrokerRegistrationRequestData request = cluster.registrationAfterCleanShutdown(1);
     RegisteredSession.put(request, 30_000);
     cluster.register(request).get();
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     cluster.create("t", 1, 2);
 
     cluster.failOver();
-    cluster.pass(29_000, 2);
+    cluster.advance(29_000, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(1);
 
-    cluster.pass(1_500, 2);
+    cluster.advance(1_500, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 }

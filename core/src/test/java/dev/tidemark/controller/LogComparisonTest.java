@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.EpochStart;
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.Arrays;
 import java.util.List;
@@ -105,11 +105,12 @@ class LogComparisonTest {
     request
         .unknownTaggedFields()
         .replaceAll(field -> new RawTaggedField(field.tag(), Arrays.copyOf(field.data(), 60)));
-    assertThatThrownBy(() -> ReplicaReportsField.get(request)).isInstanceOf(Refusal.class);
+    assertThatThrownBy(() -> ReplicaReportsField.get(request))
+        .isInstanceOf(RejectedException.class);
   }
 
   @Test
-  void ofEqualLogsTheOneThatKnowsADeletionLeads() {
+  void amongEqualLogsTheOneThatHasAppliedADeletionLeads() {
     ReplicaReport emptied =
         new ReplicaReport(
             Uuid.ONE_UUID, 0, LEADERLESS_EPOCH, ReplicaReport.Status.ONLINE, 2, 2, 2, List.of());

@@ -3,21 +3,24 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.metadata.BrokerControlSettings;
-import dev.tidemark.protocol.SessionField;
+import dev.tidemark.metadata.BrokerControlConfig;
+import dev.tidemark.protocol.SessionTimeoutField;
 import java.util.Map;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Controllers and brokers whose session timeouts differ. An empty value means that the config is not set. */
+/**
+ * Controllers and brokers whose session timeouts differ. An empty value means that the config is
+ * not set.
+ */
 class MixedSessionsTest {
   private static final long SLACK_MS = 400;
 
   private final ControlledCluster cluster = ControlledCluster.of(2);
 
-  private static BrokerControlSettings controller(String sessionMs) {
+  private static BrokerControlConfig controller(String sessionMs) {
     return BrokerConfig.parse(
             sessionMs == null
                 ? Map.of("listeners", "PLAINTEXT://:1,C://:2", "controller.listener.names", "C")
@@ -34,19 +37,19 @@ class MixedSessionsTest {
 
   /** A 0.1.0 broker registers no session. */
   private void startLeader(Long registeredMs) {
-    BrokerRegistrationRequestData request = cluster.registrationAfterCleanStop(1);
+    BrokerRegistrationRequestData request = cluster.registrationAfterCleanShutdown(1);
     if (registeredMs != null) {
       RegisteredSession.put(request, registeredMs);
     }
     cluster.register(request).get();
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     cluster.create("t", 1, 2);
   }
 
   private void assertReplacedAfter(long silenceMs) {
-    cluster.pass(silenceMs - SLACK_MS, 2);
+    cluster.advance(silenceMs - SLACK_MS, 2);
     assertThat(cluster.partition("t").leader).isNotEqualTo(2);
-    cluster.pass(SLACK_MS, 2);
+    cluster.advance(SLACK_MS, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
@@ -59,12 +62,13 @@ class MixedSessionsTest {
     "30000,3000,30000",
     "4000,,4000"
   })
-  void aBrokerIsToldTheSilenceAfterWhichItIsReplaced(
+  void aBrokerReceivesTheSessionTimeoutAfterWhichItIsReplaced(
       String configured, Long registeredMs, long sessionMs) {
     cluster.failOver(controller(configured));
     startLeader(registeredMs);
 
-    assertThat(SessionField.shorter(cluster.beat(1), Long.MAX_VALUE)).isEqualTo(sessionMs);
+    assertThat(SessionTimeoutField.shorter(cluster.sendHeartbeat(1), Long.MAX_VALUE))
+        .isEqualTo(sessionMs);
     assertReplacedAfter(sessionMs);
   }
 
@@ -87,7 +91,7 @@ class MixedSessionsTest {
 
     for (int second = 0; second < 8; second++) {
       cluster.send(behind);
-      cluster.pass(900, 2);
+      cluster.advance(900, 2);
     }
 
     assertThat(cluster.partition("t").hasLeader()).isFalse();

@@ -14,7 +14,10 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** A model of a broker's contract with the controller. It applies metadata after arbitrary delays, and leads under a lease that counts from the sending of a heartbeat. */
+/**
+ * A model of a broker's contract with the controller. It applies metadata after arbitrary delays,
+ * and leads under a lease that counts from the sending of a heartbeat.
+ */
 final class ModelBroker {
   private static final long MARGIN_MS = 500;
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -45,7 +48,7 @@ final class ModelBroker {
   }
 
   /** Whether the broker has lost records without the controller knowing yet. */
-  boolean isSecretlyEmptied() {
+  boolean hasUnreportedLoss() {
     return !isRunning && !stoppedCleanly;
   }
 
@@ -76,7 +79,7 @@ final class ModelBroker {
     BrokerRegistrationRequestData request = cluster.registration(id);
     request.setIncarnationId(new Uuid(id, 1_000 + run));
     request.setPreviousBrokerEpoch(stoppedCleanly ? epoch : -1);
-    Answer<Long> answer = cluster.register(request);
+    CapturedReply<Long> answer = cluster.register(request);
     if (answer.result == null) {
       isRunning = false; // a real broker would retry
     } else {
@@ -85,7 +88,7 @@ final class ModelBroker {
   }
 
   /** Kills the process. Its writes survive in the page cache. */
-  void die() {
+  void kill() {
     isRunning = false;
     leaseFromMs = NEVER;
     stoppedCleanly = true;
@@ -93,7 +96,7 @@ final class ModelBroker {
 
   /** Powers off the machine as well. */
   void losePower() {
-    die();
+    kill();
     stoppedCleanly = false;
   }
 
@@ -110,7 +113,7 @@ final class ModelBroker {
     applied = Math.min(images.size() - 1, applied + batches);
   }
 
-  void beginShutdown() {
+  void startShutdown() {
     wantsShutDown = true;
   }
 
@@ -135,7 +138,7 @@ final class ModelBroker {
           @Override
           public void succeed(BrokerHeartbeatResponseData answer) {
             if (sentBy == run && isRunning) {
-              onAnswer(answer, wantFence ? NEVER : sentMs);
+              onResponse(answer, wantFence ? NEVER : sentMs);
             }
           }
 
@@ -149,9 +152,9 @@ final class ModelBroker {
     cluster.data.runAll();
   }
 
-  private void onAnswer(BrokerHeartbeatResponseData answer, long sentMs) {
+  private void onResponse(BrokerHeartbeatResponseData answer, long sentMs) {
     if (answer.shouldShutDown()) {
-      die();
+      kill();
     } else if (answer.isFenced()) {
       leaseFromMs = NEVER;
     } else {

@@ -24,7 +24,10 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** The records in a cluster of model brokers. An acknowledged record must keep its offset in every leader's log, unless the controller marked the election as unclean. */
+/**
+ * The records in a cluster of model brokers. An acknowledged record must keep its offset in every
+ * leader's log, unless the controller marked the election as unclean.
+ */
 final class ModelData implements MetadataListener {
   private final ControlledCluster cluster;
   private final List<ModelBroker> brokers;
@@ -54,13 +57,14 @@ final class ModelData implements MetadataListener {
   }
 
   /** Returns the leader's replica, updated from the metadata that its broker has applied. */
-  private ModelReplica led(ModelBroker broker, PartitionKey key, PartitionRegistration state) {
+  private ModelReplica leaderReplica(
+      ModelBroker broker, PartitionKey key, PartitionRegistration state) {
     ModelReplica replica = replica(key, broker.id);
     replica.lead(state.leaderEpoch, state.partitionEpoch, new TreeSet<>(Replicas.toSet(state.isr)));
     return replica;
   }
 
-  private int floor(ModelBroker broker, PartitionKey key, PartitionRegistration state) {
+  private int minIsr(ModelBroker broker, PartitionKey key, PartitionRegistration state) {
     TopicImage topic = broker.image().topics().getTopic(key.topicId());
     int minIsr = policy.minInsyncReplicas(broker.image(), topic == null ? "" : topic.name());
     return Math.min(minIsr, state.replicas.length - state.addingReplicas.length);
@@ -114,7 +118,7 @@ final class ModelData implements MetadataListener {
   }
 
   private void append(ModelBroker broker, PartitionKey key, PartitionRegistration state) {
-    ModelReplica leader = led(broker, key, state);
+    ModelReplica leader = leaderReplica(broker, key, state);
     for (int i = random.nextInt(3); i > 0; i--) {
       leader.log.add(new ModelReplica.Entry(state.leaderEpoch, numbers++));
     }
@@ -127,7 +131,7 @@ final class ModelData implements MetadataListener {
     if (leaders == null || !leader.serves(key) || leaders.leaderEpoch != state.leaderEpoch) {
       return;
     }
-    ModelReplica from = led(leader, key, leaders);
+    ModelReplica from = leaderReplica(leader, key, leaders);
     ModelReplica to = replica(key, follower.id);
     int endOffset = to.truncateTo(from);
     from.followers.put(follower.id, new ModelReplica.Follower(endOffset, follower.epoch()));
@@ -140,7 +144,7 @@ final class ModelData implements MetadataListener {
   /** Acknowledges the records below the high watermark. */
   private void acknowledge(
       ModelBroker broker, PartitionKey key, PartitionRegistration state, ModelReplica leader) {
-    leader.advance(broker.id, floor(broker, key, state));
+    leader.advance(broker.id, minIsr(broker, key, state));
     List<ModelReplica.Entry> known = acknowledged.computeIfAbsent(key, any -> new ArrayList<>());
     for (int i = 0; i < leader.highWatermark; i++) {
       if (i == known.size()) {
@@ -159,7 +163,7 @@ final class ModelData implements MetadataListener {
     if (state == null || !broker.serves(key)) {
       return;
     }
-    ModelReplica leader = led(broker, key, state);
+    ModelReplica leader = leaderReplica(broker, key, state);
     Set<Integer> wanted = new TreeSet<>(Set.of(broker.id));
     for (int id : state.replicas) {
       boolean keeps = leader.isr.contains(id) && random.nextInt(4) > 0;
@@ -169,7 +173,7 @@ final class ModelData implements MetadataListener {
       }
     }
     leader.proposed.addAll(wanted);
-    Answer<AlterPartitionResponseData> answer = send(broker, key, state, leader, wanted);
+    CapturedReply<AlterPartitionResponseData> answer = send(broker, key, state, leader, wanted);
     if (answer.result == null) {
       return; // the proposal may or may not commit
     }
@@ -185,7 +189,7 @@ final class ModelData implements MetadataListener {
     }
   }
 
-  private Answer<AlterPartitionResponseData> send(
+  private CapturedReply<AlterPartitionResponseData> send(
       ModelBroker broker,
       PartitionKey key,
       PartitionRegistration state,
@@ -211,7 +215,7 @@ final class ModelData implements MetadataListener {
                     new AlterPartitionRequestData.TopicData()
                         .setTopicId(key.topicId())
                         .setPartitions(List.of(proposal))));
-    Answer<AlterPartitionResponseData> answer = new Answer<>();
+    CapturedReply<AlterPartitionResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartition(request, answer);
     return answer;
   }
@@ -221,7 +225,7 @@ final class ModelData implements MetadataListener {
     for (Map<Integer, ModelReplica> some : replicas.values()) {
       ModelReplica replica = some.get(broker.id);
       if (replica != null && !replica.log.isEmpty()) {
-        replica.cut(random.nextInt(replica.log.size() + 1));
+        replica.truncate(random.nextInt(replica.log.size() + 1));
       }
     }
   }
@@ -247,7 +251,7 @@ final class ModelData implements MetadataListener {
 
   private void onElected(PartitionKey key, PartitionRegistration old, PartitionRegistration state) {
     List<ModelReplica.Entry> known = acknowledged.get(key);
-    if (known == null || brokers.get(state.leader - 1).isSecretlyEmptied()) {
+    if (known == null || brokers.get(state.leader - 1).hasUnreportedLoss()) {
       return; // the broker must register before it serves, which elects another leader
     }
     List<ModelReplica.Entry> log = replica(key, state.leader).log;

@@ -60,8 +60,8 @@ final class ModelReplica {
   }
 
   /** Advances the high watermark, unless the committed ISR is below min ISR. */
-  void advance(int self, int floor) {
-    if (isr.size() < floor) {
+  void advance(int self, int minIsr) {
+    if (isr.size() < minIsr) {
       return;
     }
     Set<Integer> maximal = new TreeSet<>(isr);
@@ -83,11 +83,11 @@ final class ModelReplica {
         && log.get(common).equals(leader.log.get(common))) {
       common++;
     }
-    cut(common);
+    truncate(common);
     return common;
   }
 
-  void cut(int endOffset) {
+  void truncate(int endOffset) {
     while (log.size() > endOffset) {
       log.remove(log.size() - 1);
     }

@@ -22,13 +22,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OneLeaderTest {
   private final ControlledCluster cluster = ControlledCluster.of(3);
 
-  private Answer<CreateTopicsResponseData> create(String name) {
+  private CapturedReply<CreateTopicsResponseData> create(String name) {
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request
         .topics()
         .mustAdd(
             new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     cluster.controller.createTopics(request, answer);
     cluster.data.runAll();
     return answer;
@@ -36,12 +36,12 @@ class OneLeaderTest {
 
   private void delete(String name) {
     cluster.controller.deleteTopics(
-        new DeleteTopicsRequestData().setTopicNames(List.of(name)), new Answer<>());
+        new DeleteTopicsRequestData().setTopicNames(List.of(name)), new CapturedReply<>());
     cluster.data.runAll();
   }
 
   private void unregister(int id) {
-    cluster.controller.unregisterBroker(id, new Answer<>());
+    cluster.controller.unregisterBroker(id, new CapturedReply<>());
     cluster.data.runAll();
   }
 
@@ -62,12 +62,12 @@ class OneLeaderTest {
     delete("t");
     failOverIf(failsOver);
 
-    Answer<CreateTopicsResponseData> created = create("t");
-    cluster.beat(2);
-    cluster.beat(3);
-    assertThat(created.isThere()).isFalse();
+    CapturedReply<CreateTopicsResponseData> created = create("t");
+    cluster.sendHeartbeat(2);
+    cluster.sendHeartbeat(3);
+    assertThat(created.isDone()).isFalse();
 
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(created.get().topics().find("t").errorCode()).isZero();
   }
 
@@ -78,12 +78,12 @@ class OneLeaderTest {
     delete("t");
     failOverIf(failsOver);
 
-    Answer<CreateTopicsResponseData> created = create("t");
-    assertThat(create("other").isThere()).isTrue();
-    cluster.pass(SESSION_MS - 1_000, 2, 3);
-    assertThat(created.isThere()).isFalse();
+    CapturedReply<CreateTopicsResponseData> created = create("t");
+    assertThat(create("other").isDone()).isTrue();
+    cluster.advance(SESSION_MS - 1_000, 2, 3);
+    assertThat(created.isDone()).isFalse();
 
-    cluster.pass(1_500, 2, 3);
+    cluster.advance(1_500, 2, 3);
     assertThat(created.get().topics().find("t").errorCode()).isZero();
   }
 
@@ -95,11 +95,11 @@ class OneLeaderTest {
     unregister(1);
     failOverIf(failsOver);
 
-    Answer<CreateTopicsResponseData> created = create("t");
-    cluster.pass(SESSION_MS - 1_000, 2, 3);
-    assertThat(created.isThere()).isFalse();
+    CapturedReply<CreateTopicsResponseData> created = create("t");
+    cluster.advance(SESSION_MS - 1_000, 2, 3);
+    assertThat(created.isDone()).isFalse();
 
-    cluster.pass(1_500, 2, 3);
+    cluster.advance(1_500, 2, 3);
     assertThat(created.get().topics().find("t").errorCode()).isZero();
   }
 
@@ -107,7 +107,7 @@ class OneLeaderTest {
   void aWaitingCreationIsSentToTheNextController() {
     cluster.create("t", 1, 2);
     delete("t");
-    Answer<CreateTopicsResponseData> created = create("t");
+    CapturedReply<CreateTopicsResponseData> created = create("t");
 
     cluster.log.depose();
     cluster.control.advance(100);
@@ -121,7 +121,7 @@ class OneLeaderTest {
     cluster.create("a", Collections.nCopies(MetadataDraft.MAX_CHANGES, List.of(1, 2)));
     cluster.create("b", 1, 2);
     BrokerHeartbeatRequestData unaware = cluster.heartbeat(1);
-    cluster.pass(SESSION_MS - 1_000, 2, 3);
+    cluster.advance(SESSION_MS - 1_000, 2, 3);
     cluster.log.hold();
     for (int ms = 0; ms < 1_000 && cluster.log.heldCommits() == 0; ms++) {
       cluster.control.advance(1);
@@ -133,8 +133,8 @@ class OneLeaderTest {
     assertThat(cluster.broker(1).fenced()).isFalse();
     assertThat(cluster.partition("a").leader).isEqualTo(2);
 
-    assertThat(grantsLease(cluster.answered(unaware))).isFalse();
-    assertThat(grantsLease(cluster.beat(1))).isTrue();
+    assertThat(grantsLease(cluster.roundTrip(unaware))).isFalse();
+    assertThat(grantsLease(cluster.sendHeartbeat(1))).isTrue();
   }
 
   @ParameterizedTest
@@ -149,25 +149,25 @@ class OneLeaderTest {
         .isInstanceOf(DuplicateBrokerRegistrationException.class);
     assertThat(cluster.partition("t").hasLeader()).isFalse();
 
-    cluster.pass(SESSION_MS, 2, 3);
+    cluster.advance(SESSION_MS, 2, 3);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
     assertThat(cluster.register(successor).failure).isNull();
   }
 
   /** The replica may have been moving to that directory, and may still serve from its old one. */
   @Test
-  void aLeaderWhoseLogDirectoryFailsIsReplacedOnlyWhenItKnows() {
+  void aLeaderWhoseLogDirectoryFailsIsReplacedOnlyAfterItAppliesTheChange() {
     Uuid second = new Uuid(5_000, 1);
-    List<Uuid> directories = List.of(ControlledCluster.folder(1), second);
-    cluster.register(cluster.registrationAfterCleanStop(1).setLogDirs(directories)).get();
-    cluster.beat(1);
+    List<Uuid> directories = List.of(ControlledCluster.directoryId(1), second);
+    cluster.register(cluster.registrationAfterCleanShutdown(1).setLogDirs(directories)).get();
+    cluster.sendHeartbeat(1);
     cluster.create("t", 1, 2);
     List<Uuid> failed = List.of(cluster.partition("t").directory(1));
 
-    cluster.answered(cluster.heartbeat(1).setOfflineLogDirs(failed));
+    cluster.roundTrip(cluster.heartbeat(1).setOfflineLogDirs(failed));
     assertThat(cluster.partition("t").hasLeader()).isFalse();
 
-    cluster.answered(cluster.heartbeat(1).setOfflineLogDirs(failed));
+    cluster.roundTrip(cluster.heartbeat(1).setOfflineLogDirs(failed));
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
@@ -175,14 +175,14 @@ class OneLeaderTest {
   void aBrokerThatAppliesNoMetadataIsFencedAfterASession() {
     BrokerHeartbeatRequestData stalled = cluster.heartbeat(1);
     for (int second = 0; second < 8; second++) {
-      cluster.answered(stalled);
-      cluster.pass(900, 2, 3);
+      cluster.roundTrip(stalled);
+      cluster.advance(900, 2, 3);
     }
     assertThat(cluster.broker(1).fenced()).isFalse();
 
     for (int second = 0; second < 3; second++) {
-      cluster.answered(stalled);
-      cluster.pass(900, 2, 3);
+      cluster.roundTrip(stalled);
+      cluster.advance(900, 2, 3);
     }
     assertThat(cluster.broker(1).fenced()).isTrue();
   }

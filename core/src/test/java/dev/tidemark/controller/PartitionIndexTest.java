@@ -59,7 +59,7 @@ class PartitionIndexTest {
   }
 
   @Test
-  void it_follows_leaders() {
+  void the_index_follows_leader_changes() {
     create();
     commit(change().setLeader(2));
     assertThat(index.leaderships(1)).isZero();
@@ -74,7 +74,7 @@ class PartitionIndexTest {
   }
 
   @Test
-  void it_follows_replicas() {
+  void the_index_follows_replica_changes() {
     create();
     commit(
         change()
@@ -88,7 +88,7 @@ class PartitionIndexTest {
   }
 
   @Test
-  void a_deleted_topic_leaves_nothing() {
+  void a_deleted_topic_leaves_no_entries() {
     create();
     commit(change().setLeader(-1).setIsr(List.of()).setEligibleLeaderReplicas(List.of(1)));
     commit(new RemoveTopicRecord().setTopicId(TOPIC));

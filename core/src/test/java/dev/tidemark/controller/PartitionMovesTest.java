@@ -45,7 +45,7 @@ class PartitionMovesTest {
                 .setName("t")
                 .setPartitions(
                     List.of(new ReassignablePartition().setPartitionIndex(0).setReplicas(target))));
-    Answer<AlterPartitionReassignmentsResponseData> answer = new Answer<>();
+    CapturedReply<AlterPartitionReassignmentsResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartitionReassignments(request, answer);
     cluster.data.runAll();
     return Errors.forCode(answer.get().responses().get(0).partitions().get(0).errorCode());
@@ -77,12 +77,12 @@ class PartitionMovesTest {
     assertThat(removing()).containsExactly(1, 2);
     assertThat(cluster.isr("t")).containsExactly(1, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(1);
-    assertThat(cluster.partition("t").directory(3)).isEqualTo(ControlledCluster.folder(3));
+    assertThat(cluster.partition("t").directory(3)).isEqualTo(ControlledCluster.directoryId(3));
   }
 
   /** KAFKA-15665. */
   @Test
-  void it_ends_only_when_all_that_are_to_stay_are_in_sync() {
+  void a_move_completes_only_when_all_target_replicas_are_in_sync() {
     move(3, 4);
 
     cluster.setIsr("t", 1, 2, 3);
@@ -92,15 +92,15 @@ class PartitionMovesTest {
 
   /** KAFKA-19212: the election is a clean one. */
   @Test
-  void a_leader_that_is_to_go_stops_first() {
+  void a_leader_that_is_being_removed_stops_leading_first() {
     move(3, 4);
     assertThat(cluster.setIsr("t", 1, 2, 3, 4)).isEqualTo(Errors.NEW_LEADER_ELECTED);
 
     assertThat(cluster.partition("t").leader).isEqualTo(ControlledCluster.NO_LEADER);
     assertThat(replicas()).containsExactly(3, 4, 1, 2);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(cluster.partition("t").leader).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
 
     assertThat(cluster.partition("t").leader).isEqualTo(3);
     assertThat(replicas()).containsExactly(3, 4);
@@ -112,7 +112,7 @@ class PartitionMovesTest {
   }
 
   @Test
-  void a_leader_that_stays_begins_a_new_epoch_so_that_the_others_are_refused() {
+  void a_leader_that_stays_bumps_its_epoch_to_fence_the_removed_replicas() {
     int epoch = cluster.partition("t").leaderEpoch;
     move(1, 3);
     assertThat(cluster.setIsr("t", 1, 2, 3)).isEqualTo(Errors.NONE);
@@ -136,7 +136,7 @@ class PartitionMovesTest {
   }
 
   @Test
-  void another_order_of_the_replicas_takes_effect_at_once() {
+  void reordering_the_replicas_takes_effect_at_once() {
     assertThat(move(2, 1)).isEqualTo(Errors.NONE);
 
     assertThat(replicas()).containsExactly(2, 1);
@@ -144,7 +144,7 @@ class PartitionMovesTest {
   }
 
   @Test
-  void a_cancelled_move_leaves_what_was_before() {
+  void a_cancelled_move_restores_the_original_replicas() {
     move(3, 4);
     cluster.setIsr("t", 1, 2, 3);
 
@@ -158,46 +158,46 @@ class PartitionMovesTest {
   }
 
   @Test
-  void a_cancelled_move_takes_the_leadership_from_who_was_added_first() {
+  void a_cancelled_move_first_takes_the_leadership_from_an_added_replica() {
     move(3, 4);
     cluster.setIsr("t", 1, 2, 3);
-    cluster.register(cluster.registrationAfterCleanStop(1)).get();
+    cluster.register(cluster.registrationAfterCleanShutdown(1)).get();
     assertThat(cluster.partition("t").leader).isEqualTo(3);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     cluster.setIsr("t", 1, 2, 3);
 
     assertThat(cancel()).isEqualTo(Errors.NONE);
     assertThat(cluster.partition("t").leader).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
 
     assertThat(replicas()).containsExactly(1, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(1);
   }
 
   @Test
-  void a_cancelled_move_keeps_the_only_replica_in_sync_until_the_old_ones_are() {
+  void a_cancelled_move_keeps_the_only_in_sync_replica_until_the_old_ones_catch_up() {
     move(3, 4);
     cluster.setIsr("t", 1, 2, 3);
     for (int id : List.of(1, 2, 3)) {
-      cluster.register(cluster.registrationAfterCleanStop(id)).get();
+      cluster.register(cluster.registrationAfterCleanShutdown(id)).get();
     }
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(cluster.isr("t")).containsExactly(3);
 
     assertThat(cancel()).isEqualTo(Errors.NONE);
     assertThat(replicas()).containsExactly(1, 2, 3);
     assertThat(cluster.partition("t").leader).isEqualTo(3);
 
-    cluster.beat(1);
-    cluster.beat(2);
+    cluster.sendHeartbeat(1);
+    cluster.sendHeartbeat(2);
     cluster.setIsr("t", 3, 1, 2);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(replicas()).containsExactly(1, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(1);
   }
 
   @Test
-  void the_last_one_that_may_lead_is_not_dropped() {
+  void the_last_electable_replica_is_not_removed() {
     move(3, 4);
     cluster.setIsr("t", 1, 2, 3);
     for (int id : List.of(1, 2, 3)) {
@@ -213,7 +213,7 @@ class PartitionMovesTest {
   }
 
   @Test
-  void another_target_counts_from_the_replicas_before_the_first_move() {
+  void a_new_target_is_relative_to_the_replicas_before_the_first_move() {
     move(3, 4);
     assertThat(move(5, 2)).isEqualTo(Errors.NONE);
 
@@ -235,7 +235,7 @@ class PartitionMovesTest {
   }
 
   @Test
-  void throttles_stay_as_they_are() {
+  void throttles_are_left_unchanged() {
     cluster.setConfig(
         ConfigResource.Type.TOPIC, "t", "leader.replication.throttled.replicas", "0:1");
     move(1, 3);
@@ -253,10 +253,10 @@ class PartitionMovesTest {
   @Test
   void a_new_replica_that_dies_keeps_the_move_waiting() {
     move(1, 3);
-    cluster.answered(cluster.heartbeat(3).setWantFence(true));
+    cluster.roundTrip(cluster.heartbeat(3).setWantFence(true));
 
     assertThat(cluster.setIsr("t", 1, 2, 3)).isEqualTo(Errors.INELIGIBLE_REPLICA);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     assertThat(cluster.setIsr("t", 1, 2, 3)).isEqualTo(Errors.NONE);
     assertThat(replicas()).containsExactly(1, 3);
   }

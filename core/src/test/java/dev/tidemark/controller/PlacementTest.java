@@ -36,7 +36,7 @@ class PlacementTest {
                 .setName(name)
                 .setNumPartitions(partitions)
                 .setReplicationFactor((short) replicationFactor));
-    Answer<CreateTopicsResponseData> answer = new Answer<>();
+    CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     cluster.controller.createTopics(request, answer);
     cluster.data.runAll();
     return answer.get().topics().iterator().next();
@@ -48,7 +48,7 @@ class PlacementTest {
   }
 
   @Test
-  void replicas_of_a_partition_lie_in_different_racks() {
+  void replicas_of_a_partition_are_placed_in_different_racks() {
     for (int id = 1; id <= 6; id++) {
       cluster.racks.put(id, "rack" + id % 3);
       cluster.join(id);
@@ -101,7 +101,7 @@ class PlacementTest {
   }
 
   @Test
-  void an_assignment_to_fenced_brokers_only_is_refused() {
+  void an_assignment_to_fenced_brokers_only_is_rejected() {
     cluster.join(1);
     cluster.register(cluster.registration(2)).get();
 
@@ -126,7 +126,7 @@ class PlacementTest {
                 .setName("t")
                 .setCount(6)
                 .setAssignments(null));
-    Answer<CreatePartitionsResponseData> answer = new Answer<>();
+    CapturedReply<CreatePartitionsResponseData> answer = new CapturedReply<>();
     cluster.controller.createPartitions(request, answer);
     cluster.data.runAll();
 
@@ -141,11 +141,11 @@ class PlacementTest {
     cluster.join(1);
     cluster.join(2);
     create("t", 4, 2);
-    cluster.pass(ControlledCluster.SESSION_MS + 500, 2);
+    cluster.advance(ControlledCluster.SESSION_MS + 500, 2);
     assertThat(cluster.broker(1).fenced()).isTrue();
 
     cluster.controller.deleteTopics(
-        new DeleteTopicsRequestData().setTopicNames(List.of("t")), new Answer<>());
+        new DeleteTopicsRequestData().setTopicNames(List.of("t")), new CapturedReply<>());
     cluster.data.runAll();
     cluster.join(1);
 
@@ -153,11 +153,11 @@ class PlacementTest {
   }
 
   @Test
-  void producer_ids_go_to_many_brokers_each_block_once() {
+  void each_producer_id_block_goes_to_one_broker() {
     cluster.join(1);
     cluster.join(2);
-    Answer<ProducerIdsBlock> one = new Answer<>();
-    Answer<ProducerIdsBlock> two = new Answer<>();
+    CapturedReply<ProducerIdsBlock> one = new CapturedReply<>();
+    CapturedReply<ProducerIdsBlock> two = new CapturedReply<>();
 
     cluster.controller.allocateProducerIds(1, cluster.broker(1).epoch(), one);
     cluster.controller.allocateProducerIds(2, cluster.broker(2).epoch(), two);
@@ -166,7 +166,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_broker_tells_in_which_folders_its_replicas_lie() {
+  void a_broker_reports_the_log_dirs_of_its_replicas() {
     cluster.join(1);
     cluster.join(2);
     Uuid topic = cluster.create("t", 1, 2);
@@ -190,7 +190,7 @@ class PlacementTest {
                                         .setPartitionIndex(0),
                                     new AssignReplicasToDirsRequestData.PartitionData()
                                         .setPartitionIndex(7))))));
-    Answer<AssignReplicasToDirsResponseData> answer = new Answer<>();
+    CapturedReply<AssignReplicasToDirsResponseData> answer = new CapturedReply<>();
     cluster.controller.assignReplicasToDirs(request, answer);
     cluster.data.runAll();
 
@@ -198,7 +198,7 @@ class PlacementTest {
         .extracting(one -> Errors.forCode(one.errorCode()))
         .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(cluster.partition("t").directory(1)).isEqualTo(lost);
-    cluster.beat(1); // acknowledges that it has lost the leadership
+    cluster.sendHeartbeat(1); // acknowledges that it has lost the leadership
     assertThat(cluster.partition("t").leader).isEqualTo(2); // that log directory is not online
   }
 }

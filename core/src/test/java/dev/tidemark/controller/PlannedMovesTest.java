@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -12,7 +12,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Planned leader changes wait until the old leader cannot serve, so that two leaders never serve at once. */
+/**
+ * Planned leader changes wait until the old leader cannot serve, so that two leaders never serve at
+ * once.
+ */
 class PlannedMovesTest {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
@@ -21,29 +24,29 @@ class PlannedMovesTest {
 
   /** Broker 2 leads, broker 1 is preferred and in sync. */
   @BeforeEach
-  void leadByAnother() {
+  void moveLeadershipAway() {
     cluster.create("t", 1, 2, 3);
     cluster.join(1);
     assertThat(cluster.setIsr("t", 2, 3, 1)).isEqualTo(Errors.NONE);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
-  private Answer<ElectLeadersResponseData> ask(byte type) {
+  private CapturedReply<ElectLeadersResponseData> requestElection(byte type) {
     ElectLeadersRequestData request =
         new ElectLeadersRequestData().setElectionType(type).setTimeoutMs(20_000);
     request.topicPartitions().add(new TopicPartitions().setTopic("t").setPartitions(List.of(0)));
-    Answer<ElectLeadersResponseData> answer = new Answer<>();
+    CapturedReply<ElectLeadersResponseData> answer = new CapturedReply<>();
     cluster.controller.electLeaders(request, answer);
     cluster.data.runAll();
     return answer;
   }
 
-  private static Errors error(Answer<ElectLeadersResponseData> answer) {
+  private static Errors error(CapturedReply<ElectLeadersResponseData> answer) {
     return Errors.forCode(
         answer.get().replicaElectionResults().get(0).partitionResult().get(0).errorCode());
   }
 
-  private static String why(Answer<ElectLeadersResponseData> answer) {
+  private static String errorMessage(CapturedReply<ElectLeadersResponseData> answer) {
     return answer.get().replicaElectionResults().get(0).partitionResult().get(0).errorMessage();
   }
 
@@ -52,39 +55,39 @@ class PlannedMovesTest {
   }
 
   @Test
-  void a_partition_has_no_leader_until_the_old_one_has_acknowledged_that() {
+  void a_partition_has_no_leader_until_the_old_one_acknowledges_the_change() {
     int epoch = cluster.partition("t").leaderEpoch;
     long before = cluster.lastOffset();
 
-    Answer<ElectLeadersResponseData> answer = ask(PREFERRED);
-    assertThat(answer.isThere()).isFalse();
+    CapturedReply<ElectLeadersResponseData> answer = requestElection(PREFERRED);
+    assertThat(answer.isDone()).isFalse();
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
-    cluster.answered(cluster.heartbeat(2).setCurrentMetadataOffset(before));
-    cluster.beat(1);
-    cluster.beat(3);
+    cluster.roundTrip(cluster.heartbeat(2).setCurrentMetadataOffset(before));
+    cluster.sendHeartbeat(1);
+    cluster.sendHeartbeat(3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
-    cluster.beat(2);
+    cluster.sendHeartbeat(2);
     assertThat(leader()).isEqualTo(1);
     assertThat(cluster.partition("t").leaderEpoch).isEqualTo(epoch + 2);
     assertThat(error(answer)).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void an_old_leader_that_falls_silent_is_waited_for_until_its_lease_has_ended() {
-    ask(PREFERRED);
+  void an_election_waits_for_the_lease_of_a_silent_old_leader() {
+    requestElection(PREFERRED);
 
-    cluster.pass(ControlledCluster.SESSION_MS - 600, 1, 3);
+    cluster.advance(ControlledCluster.SESSION_MS - 600, 1, 3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.pass(1_000, 1, 3);
+    cluster.advance(1_000, 1, 3);
 
     assertThat(leader()).isEqualTo(1);
   }
 
   @Test
-  void a_new_run_of_the_old_leader_proves_that_it_has_stopped() {
-    ask(PREFERRED);
+  void a_new_incarnation_of_the_old_leader_proves_that_it_has_stopped() {
+    requestElection(PREFERRED);
 
     cluster.register(cluster.registration(2)).get();
 
@@ -92,61 +95,61 @@ class PlannedMovesTest {
   }
 
   @Test
-  void others_that_die_meanwhile_do_not_end_the_wait() {
-    ask(PREFERRED);
+  void the_failure_of_other_brokers_does_not_end_the_wait() {
+    requestElection(PREFERRED);
 
     cluster.register(cluster.registration(1)).get();
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
-    cluster.beat(2);
+    cluster.sendHeartbeat(2);
     assertThat(leader()).isEqualTo(2);
   }
 
   @Test
   void not_even_an_unclean_election_ends_the_wait() {
-    ask(PREFERRED);
+    requestElection(PREFERRED);
 
-    assertThat(ask(UNCLEAN).isThere()).isFalse();
+    assertThat(requestElection(UNCLEAN).isDone()).isFalse();
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
   }
 
-  private void preferredIsRefused(String why) {
-    Answer<ElectLeadersResponseData> answer = ask(PREFERRED);
+  private void assertPreferredElectionFails(String why) {
+    CapturedReply<ElectLeadersResponseData> answer = requestElection(PREFERRED);
     assertThat(error(answer)).isEqualTo(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
-    assertThat(why(answer)).isEqualTo("t-0: " + why);
+    assertThat(errorMessage(answer)).isEqualTo("t-0: " + why);
     assertThat(leader()).isEqualTo(2);
   }
 
   @Test
-  void a_preferred_leader_that_is_not_in_sync_or_away_is_named_with_what_to_do() {
+  void the_error_for_an_unavailable_preferred_leader_names_it_and_the_remedy() {
     assertThat(cluster.setIsr("t", 2, 3)).isEqualTo(Errors.NONE);
-    preferredIsRefused(
+    assertPreferredElectionFails(
         "broker 1, the preferred leader, is not in sync; the ISR is [2, 3]. Elect again once it has caught up");
 
     Uuid folder = cluster.partition("t").directory(1);
     cluster.register(cluster.registration(1).setLogDirs(List.of(folder, new Uuid(1, 77)))).get();
-    preferredIsRefused(
+    assertPreferredElectionFails(
         "broker 1, the preferred leader, is down or fenced. Start it, or check its log if it is running, and elect again once it is in sync");
 
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     cluster.create("other", 1, 2);
-    cluster.answered(cluster.heartbeat(1).setOfflineLogDirs(List.of(folder)));
-    preferredIsRefused(
+    cluster.roundTrip(cluster.heartbeat(1).setOfflineLogDirs(List.of(folder)));
+    assertPreferredElectionFails(
         "the partition's log directory on broker 1, the preferred leader, is offline. Repair its disk, and elect again once it is in sync");
 
-    cluster.answered(cluster.heartbeat(1).setWantShutDown(true));
-    preferredIsRefused(
+    cluster.roundTrip(cluster.heartbeat(1).setWantShutDown(true));
+    assertPreferredElectionFails(
         "broker 1, the preferred leader, is shutting down. Elect again once it is back and in sync");
   }
 
   @Test
-  void an_old_leader_that_lives_but_does_not_follow_the_metadata_loses_its_lease() {
+  void a_live_old_leader_that_does_not_apply_metadata_loses_its_lease() {
     long before = cluster.lastOffset();
-    ask(PREFERRED);
+    requestElection(PREFERRED);
 
     for (long ms = 0; ms < 2 * ControlledCluster.SESSION_MS + 2_000; ms += 500) {
-      cluster.pass(500, 1, 3);
+      cluster.advance(500, 1, 3);
       cluster.send(cluster.heartbeat(2).setCurrentMetadataOffset(before));
       if (ms < ControlledCluster.SESSION_MS - 1_000) {
         assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
@@ -158,29 +161,29 @@ class PlannedMovesTest {
 
   @Test
   void a_new_controller_waits_for_the_old_leader_as_well() {
-    ask(PREFERRED);
+    requestElection(PREFERRED);
     cluster.failOver();
 
     cluster.send(cluster.heartbeat(2).setCurrentMetadataOffset(0));
-    cluster.beat(1);
-    cluster.beat(3);
+    cluster.sendHeartbeat(1);
+    cluster.sendHeartbeat(3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
-    cluster.beat(2);
+    cluster.sendHeartbeat(2);
     assertThat(leader()).isEqualTo(1);
   }
 
   @Test
-  void unregistering_a_living_leader_leaves_its_partitions_until_its_lease_has_ended() {
-    Answer<Integer> answer = new Answer<>();
+  void the_partitions_of_an_unregistered_live_leader_wait_for_its_lease_to_expire() {
+    CapturedReply<Integer> answer = new CapturedReply<>();
     cluster.controller.unregisterBroker(2, answer);
     cluster.data.runAll();
 
     assertThat(answer.get()).isEqualTo(2);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.pass(ControlledCluster.SESSION_MS - 600, 1, 3);
+    cluster.advance(ControlledCluster.SESSION_MS - 600, 1, 3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.pass(1_500, 1, 3);
+    cluster.advance(1_500, 1, 3);
     assertThat(leader()).isEqualTo(1);
   }
 
@@ -188,43 +191,43 @@ class PlannedMovesTest {
   void a_preferred_replica_that_is_not_in_sync_does_not_lead() {
     cluster.setIsr("t", 2, 3);
 
-    assertThat(error(ask(PREFERRED))).isEqualTo(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
+    assertThat(error(requestElection(PREFERRED))).isEqualTo(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
     assertThat(leader()).isEqualTo(2);
   }
 
   @Test
-  void partitions_go_back_to_their_preferred_replicas_by_themselves() {
-    cluster.pass(300_000, 1, 2, 3);
-    cluster.pass(1_000, 1, 2, 3);
+  void leadership_returns_to_the_preferred_replicas_automatically() {
+    cluster.advance(300_000, 1, 2, 3);
+    cluster.advance(1_000, 1, 2, 3);
 
     assertThat(leader()).isEqualTo(1);
   }
 
   @Test
-  void they_stay_where_they_are_if_the_operator_says_so() {
-    cluster.failOver(new BrokerControlSettings("", 9_000, 9_000, true, false, 300_000, false));
-    cluster.pass(400_000, 1, 2, 3);
+  void leadership_stays_if_auto_rebalancing_is_disabled() {
+    cluster.failOver(new BrokerControlConfig("", 9_000, 9_000, true, false, 300_000, false));
+    cluster.advance(400_000, 1, 2, 3);
 
     assertThat(leader()).isEqualTo(2);
   }
 
   @Test
-  void an_election_that_could_not_be_written_is_tried_again() {
-    ask(PREFERRED);
+  void an_election_that_could_not_be_written_is_retried() {
+    requestElection(PREFERRED);
     cluster.log.failNext();
-    cluster.beat(2);
-    cluster.pass(2_000, 1, 2, 3);
+    cluster.sendHeartbeat(2);
+    cluster.advance(2_000, 1, 2, 3);
 
     assertThat(leader()).isEqualTo(1);
   }
 
   @Test
-  void the_answer_comes_with_the_end_of_the_time_the_request_gives() {
+  void the_response_is_sent_at_the_request_timeout() {
     long before = cluster.lastOffset();
     ElectLeadersRequestData request =
         new ElectLeadersRequestData().setElectionType(PREFERRED).setTimeoutMs(1_000);
     request.topicPartitions().add(new TopicPartitions().setTopic("t").setPartitions(List.of(0)));
-    Answer<ElectLeadersResponseData> answer = new Answer<>();
+    CapturedReply<ElectLeadersResponseData> answer = new CapturedReply<>();
     cluster.controller.electLeaders(request, answer);
 
     cluster.send(cluster.heartbeat(2).setCurrentMetadataOffset(before));
@@ -234,8 +237,8 @@ class PlannedMovesTest {
   }
 
   @Test
-  void the_answer_tells_when_another_node_decides() {
-    Answer<ElectLeadersResponseData> answer = ask(PREFERRED);
+  void the_response_reports_a_controller_failover() {
+    CapturedReply<ElectLeadersResponseData> answer = requestElection(PREFERRED);
 
     cluster.failOver();
 

@@ -28,7 +28,7 @@ class QuorumTopicsTest {
   private void create(Integer... replicas) {
     cluster.create("t", replicas);
     assertThat(set(CommitConfig.SLACK, "1")).isEqualTo(Errors.NONE);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
   }
 
   private CommitConfig rule() {
@@ -100,7 +100,7 @@ class QuorumTopicsTest {
                 .setName("t")
                 .setCount(2)
                 .setAssignments(null));
-    cluster.controller.createPartitions(request, new Answer<>());
+    cluster.controller.createPartitions(request, new CapturedReply<>());
     report(1, cluster.partition("t").leaderEpoch, ReplicaReport.Status.DRAINED);
     assertThat(cluster.partition("t", 1).replicas).hasSize(3);
     assertThat(rule().draining()).isTrue();
@@ -113,7 +113,7 @@ class QuorumTopicsTest {
     cluster.setIsr("t", 1, 2, 3, 4);
     cluster.register(cluster.registration(3));
     assertThat(reassign(null)).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
-    cluster.beat(3);
+    cluster.sendHeartbeat(3);
     cluster.setIsr("t", 1, 2, 3, 4);
     assertThat(reassign(null)).isEqualTo(Errors.NONE);
   }
@@ -141,7 +141,7 @@ class QuorumTopicsTest {
         new ElectLeadersRequestData()
             .setElectionType(ElectionType.UNCLEAN.value)
             .setTopicPartitions(null),
-        new Answer<>());
+        new CapturedReply<>());
     cluster.data.runAll();
     assertThat(cluster.isr("t")).containsExactly(2);
     assertThat(cluster.elr("t")).isEmpty();
@@ -160,10 +160,10 @@ class QuorumTopicsTest {
   }
 
   @Test
-  void of_equal_logs_the_last_resort_takes_one_that_can_write() {
+  void among_equal_logs_the_last_resort_election_prefers_a_writable_one() {
     create(1, 2, 3);
     List.of(1, 2, 3).forEach(id -> cluster.register(cluster.registration(id)));
-    List.of(1, 2, 3).forEach(cluster::beat);
+    List.of(1, 2, 3).forEach(cluster::sendHeartbeat);
     int epoch = cluster.partition("t").leaderEpoch;
     report(1, epoch, ReplicaReport.Status.READ_ONLY);
     report(2, epoch, ReplicaReport.Status.ONLINE);
@@ -178,7 +178,7 @@ class QuorumTopicsTest {
         new AlterPartitionReassignmentsRequestData.ReassignableTopic()
             .setName("t")
             .setPartitions(List.of(partition));
-    Answer<AlterPartitionReassignmentsResponseData> answer = new Answer<>();
+    CapturedReply<AlterPartitionReassignmentsResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartitionReassignments(
         new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)), answer);
     cluster.data.runAll();

@@ -12,11 +12,11 @@ class RenewedLeadershipTest {
   private final ControlledCluster cluster = ControlledCluster.of(3);
 
   private AlterPartitionResponseData.PartitionData renew(String topic) {
-    return cluster.propose(1, topic, RenewedLeadership.ask(cluster.proposal(topic, 1)));
+    return cluster.propose(1, topic, RenewedLeadership.mark(cluster.proposal(topic, 1)));
   }
 
   @Test
-  void a_leader_without_others_leads_on_in_a_new_epoch() {
+  void a_single_replica_keeps_leading_in_a_new_epoch() {
     cluster.create("t", 1);
     int before = cluster.partition("t").leaderEpoch;
 
@@ -30,17 +30,17 @@ class RenewedLeadershipTest {
   }
 
   @Test
-  void where_others_have_all_of_the_log_one_of_them_leads_next() {
+  void another_in_sync_replica_takes_over_if_there_is_one() {
     cluster.create("t", 1, 2, 3);
 
     assertThat(renew("t").errorCode()).isZero();
     assertThat(cluster.isr("t")).containsExactly(2, 3);
-    cluster.beat(1);
+    cluster.sendHeartbeat(1);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
   private AlterPartitionRequestData.PartitionData withdrawal() {
-    return RenewedLeadership.ask(cluster.proposal("t"));
+    return RenewedLeadership.mark(cluster.proposal("t"));
   }
 
   @Test
@@ -54,7 +54,7 @@ class RenewedLeadershipTest {
   }
 
   @Test
-  void a_withdrawal_that_comes_late_harms_no_repaired_replica() {
+  void a_late_withdrawal_does_not_affect_a_repaired_replica() {
     cluster.create("t", 1, 2, 3);
     var late = withdrawal();
     cluster.setIsr("t", 1, 3);
@@ -66,7 +66,7 @@ class RenewedLeadershipTest {
   }
 
   @Test
-  void the_last_one_withdraws_and_the_best_log_leads() {
+  void when_the_last_replica_withdraws_the_best_log_leads() {
     cluster.create("t", 1, 2);
     assertThat(cluster.propose(2, "t", withdrawal()).errorCode()).isZero();
     assertThat(cluster.propose(1, "t", withdrawal()).errorCode()).isZero();

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An aborted record is never readable as committed, no matter at which step a change to its log fails. */
+/**
+ * An aborted record is never readable as committed, no matter at which step a change to its log
+ * fails.
+ */
 class AbortedAfterFailureTest {
   private static final int PRODUCER = 7;
   private static final String CHECKSUM = "tidemark-txnindex-00000000000000000000";
@@ -17,7 +20,7 @@ class AbortedAfterFailureTest {
   private LogFixture fixture = new LogFixture();
 
   /** A log whose first record belongs to an open transaction. */
-  private PartitionLog begin() throws Exception {
+  private PartitionLog openWithTransaction() throws Exception {
     fixture = new LogFixture();
     fixture.settings = fixture.settings.withCompact(true);
     PartitionLog log = fixture.open();
@@ -45,7 +48,8 @@ class AbortedAfterFailureTest {
   }
 
   /** Whether a read_committed consumer would get the record once the whole log is committed. */
-  private static boolean servesTheAbortedRecord(PartitionLog log) throws OffsetOutOfRange {
+  private static boolean servesTheAbortedRecord(PartitionLog log)
+      throws LogOffsetOutOfRangeException {
     try {
       LogRead read = log.read(0, 1, true, log.lastStableOffset(log.logEndOffset()));
       return !read.isEmpty()
@@ -58,9 +62,9 @@ class AbortedAfterFailureTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void whenTheAppendOfItsMarkerFails(boolean isBug) throws Exception {
+  void theRecordStaysHiddenIfTheAppendOfItsMarkerFails(boolean isBug) throws Exception {
     for (int step = 0; ; step++) {
-      PartitionLog log = begin();
+      PartitionLog log = openWithTransaction();
       failAt(step, isBug);
       if (catchThrowable(() -> abort(log)) == null) {
         assertThat(step).isGreaterThan(2);
@@ -72,9 +76,9 @@ class AbortedAfterFailureTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void whenTheSwapOfCompactedSegmentsFails(boolean isBug) throws Exception {
+  void theRecordStaysHiddenIfTheSwapOfCompactedSegmentsFails(boolean isBug) throws Exception {
     for (int step = 0; ; step++) {
-      PartitionLog log = begin();
+      PartitionLog log = openWithTransaction();
       log.roll();
       abort(log);
       log.roll();
@@ -85,7 +89,7 @@ class AbortedAfterFailureTest {
         assertThat(i).isLessThan(100);
       }
       failAt(step, isBug);
-      if (catchThrowable(() -> log.compaction().adopt(cleaner.takeReady())) == null) {
+      if (catchThrowable(() -> log.compaction().replaceSegments(cleaner.takeReady())) == null) {
         assertThat(step).isGreaterThan(10);
         return;
       }
@@ -97,26 +101,26 @@ class AbortedAfterFailureTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"no checksum,kill", "no checksum,power loss", "stale checksum,kill", "power loss"})
-  void whenTheRecoveryThatRebuildsItsIndexIsInterrupted(String faults) throws Exception {
+  void theRecordStaysHiddenIfTheRebuildOfItsIndexIsInterrupted(String faults) throws Exception {
     boolean isInterrupted = true;
     for (int change = 0; isInterrupted; change++) {
       for (int seed = 0; seed < (faults.endsWith("kill") ? 1 : 20); seed++) {
-        PartitionLog log = begin();
+        PartitionLog log = openWithTransaction();
         abort(log);
         log.roll();
         log.append(Batches.keyed(-1, 0, 0, false, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
         log.close(true);
         if (faults.startsWith("no checksum")) {
-          fixture.folder().delete(CHECKSUM);
+          fixture.dir().delete(CHECKSUM);
         } else if (faults.startsWith("stale checksum")) {
           fixture.overwrite(CHECKSUM, 0, new byte[12]); // the checksum of an empty index
         }
-        fixture.folder().delete(FileNames.of(0, FileNames.TIME_INDEX));
+        fixture.dir().delete(FileNames.of(0, FileNames.TIME_INDEX));
         fixture.disk.writeBack();
-        LogOpening opening = new LogOpening(false, 2, 0);
+        LogOpenOptions opening = new LogOpenOptions(false, 2, 0);
 
         fixture.disk.faults().powerOffAt(fixture.disk.faults().changes() + change);
-        isInterrupted = catchThrowable(() -> fixture.open(opening)) instanceof PowerWentOff;
+        isInterrupted = catchThrowable(() -> fixture.open(opening)) instanceof PowerLossError;
         fixture.disk.faults().powerOffAt(-1);
         if (faults.endsWith("kill")) {
           fixture.disk.processKill();

@@ -22,8 +22,8 @@ class ActiveLogsTest {
   private final VirtualClock clock = new VirtualClock(1_700_000_000_000L);
   private final ActiveLogs active = new ActiveLogs(MAX_OPEN);
   private final List<PartitionLog> logs = new ArrayList<>();
-  private final LogSettings settings =
-      LogSettings.defaults().withSegmentBytes(100).withIndexIntervalBytes(0);
+  private final LogConfig settings =
+      LogConfig.defaults().withSegmentBytes(100).withIndexIntervalBytes(0);
 
   private interface Work {
     void run(PartitionLog log) throws Exception;
@@ -34,23 +34,23 @@ class ActiveLogsTest {
   void open() throws Exception {
     for (int i = 0; i < LOGS; i++) {
       LogId id = new LogId("many", i, new Uuid(5, 6));
-      try (PartitionLog before = open(id, LogOpening.unknown())) {
+      try (PartitionLog before = open(id, LogOpenOptions.unknown())) {
         for (int record = 0; record < RECORDS; record++) {
           before.append(Batches.plain(clock.wallMs(), "v"), 1, AppendOrigin.CLIENT);
         }
       }
-      logs.add(open(id, new LogOpening(true, RECORDS, 0)));
+      logs.add(open(id, new LogOpenOptions(true, RECORDS, 0)));
     }
     logs.forEach(active::add);
-    rest();
+    runPeriodicWork();
   }
 
-  private PartitionLog open(LogId id, LogOpening opening) throws Exception {
-    return PartitionLog.open(id, disk.root().directory(id.folderName()), settings, opening, clock);
+  private PartitionLog open(LogId id, LogOpenOptions opening) throws Exception {
+    return PartitionLog.open(id, disk.root().directory(id.dirName()), settings, opening, clock);
   }
 
   /** Runs several rounds of periodic work. */
-  private void rest() {
+  private void runPeriodicWork() {
     for (int round = 0; round < 3; round++) {
       for (PartitionLog log : logs) {
         boolean unused = log.takeChanged();
@@ -58,7 +58,7 @@ class ActiveLogsTest {
         assertThat(deleted).allMatch(name -> name.endsWith(FileNames.DELETED));
       }
       active.closeIdle();
-      active.dismissResting();
+      active.deactivateIdle();
     }
     assertThat(disk.openFiles()).as("files open when all rest").isZero();
     assertThat(active.openCount()).isZero();
@@ -70,7 +70,7 @@ class ActiveLogsTest {
       assertThat(disk.openFiles()).isLessThanOrEqualTo(MAX_OPEN * FILES_OF_A_LOG);
       assertThat(active.openCount()).isLessThanOrEqualTo(MAX_OPEN);
     }
-    rest();
+    runPeriodicWork();
   }
 
   @Test
@@ -88,24 +88,24 @@ class ActiveLogsTest {
 
   @Test
   void filesThatTheCleanerOpenedAreClosed() throws Exception {
-    LogSettings compacted =
+    LogConfig compacted =
         settings.withCompact(true).withMinCompactionLagMs(1).withMaxCompactionLagMs(2);
     clock.advanceMs(1000);
-    logs.forEach(log -> log.updateSettings(compacted));
-    rest();
+    logs.forEach(log -> log.updateConfig(compacted));
+    runPeriodicWork();
     doWithEach(log -> assertThat(log.compaction().dirtySection(0, RECORDS)).isNotNull());
   }
 
   @Test
-  void filesThatTellWhenRetentionIsDueAreClosed() throws Exception {
+  void filesOpenedToComputeTheRetentionDeadlineAreClosed() throws Exception {
     doWithEach(log -> assertThat(log.read(0, 1, true, RECORDS).isEmpty()).isFalse());
-    doWithEach(log -> assertThat(log.use().nextDueMs(true)).isBetween(0L, Long.MAX_VALUE - 1));
+    doWithEach(log -> assertThat(log.activity().nextDueMs(true)).isBetween(0L, Long.MAX_VALUE - 1));
   }
 
   @Test
-  void aLogThatIsUsedAgainAndAgainCountsOnce() throws Exception {
+  void aLogThatIsUsedRepeatedlyCountsOnce() throws Exception {
     for (int round = 0; round < 10; round++) {
-      logs.get(0).updateSettings(settings);
+      logs.get(0).updateConfig(settings);
       active.closeIdle();
       assertThat(active.openCount()).isLessThanOrEqualTo(1);
     }

@@ -20,10 +20,10 @@ class BatchReaderTest {
     var source = new CleaningPlan.Source(0, batchBytes + BatchHeader.SIZE - 1, 2);
     BatchReader reader = new BatchReader(1_000, null);
 
-    try (LogFile file = fixture.folder().open(source.name(), OpenMode.READ)) {
+    try (LogFile file = fixture.dir().open(source.name(), OpenMode.READ)) {
       assertThat(reader.read(file, 0, source).limit()).isEqualTo(batchBytes);
       assertThatThrownBy(() -> reader.read(file, batchBytes, source))
-          .isInstanceOf(CorruptLog.class);
+          .isInstanceOf(CorruptLogException.class);
     }
   }
 }

@@ -82,7 +82,10 @@ public final class Batches {
     return direct(builder.build().buffer());
   }
 
-  /** A batch of alternating keys and values; a null value makes a tombstone. A {@code producerId} of -1 means no producer. */
+  /**
+   * A batch of alternating keys and values; a null value makes a tombstone. A {@code producerId} of
+   * -1 means no producer.
+   */
   public static ByteBuffer keyed(
       long producerId,
       int epoch,

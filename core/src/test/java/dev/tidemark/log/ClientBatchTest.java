@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.protocol.BatchRules;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
@@ -26,9 +26,9 @@ class ClientBatchTest {
     builder.appendUncheckedWithOffset(1, new SimpleRecord(1, new byte[] {8}));
     ClientBatch batch = new ClientBatch(builder.build().buffer(), RULES);
 
-    batch.check(InflationBudget.of(1 << 20), 1);
+    batch.validate(DecompressionBudget.of(1 << 20), 1);
 
-    MemoryRecords stored = MemoryRecords.readableRecords(batch.checkedRecords());
+    MemoryRecords stored = MemoryRecords.readableRecords(batch.validatedRecords());
     assertThat(stored.records())
         .extracting(record -> record.offset() + "=" + record.value().get())
         .containsExactly("0=7", "1=8");

@@ -37,7 +37,7 @@ class CompactedEpochsTest {
   }
 
   @Test
-  void aCopyAndARecoveryFindEachEpochWhereItBegan() throws Exception {
+  void replicationAndRecoveryFindTheStartOffsetOfEachEpoch() throws Exception {
     overwriteOneKeyIn(1, 1, 1, 3, 3, 4, 4, 4, 4);
     List<EpochStart> starts = log.epochStarts();
 
@@ -48,7 +48,7 @@ class CompactedEpochsTest {
     assertThat(copy().epochStarts()).isEqualTo(starts);
     assertThat(LogFixture.bases(log)).containsExactly(0L, 3L, 5L, 9L);
     log.close(true);
-    fixture.folder().delete(FileNames.EPOCHS);
+    fixture.dir().delete(FileNames.EPOCHS);
     assertThat(fixture.openAfterKill(0).epochStarts()).isEqualTo(starts);
   }
 

@@ -2,7 +2,7 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -14,10 +14,10 @@ class CompactionCrashTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
 
   @Test
-  void manyLivesOfACompactedLogAgreeWithAllThatWasAppended() throws Exception {
+  void randomHistoriesOfACompactedLogMatchTheAppendedRecords() throws Exception {
     for (long seed = 0; seed < 300 * ROUNDS; seed++) {
       try {
-        new CompactionLife(seed, new VirtualDisk(seed)).run(300);
+        new CompactionHistory(seed, new VirtualDisk(seed)).run(300);
       } catch (Exception | AssertionError e) {
         throw new AssertionError("seed " + seed, e);
       }
@@ -25,10 +25,10 @@ class CompactionCrashTest {
   }
 
   @Test
-  void manyLivesAgreeWhereFewKeysFitAndRestartsForgetWhatWasCompacted() throws Exception {
+  void randomHistoriesMatchWithASmallOffsetMapAndLostCleanerCheckpoints() throws Exception {
     for (long seed = 10_000; seed < 10_000 + 400 * ROUNDS; seed++) {
       try {
-        new CompactionLife(seed, new VirtualDisk(seed), true).run(300);
+        new CompactionHistory(seed, new VirtualDisk(seed), true).run(300);
       } catch (Exception | AssertionError e) {
         throw new AssertionError("seed " + seed, e);
       }
@@ -37,14 +37,17 @@ class CompactionCrashTest {
 
   /** Regression: the second pass removed tombstones that no pass had read, before their values. */
   @Test
-  void aLifeInWhichTombstonesWentBeforeTheirValuesAgrees() throws Exception {
-    new CompactionLife(992, new VirtualDisk(992)).run(300);
+  void aTombstoneIsNotRemovedBeforeItsValue() throws Exception {
+    new CompactionHistory(992, new VirtualDisk(992)).run(300);
   }
 
-  /** Regression: a restart lost the cleaner's offset, and the dirty section then started within a batch. */
+  /**
+   * Regression: a restart lost the cleaner's offset, and the dirty section then started within a
+   * batch.
+   */
   @Test
-  void aDirtySectionThatBeginsWithinABatchHasRoomForWhatFollowsOnly() throws Exception {
-    new CompactionLife(14_388, new VirtualDisk(14_388), true).run(300);
+  void aDirtySectionThatStartsWithinABatchMapsOnlyTheLaterRecords() throws Exception {
+    new CompactionHistory(14_388, new VirtualDisk(14_388), true).run(300);
   }
 
   /** Regression: the transaction index had not been renamed yet, and was discarded. */
@@ -54,11 +57,11 @@ class CompactionCrashTest {
   }
 
   @Test
-  void afterPowerLossAtAnyChangeACompactedLogSaysTheSame() throws Exception {
+  void aCompactedLogKeepsItsContentAfterAPowerLossAtAnyChange() throws Exception {
     int crashes = 0;
     for (long seed = 0; seed < 12 * ROUNDS; seed++) {
       VirtualDisk calm = new VirtualDisk(seed);
-      new CompactionLife(seed, calm).run(STEPS);
+      new CompactionHistory(seed, calm).run(STEPS);
       long changes = calm.faults().changes();
       for (long change = 0; change < changes; change++) {
         crashes += crashAt(seed, change, false);
@@ -70,7 +73,7 @@ class CompactionCrashTest {
 
   private static int crashAt(long seed, long change, boolean fails) throws Exception {
     VirtualDisk disk = new VirtualDisk(seed);
-    CompactionLife life = new CompactionLife(seed, disk);
+    CompactionHistory life = new CompactionHistory(seed, disk);
     if (fails) {
       disk.faults().failAt(change);
     } else {
@@ -79,9 +82,9 @@ class CompactionCrashTest {
     try {
       life.run(STEPS);
       return 0;
-    } catch (PowerWentOff e) {
+    } catch (PowerLossError e) {
       disk.powerLoss(seed * 1_000_003 + change);
-    } catch (IOException | RefusedAppend e) {
+    } catch (IOException | AppendRejectedException e) {
       disk.faults().failAt(-1);
       disk.processKill();
     }

@@ -17,16 +17,16 @@ class CopySourceTest {
     fixture.clock.advanceMs(999);
     fixture.compact(log);
     fixture.clock.advanceMs(1);
-    assertThat(source.hasOutdated(1)).isFalse();
+    assertThat(source.isCopyOutdated(1)).isFalse();
 
     fixture.append(log, 1, "a");
     fixture.compact(log);
-    assertThat(source.hasOutdated(1)).isTrue();
-    assertThat(new CopySource(log).hasOutdated(0)).isFalse();
+    assertThat(source.isCopyOutdated(1)).isTrue();
+    assertThat(new CopySource(log).isCopyOutdated(0)).isFalse();
   }
 
   @Test
-  void aCopyRecoversTheTransactionThatBeganBelowTheLogStart() throws Exception {
+  void aCopyRecoversTheTransactionThatStartedBelowTheLogStart() throws Exception {
     PartitionLog log = fixture.open();
     long nowMs = fixture.clock.wallMs();
     log.append(Batches.transactional(9, 0, 0, nowMs, "open"), 1, AppendOrigin.COORDINATOR);

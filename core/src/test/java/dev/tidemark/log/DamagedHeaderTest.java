@@ -42,7 +42,7 @@ class DamagedHeaderTest {
 
   private PartitionLog recover(long recoveryPoint) throws IOException {
     fixture.disk.processKill();
-    return fixture.open(new LogOpening(false, recoveryPoint, 0).markingDamage(true));
+    return fixture.open(new LogOpenOptions(false, recoveryPoint, 0).withMarking(true));
   }
 
   @ParameterizedTest
@@ -51,10 +51,12 @@ class DamagedHeaderTest {
     overwrite(offset, 0, ByteBuffer.allocate(Long.BYTES).putLong(raised).array());
 
     assertThat(recover(0).logEndOffset()).isEqualTo(offset);
-    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
-  /** A replica of a syncing topic stays eligible after a power loss unless it is marked as damaged. */
+  /**
+   * A replica of a syncing topic stays eligible after a power loss unless it is marked as damaged.
+   */
   @ParameterizedTest
   @CsvSource({"4, 8, 4", "5, 10, 1", "4, 11, 1", "4, 16, 0", "1, 16, 3"})
   void aDamagedLengthOrMagicIsNotTakenForAnInterruptedWrite(int offset, int field, byte value)
@@ -62,41 +64,43 @@ class DamagedHeaderTest {
     overwrite(offset, field, value);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(offset);
-    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
   @Test
   void anInterruptedWriteLeavesNoMarker() throws Exception {
-    fixture.cut(FileNames.of(PER_SEGMENT, FileNames.LOG), PER_SEGMENT * batchBytes - 1);
+    fixture.truncateFile(FileNames.of(PER_SEGMENT, FileNames.LOG), PER_SEGMENT * batchBytes - 1);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(5);
-    assertThat(ExpectedEndMarker.read(fixture.folder())).isZero();
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isZero();
   }
 
   private PartitionLog recoverFromPowerLoss() throws IOException {
     fixture.disk.processKill();
-    return fixture.open(LogOpening.unknown().markingDamage(false));
+    return fixture.open(LogOpenOptions.unknown().withMarking(false));
   }
 
   @Test
-  void belowTheRecoveryPointItIsReported() throws Exception {
+  void damageBelowTheRecoveryPointIsReported() throws Exception {
     overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(99).array());
 
-    assertThatThrownBy(() -> recover(6)).isInstanceOf(CorruptLog.class).hasMessageContaining("99");
-  }
-
-  @Test
-  void soItIsAfterACleanShutdown() throws Exception {
-    recover(0).close(true);
-    overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(99).array());
-
-    assertThatThrownBy(() -> fixture.open(new LogOpening(true, 6, 0).markingDamage(true)))
-        .isInstanceOf(CorruptLog.class)
+    assertThatThrownBy(() -> recover(6))
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("99");
   }
 
   @Test
-  void theGapsThatAFollowerHasCopiedStay() throws Exception {
+  void damageAfterACleanShutdownIsReported() throws Exception {
+    recover(0).close(true);
+    overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(99).array());
+
+    assertThatThrownBy(() -> fixture.open(new LogOpenOptions(true, 6, 0).withMarking(true)))
+        .isInstanceOf(CorruptLogException.class)
+        .hasMessageContaining("99");
+  }
+
+  @Test
+  void gapsThatAFollowerHasReplicatedAreKept() throws Exception {
     PartitionLog log = recover(0);
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
     log.appendReplicated(fixture.replicated(11, 5, "next"));
@@ -119,12 +123,12 @@ class DamagedHeaderTest {
     }
 
     assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
-    assertThat(ExpectedEndMarker.read(fixture.folder())).isZero();
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"synced", "two gaps"})
-  void soDoesOneOfAnEarlierRelease(String evidence) throws Exception {
+  void aFollowerOfAnEarlierReleaseKeepsItsLastBatchAfterAGap(String evidence) throws Exception {
     PartitionLog log = recover(0);
     if (evidence.equals("two gaps")) {
       log.appendReplicated(fixture.replicated(8, 5, "after a gap"));
@@ -133,7 +137,7 @@ class DamagedHeaderTest {
     if (evidence.equals("synced")) {
       log.flushAndWait();
     }
-    fixture.folder().delete("tidemark-sparse-00000000000000000003");
+    fixture.dir().delete("tidemark-sparse-00000000000000000003");
 
     assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
   }
@@ -167,7 +171,7 @@ class DamagedHeaderTest {
     overwrite(4, 16, (byte) 0);
     fixture.overwrite(FileNames.of(PER_SEGMENT, FileNames.LOG), 8 << 20, (byte) 1);
     int[] largest = {0};
-    LogFile file = fixture.folder().open(FileNames.of(PER_SEGMENT, FileNames.LOG), OpenMode.READ);
+    LogFile file = fixture.dir().open(FileNames.of(PER_SEGMENT, FileNames.LOG), OpenMode.READ);
     InvocationHandler measuring =
         (proxy, method, args) -> {
           largest[0] = Math.max(largest[0], ((ByteBuffer) args[0]).capacity());
@@ -177,8 +181,8 @@ class DamagedHeaderTest {
         (LogFile)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {LogFile.class}, measuring);
-    LogState state = new LogState(LogFixture.ID, fixture.folder(), fixture.settings, fixture.clock);
-    HeaderDamage headers = new HeaderDamage(state, LogOpening.unknown());
+    LogState state = new LogState(LogFixture.ID, fixture.dir(), fixture.settings, fixture.clock);
+    HeaderDamage headers = new HeaderDamage(state, LogOpenOptions.unknown());
 
     assertThat(headers.wasWrittenInFull(measured, batchBytes, (int) file.size())).isTrue();
     assertThat(largest[0]).isLessThan(1 << 20);
@@ -186,11 +190,11 @@ class DamagedHeaderTest {
 
   @Test
   void aDamagedMagicIsRecognizedInABatchOfSeveralReads() throws Exception {
-    fixture.append(recover(0), 5, "x".repeat(BatchScanner.FAR_BYTES));
+    fixture.append(recover(0), 5, "x".repeat(BatchScanner.LONG_SCAN_BYTES));
     fixture.overwrite(FileNames.of(PER_SEGMENT, FileNames.LOG), 3 * batchBytes + 16, (byte) 0);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(6);
-    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
   @Test
@@ -199,15 +203,15 @@ class DamagedHeaderTest {
     overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(69).array());
 
     assertThat(recover(0).logEndOffset()).isEqualTo(5);
-    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
   @Test
   void aLeaderEpochAboveThePartitionsIsReported() throws Exception {
     overwrite(5, EPOCH_AT, ByteBuffer.allocate(Integer.BYTES).putInt(7).array());
 
-    assertThatThrownBy(() -> fixture.open(LogOpening.afterFailure(0, 0).upToLeaderEpoch(6)))
-        .isInstanceOf(CorruptLog.class)
+    assertThatThrownBy(() -> fixture.open(LogOpenOptions.afterFailure(0, 0).withMaxLeaderEpoch(6)))
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("leader epoch 7, though the last leader had epoch 6");
   }
 
@@ -231,14 +235,15 @@ class DamagedHeaderTest {
                 assertThat(i).isLessThan(100);
               }
             })
-        .isInstanceOf(CorruptLog.class);
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test
   void aLogThatIsNewerThanRestoredMetadataOpens() throws Exception {
     recover(0).close(true);
 
-    assertThat(fixture.open(LogOpening.unknown().upToLeaderEpoch(4)).logEndOffset()).isEqualTo(6);
+    assertThat(fixture.open(LogOpenOptions.unknown().withMaxLeaderEpoch(4)).logEndOffset())
+        .isEqualTo(6);
   }
 
   @ParameterizedTest
@@ -247,24 +252,30 @@ class DamagedHeaderTest {
     overwrite(offset, EPOCH_AT, ByteBuffer.allocate(Integer.BYTES).putInt(epoch).array());
 
     assertThatThrownBy(() -> recover(0))
-        .isInstanceOf(CorruptLog.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("leader epoch");
   }
 
-  /** A lowered base offset would skip the record, and a raised one would serve an older record instead. */
+  /**
+   * A lowered base offset would skip the record, and a raised one would serve an older record
+   * instead.
+   */
   @ParameterizedTest
   @CsvSource({"4, 0, 4", "4, 99, 5", "3, 5, 5", "3, 1, 3"})
-  void aReadDoesNotGoByABaseOffsetThatIsOutOfOrder(int damaged, long baseOffset, long wanted)
+  void aReadDoesNotTrustABaseOffsetThatIsOutOfOrder(int damaged, long baseOffset, long wanted)
       throws Exception {
     PartitionLog log = recover(0);
     overwrite(damaged, 0, ByteBuffer.allocate(Long.BYTES).putLong(baseOffset).array());
 
     assertThatThrownBy(() -> log.read(wanted, 1_000, true, 6))
-        .isInstanceOf(CorruptLog.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("out of order");
   }
 
-  /** The aborted transactions in a Fetch response are listed up to the end offset that the read reports. */
+  /**
+   * The aborted transactions in a Fetch response are listed up to the end offset that the read
+   * reports.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 5_000})
   void aReadDoesNotEndBelowItsBatchesIfTheNextBaseOffsetWasLowered(int valueBytes)
@@ -279,7 +290,7 @@ class DamagedHeaderTest {
     fixture.overwrite(FileNames.of(6, FileNames.LOG), 2 * bytes + Long.BYTES - 1, (byte) 6);
 
     assertThatThrownBy(() -> log.read(6, 2 * bytes, true, 9))
-        .isInstanceOf(CorruptLog.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("out of order");
   }
 }

@@ -27,7 +27,7 @@ class DamagedLookupTest {
     batchBytes = (int) log.sizeInBytes() / BATCHES;
     log.roll();
     fixture.append(log, 5, "b");
-    log.state().forgetPositions();
+    log.state().clearPositionCache();
     return log;
   }
 
@@ -47,7 +47,7 @@ class DamagedLookupTest {
     extendOverNextBatch(damaged);
 
     assertThatThrownBy(() -> log.read(2L * (damaged + 1), 1_000, true, 9))
-        .isInstanceOf(CorruptLog.class);
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test
@@ -56,7 +56,7 @@ class DamagedLookupTest {
     extendOverNextBatch(0);
     assertThat(log.read(0, 1, true, 9).copyAndRelease(1).remaining()).isOne();
 
-    assertThatThrownBy(() -> log.read(2, 1_000, true, 9)).isInstanceOf(CorruptLog.class);
+    assertThatThrownBy(() -> log.read(2, 1_000, true, 9)).isInstanceOf(CorruptLogException.class);
   }
 
   @Test
@@ -64,7 +64,7 @@ class DamagedLookupTest {
     PartitionLog log = write(1);
     overwrite(FileNames.LOG, batchBytes + LAST_OFFSET_DELTA_AT, 0);
 
-    assertThatThrownBy(() -> log.read(3, 1_000, true, 9)).isInstanceOf(CorruptLog.class);
+    assertThatThrownBy(() -> log.read(3, 1_000, true, 9)).isInstanceOf(CorruptLogException.class);
   }
 
   /** Nothing repairs an index, so a follower would get the same error forever. */

@@ -34,8 +34,9 @@ class DamagedReplayTest {
   void aTruncationDoesNotForgetAnOpenTransaction(int field, byte value) throws Exception {
     PartitionLog log = writeWithDamage(field, value);
 
-    assertThatThrownBy(() -> log.truncateTo(END - 1)).isInstanceOf(CorruptLog.class);
-    assertThatThrownBy(() -> log.scrubbing().requireNotCondemned()).isInstanceOf(CorruptLog.class);
+    assertThatThrownBy(() -> log.truncateTo(END - 1)).isInstanceOf(CorruptLogException.class);
+    assertThatThrownBy(() -> log.scrubbing().requireNotCondemned())
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @ParameterizedTest
@@ -43,7 +44,7 @@ class DamagedReplayTest {
   void aReplicaDoesNotOpenWithoutItsOpenTransaction(int field, byte value) throws Exception {
     writeWithDamage(field, value).close(true);
 
-    assertThatThrownBy(() -> fixture.open(new LogOpening(true, END, 0).upToLeaderEpoch(1)))
-        .isInstanceOf(CorruptLog.class);
+    assertThatThrownBy(() -> fixture.open(new LogOpenOptions(true, END, 0).withMaxLeaderEpoch(1)))
+        .isInstanceOf(CorruptLogException.class);
   }
 }

@@ -43,7 +43,7 @@ class DamagedTxnIndexTest {
     if (segment.equals("compacted")) {
       fixture.compact(log);
       for (String name : log.takeFilesToDelete()) {
-        fixture.folder().delete(name);
+        fixture.dir().delete(name);
       }
     } else if (!segment.equals("active")) {
       log.roll();
@@ -52,8 +52,8 @@ class DamagedTxnIndexTest {
     log.flushAndWait();
     if (segment.equals("older release")) {
       log.close(true);
-      fixture.folder().delete("tidemark-txnindex-00000000000000000000");
-      log = fixture.open(new LogOpening(true, 5, 0));
+      fixture.dir().delete("tidemark-txnindex-00000000000000000000");
+      log = fixture.open(new LogOpenOptions(true, 5, 0));
     }
     List<AbortedTxn> expected = log.abortedTransactions(0, 5);
     assertThat(expected).hasSize(2);
@@ -63,16 +63,18 @@ class DamagedTxnIndexTest {
     }
     LogSummary summary = log.summary();
     fixture.disk.processKill();
-    assertThat(summary.isStillTrue(fixture.folder())).isTrue();
+    assertThat(summary.matchesFiles(fixture.dir())).isTrue();
     switch (damage) {
-      case "removed" -> fixture.folder().delete(INDEX);
-      case "shortened" -> fixture.cut(INDEX, 34);
+      case "removed" -> fixture.dir().delete(INDEX);
+      case "shortened" -> fixture.truncateFile(INDEX, 34);
       default -> fixture.overwrite(INDEX, 9, (byte) 7);
     }
 
-    assertThat(summary.isStillTrue(fixture.folder())).isFalse();
+    assertThat(summary.matchesFiles(fixture.dir())).isFalse();
     assertThat(
-            fixture.open(new LogOpening(segment.equals("active"), 4, 0)).abortedTransactions(0, 5))
+            fixture
+                .open(new LogOpenOptions(segment.equals("active"), 4, 0))
+                .abortedTransactions(0, 5))
         .isEqualTo(expected);
   }
 
@@ -86,14 +88,14 @@ class DamagedTxnIndexTest {
   void anIndexThatLostTheEntriesSinceTheLastStartIsNoticed() throws Exception {
     PartitionLog log = fixture.open();
     abort(log, 1);
-    log = fixture.openAfterCleanStop(log);
+    log = fixture.openAfterCleanShutdown(log);
     abort(log, 2);
     log.flushAndWait();
     LogSummary summary = log.summary();
     fixture.disk.processKill();
-    fixture.cut(INDEX, 34);
+    fixture.truncateFile(INDEX, 34);
 
-    assertThat(summary.isStillTrue(fixture.folder())).isFalse();
+    assertThat(summary.matchesFiles(fixture.dir())).isFalse();
   }
 
   @Test
@@ -103,8 +105,8 @@ class DamagedTxnIndexTest {
       abort(log, producer);
       log.flushAndWait();
       log.close(true);
-      assertThat(log.summary().isStillTrue(fixture.folder())).as("start %d", producer).isTrue();
-      log = fixture.open(new LogOpening(true, log.logEndOffset(), 0));
+      assertThat(log.summary().matchesFiles(fixture.dir())).as("start %d", producer).isTrue();
+      log = fixture.open(new LogOpenOptions(true, log.logEndOffset(), 0));
     }
   }
 
@@ -112,7 +114,7 @@ class DamagedTxnIndexTest {
   private Directory counting(long[] bytesRead) {
     InvocationHandler folder =
         (proxy, method, args) -> {
-          Object result = method.invoke(fixture.folder(), args);
+          Object result = method.invoke(fixture.dir(), args);
           if (!(result instanceof LogFile file) || !args[0].equals(INDEX)) {
             return result;
           }
@@ -138,12 +140,12 @@ class DamagedTxnIndexTest {
     Directory folder = counting(bytesRead);
     PartitionLog log =
         PartitionLog.open(
-            LogFixture.ID, folder, fixture.settings, LogOpening.unknown(), fixture.clock);
+            LogFixture.ID, folder, fixture.settings, LogOpenOptions.unknown(), fixture.clock);
     for (int producer = 1; producer <= 5_000; producer++) {
       abort(log, producer);
       if (producer == 4_200 && history.equals("restarted")) {
         log.close(true);
-        var opening = new LogOpening(true, log.logEndOffset(), 0);
+        var opening = new LogOpenOptions(true, log.logEndOffset(), 0);
         log = PartitionLog.open(LogFixture.ID, folder, fixture.settings, opening, fixture.clock);
       } else if (producer == 2_100 && history.equals("truncated")) {
         log.truncateTo(4_000);
@@ -155,7 +157,7 @@ class DamagedTxnIndexTest {
     log.roll();
 
     assertThat(bytesRead[0]).isLessThan(40_000);
-    assertThat(TxnIndexChecksum.unconfirmed(folder, folder.list())).isEmpty();
+    assertThat(TxnIndexChecksum.unverified(folder, folder.list())).isEmpty();
   }
 
   @Test
@@ -167,7 +169,7 @@ class DamagedTxnIndexTest {
             LogFixture.ID,
             folder,
             fixture.settings.withCompact(true),
-            LogOpening.unknown(),
+            LogOpenOptions.unknown(),
             fixture.clock);
     abort(log, 1);
     log.roll();
@@ -179,11 +181,11 @@ class DamagedTxnIndexTest {
     }
     bytesRead[0] = 0;
 
-    assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+    assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
 
     assertThat(bytesRead[0]).isZero();
     assertThat(folder.exists(INDEX)).isTrue();
-    assertThat(TxnIndexChecksum.unconfirmed(folder, folder.list())).isEmpty();
+    assertThat(TxnIndexChecksum.unverified(folder, folder.list())).isEmpty();
   }
 
   @Test
@@ -197,7 +199,7 @@ class DamagedTxnIndexTest {
               && args[0].toString().startsWith("tidemark-txnindex")) {
             throw new IOException("No space left on device");
           }
-          return method.invoke(fixture.folder(), args);
+          return method.invoke(fixture.dir(), args);
         };
     var folder =
         (Directory)
@@ -205,7 +207,7 @@ class DamagedTxnIndexTest {
                 getClass().getClassLoader(), new Class<?>[] {Directory.class}, failing);
     PartitionLog log =
         PartitionLog.open(
-            LogFixture.ID, folder, fixture.settings, LogOpening.unknown(), fixture.clock);
+            LogFixture.ID, folder, fixture.settings, LogOpenOptions.unknown(), fixture.clock);
     abort(log, 1);
     fails[0] = true;
 

@@ -55,7 +55,7 @@ class DigestScanTest {
             now != Cleaner.Progress.DONE;
             now = cleaner.step(1 << 20)) {
           if (now == Cleaner.Progress.SEGMENT_READY) {
-            assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+            assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
           }
         }
         firstDirty = cleaner.cleanEndOffset();
@@ -141,7 +141,7 @@ class DigestScanTest {
     replica.append(Batches.keyed(7, 0, 0, true, 1, "a", "aborted"));
     replica.append(Batches.marker(7, 0, false, 0, 1));
     RangeDigest before = replica.digest(kind);
-    replica.fixture.folder().delete(FileNames.of(0, FileNames.TXN_INDEX));
+    replica.fixture.dir().delete(FileNames.of(0, FileNames.TXN_INDEX));
     assertThat(replica.digest(kind).firstDifference(before)).isZero();
     if (kind != Kind.BATCHES) {
       assertThat(replica.digest(kind, 0, 1, 0, 0).isInconsistent()).isTrue();

@@ -35,7 +35,7 @@ class EpochMarkerTest {
     mark(log, 1);
     fixture.append(log, 1, "a");
     fixture.clock.advanceMs(2_000);
-    log = fixture.openAfterCleanStop(log);
+    log = fixture.openAfterCleanShutdown(log);
     fixture.append(log, 1, "b");
     assertThat(log.segmentCount()).isEqualTo(2);
   }
@@ -49,17 +49,17 @@ class EpochMarkerTest {
 
     TailCopy all = copyFrom(log, 0);
     assertThat(Objects.requireNonNull(all.finish()).records()).isEqualTo(1);
-    assertThat(StoredRecords.of(ByteBuffer.wrap(log.folder().readAll(all.fileName()))))
+    assertThat(StoredRecords.of(ByteBuffer.wrap(log.dir().readAll(all.fileName()))))
         .extracting(StoredRecords.Stored::offset)
         .containsExactly(1L);
     TailCopy markerOnly = copyFrom(log, 2);
     assertThat(markerOnly.finish()).isNull();
-    assertThat(log.folder().list()).noneMatch(name -> name.startsWith(markerOnly.fileName()));
+    assertThat(log.dir().list()).noneMatch(name -> name.startsWith(markerOnly.fileName()));
   }
 
   private static TailCopy copyFrom(PartitionLog log, long offset) throws IOException {
     TailCopy copy = new TailCopy(log, offset, 3, 0, Long.MAX_VALUE);
-    copy.take(Objects.requireNonNull(copy.nextPart()));
+    copy.copyPart(Objects.requireNonNull(copy.nextPart()));
     return copy;
   }
 }

@@ -27,11 +27,11 @@ class LogBoundaryTest {
 
   private static void outOfRange(PartitionLog log, long offset) {
     assertThatThrownBy(() -> log.read(offset, 1 << 20, true, log.logEndOffset()))
-        .isInstanceOf(OffsetOutOfRange.class);
+        .isInstanceOf(LogOffsetOutOfRangeException.class);
   }
 
   @Test
-  void anEmptyLogIsReadAtItsStartAndHasNothingToFindOrDelete() throws Exception {
+  void anEmptyLogIsReadableAtItsStartAndHasNothingToFindOrDelete() throws Exception {
     PartitionLog log = fixture.open();
     for (int run = 0; run < 2; run++) {
       assertThat(isEmptyAt(log, 0)).isTrue();
@@ -42,17 +42,17 @@ class LogBoundaryTest {
       log.advanceLogStartOffset(0, 0);
       PartitionLog empty = log;
       assertThatThrownBy(() -> empty.advanceLogStartOffset(1, 0))
-          .isInstanceOf(OffsetOutOfRange.class);
+          .isInstanceOf(LogOffsetOutOfRangeException.class);
       assertThat(log.deleteOldSegments(0)).isZero();
       log.roll();
       assertThat(log.logEndOffset()).isZero();
-      log = fixture.openAfterCleanStop(log);
+      log = fixture.openAfterCleanShutdown(log);
     }
     assertThat(fixture.append(log, 1, "a").baseOffset()).isZero();
   }
 
   @Test
-  void aLogOfOneRecordEndsBehindItAndCanLoseIt() throws Exception {
+  void aLogOfOneRecordEndsAfterItAndCanDeleteIt() throws Exception {
     PartitionLog log = fixture.open();
     long timeMs = fixture.clock.wallMs();
     fixture.append(log, 1, "a");
@@ -91,7 +91,7 @@ class LogBoundaryTest {
   @Test
   void theNewestRecordIsFoundWhenCompactionHasEmptiedANewerBatch() throws Exception {
     PartitionLog log = fixture.open();
-    log.updateSettings(log.settings().withCompact(true));
+    log.updateConfig(log.config().withCompact(true));
     long now = fixture.clock.wallMs();
     byte[] key = new byte[1];
     // A producer's last batch stays without its records.
@@ -112,7 +112,7 @@ class LogBoundaryTest {
   }
 
   @Test
-  void deletionInsideABatchLeavesTheWholeBatchToWhoReadsFromTheStart() throws Exception {
+  void aReadFromALogStartInsideABatchReturnsTheWholeBatch() throws Exception {
     PartitionLog log = fixture.open();
     long timeMs = fixture.clock.wallMs();
     fixture.append(log, 1, "a", "b", "c");
@@ -124,12 +124,12 @@ class LogBoundaryTest {
       assertThat(log.offsetForTimestamp(timeMs, 4))
           .as("a record that was deleted is not found by its time")
           .isEqualTo(new TimestampedOffset(timeMs, 1, 1));
-      log = fixture.openAfterCleanStop(log);
+      log = fixture.openAfterCleanShutdown(log);
     }
   }
 
   @Test
-  void whereOffsetsAreMissingTheNextBatchIsRead() throws Exception {
+  void aReadInAGapReturnsTheNextBatch() throws Exception {
     fixture.settings = fixture.settings.withIndexIntervalBytes(0);
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(5, 1, "a"));
@@ -147,7 +147,7 @@ class LogBoundaryTest {
       assertThat(isEmptyAt(log, 1001)).isTrue();
       assertThat(log.offsetForTimestamp(fixture.clock.wallMs(), 1001))
           .isEqualTo(new TimestampedOffset(fixture.clock.wallMs(), 1000, 2));
-      log = fixture.openAfterCleanStop(log);
+      log = fixture.openAfterCleanShutdown(log);
     }
     log.advanceLogStartOffset(50, 1001);
     assertThat(basesFrom(log, 50)).containsExactly(100L, 1000L);
@@ -173,13 +173,16 @@ class LogBoundaryTest {
       }
       assertThat(log.offsetForTimestamp(fixture.clock.wallMs(), log.logEndOffset()).offset())
           .isEqualTo(1L << 40);
-      log = run == 0 ? fixture.openAfterCleanStop(log) : fixture.openAfterKill(log.logEndOffset());
+      log =
+          run == 0
+              ? fixture.openAfterCleanShutdown(log)
+              : fixture.openAfterKill(log.logEndOffset());
     }
     assertThat(fixture.append(log, 1, "z").baseOffset()).isEqualTo((1L << 40) + 2);
   }
 
   @Test
-  void timesThatGoBackAreFoundAndTheNewestOneCountsForRetention() throws Exception {
+  void decreasingTimestampsAreFoundAndTheLargestCountsForRetention() throws Exception {
     fixture.settings =
         fixture.settings.withIndexIntervalBytes(0).withRetentionMs(1000).withSegmentMs(1 << 30);
     PartitionLog log = fixture.open();
@@ -192,7 +195,7 @@ class LogBoundaryTest {
       assertThat(log.offsetForTimestamp(now, 3).offset()).isZero();
       assertThat(log.offsetForTimestamp(now + 1, 3)).isNull();
       assertThat(log.maxTimestamp(3)).isEqualTo(new TimestampedOffset(now, 0, 1));
-      log = fixture.openAfterCleanStop(log);
+      log = fixture.openAfterCleanShutdown(log);
     }
     fixture.clock.advanceMs(1000);
     assertThat(log.deleteOldSegments(3)).as("the newest is not older than that yet").isZero();
@@ -202,7 +205,7 @@ class LogBoundaryTest {
   }
 
   @Test
-  void aTimeInTheFutureKeepsItsSegmentUntilThatTimeIsOldAndNoLonger() throws Exception {
+  void aFutureTimestampKeepsItsSegmentUntilThatTimestampExpires() throws Exception {
     fixture.settings = fixture.settings.withRetentionMs(1000);
     PartitionLog log = fixture.open();
     long future = fixture.clock.wallMs() + 3_000_000;
@@ -215,7 +218,7 @@ class LogBoundaryTest {
   }
 
   @Test
-  void whenAllHasExpiredTheLogEndStaysAlsoAfterAnyRestart() throws Exception {
+  void theLogEndOffsetSurvivesTheExpiryOfAllRecordsAndAnyRestart() throws Exception {
     fixture.settings = fixture.settings.withRetentionMs(1000);
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b", "c");
@@ -230,13 +233,13 @@ class LogBoundaryTest {
       outOfRange(log, 5);
       assertThat(log.maxTimestamp(4)).isNull();
       assertThat(log.deleteOldSegments(4)).isZero();
-      log = run == 0 ? fixture.openAfterCleanStop(log) : fixture.openAfterKill(0);
+      log = run == 0 ? fixture.openAfterCleanShutdown(log) : fixture.openAfterKill(0);
     }
     assertThat(fixture.append(log, 2, "e").baseOffset()).isEqualTo(4);
   }
 
   @Test
-  void aBatchOfExactlyTheRoomThatIsLeftDoesNotRollAndOneByteMoreDoes() throws Exception {
+  void aBatchThatExactlyFillsTheSegmentDoesNotRollItAndOneMoreByteDoes() throws Exception {
     int one = Batches.plain(fixture.clock.wallMs(), "a").remaining();
     fixture.settings = fixture.settings.withSegmentBytes(2 * one);
     PartitionLog log = fixture.open();

@@ -75,7 +75,7 @@ class LogCompactionTest {
         now != Cleaner.Progress.DONE;
         now = cleaner.step(1 << 20)) {
       if (now == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+        assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
       }
     }
     firstDirty = cleaner.cleanEndOffset();
@@ -109,7 +109,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void ofEachKeyTheLatestRecordStaysAtItsOffset() throws Exception {
+  void theLatestRecordOfEachKeyKeepsItsOffset() throws Exception {
     append("a", "1", "b", "1");
     append("a", "2");
     append("c", "1", "a", "3");
@@ -123,7 +123,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void aTombstoneStaysForItsTimeAfterTheFirstCompactionThatSawItAndThenGoes() throws Exception {
+  void aTombstoneIsRemovedDeleteRetentionMsAfterItsFirstCompaction() throws Exception {
     append("a", "1");
     fixture.clock.advanceMs(10 * DELETE_RETENTION_MS);
     append("a", null, "x", "1");
@@ -140,7 +140,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void nothingAboveAnOpenTransactionIsTouchedAndItsRecordsReplaceNothing() throws Exception {
+  void compactionStopsAtAnOpenTransactionAndItsRecordsReplaceNothing() throws Exception {
     append("a", "1");
     inTransaction(7, 0, "a", "2");
     append("b", "1", "b", "2");
@@ -151,8 +151,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void withoutATransactionNothingAtOrAboveTheHighWatermarkIsTouchedAndReplacesNothing()
-      throws Exception {
+  void compactionStopsAtTheHighWatermarkAndLaterRecordsReplaceNothing() throws Exception {
     // KAFKA-13194
     append("a", "1", "b", "1");
     log.roll();
@@ -172,7 +171,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void anAbortedRecordNeverReplacesACommittedOneAndGoesWithItsMarkerInTheEnd() throws Exception {
+  void anAbortedRecordNeverReplacesACommittedOneAndIsRemovedWithItsMarker() throws Exception {
     append("a", "1");
     inTransaction(7, 0, "a", "aborted");
     end(7, false);
@@ -206,9 +205,9 @@ class LogCompactionTest {
     compact();
     assertThat(records()).containsExactly("2 a=2", "3 b=2", "4 z=1");
     log.close(false);
-    for (String name : fixture.folder().list()) {
+    for (String name : fixture.dir().list()) {
       if (name.endsWith(".snapshot")) {
-        fixture.folder().delete(name);
+        fixture.dir().delete(name);
       }
     }
     log = fixture.openAfterKill(0);
@@ -218,7 +217,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void aLogStartInTheActiveSegmentOrBeyondTheDirtySectionHoldsNothingUp() throws Exception {
+  void aLogStartInTheActiveSegmentOrBeyondTheDirtySectionDoesNotBlockCompaction() throws Exception {
     append("a", "1");
     log.roll();
     append("a", "2");
@@ -231,7 +230,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void segmentsWhoseOffsetsLieFarApartAreNotPutTogether() throws Exception {
+  void segmentsWithDistantOffsetsAreNotMerged() throws Exception {
     log.appendReplicated(fixture.replicated(0, 1, "a"));
     log.roll();
     long far = 3L << 31;
@@ -242,9 +241,9 @@ class LogCompactionTest {
   }
 
   @Test
-  void smallSegmentsAreGatheredUpToTheSizeOfOne() throws Exception {
+  void smallSegmentsAreMergedUpToTheSegmentSize() throws Exception {
     fixture.settings = fixture.settings.withSegmentBytes(600);
-    log.updateSettings(fixture.settings);
+    log.updateConfig(fixture.settings);
     for (int i = 0; i < 60; i++) {
       append("k" + i % 3, "v" + i);
     }
@@ -272,7 +271,7 @@ class LogCompactionTest {
           now != Cleaner.Progress.DONE;
           now = cleaner.step(100)) {
         if (now == Cleaner.Progress.SEGMENT_READY) {
-          assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+          assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
         }
       }
       assertThat(cleaner.cleanEndOffset()).isGreaterThan(firstDirty);
@@ -285,7 +284,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void aTombstoneThatNoPassHasReachedYetStaysAndItsTimeHasNotBegun() throws Exception {
+  void theRetentionOfATombstoneStartsOnlyWhenAPassReachesIt() throws Exception {
     append("a", "1");
     append("b", "1");
     append("c", "1");
@@ -326,41 +325,41 @@ class LogCompactionTest {
   }
 
   @Test
-  void whatIsAppendedAfterACutIsNotCompactedYet() throws Exception {
+  void recordsAppendedAfterATruncationAreDirty() throws Exception {
     append("a", "1", "b", "1");
     append("c", "1");
     append("e", "1");
     compact();
-    log.compaction().noteCompacted(firstDirty);
+    log.compaction().markCompacted(firstDirty);
     assertThat(log.compaction().cleanEndOffset()).isEqualTo(4);
     log.truncateTo(2);
     assertThat(log.compaction().cleanEndOffset()).isEqualTo(2);
     append("d", "1", "d", "2", "a", null);
-    log.compaction().noteCompacted(log.compaction().cleanEndOffset());
+    log.compaction().markCompacted(log.compaction().cleanEndOffset());
     assertThat(log.compaction().cleanEndOffset()).isEqualTo(2);
     firstDirty = log.compaction().cleanEndOffset();
     compact();
     assertThat(records()).containsExactly("1 b=1", "3 d=2", "4 a=null");
-    log.compaction().noteCompacted(firstDirty);
+    log.compaction().markCompacted(firstDirty);
     assertThat(log.compaction().cleanEndOffset()).isEqualTo(5);
   }
 
   @Test
-  void aShorterLogThanTheOneThatWasCompactedIsCompactedAsFarAsItReaches() throws Exception {
+  void theCleanEndOffsetIsCappedForALogThatHasBecomeShorter() throws Exception {
     append("a", "1");
     log.roll();
     log.flushAndWait();
     log.close();
     log = fixture.open();
     append("a", "2");
-    log.compaction().noteCompacted(2);
+    log.compaction().markCompacted(2);
     assertThat(log.compaction().cleanEndOffset()).isEqualTo(1);
   }
 
   @Test
-  void lagsAndRatioAreHonoured() throws Exception {
+  void compactionLagsAndDirtyRatioAreHonored() throws Exception {
     fixture.settings = fixture.settings.withMinCompactionLagMs(1000).withMaxCompactionLagMs(5000);
-    log.updateSettings(fixture.settings);
+    log.updateConfig(fixture.settings);
     append("a", "1");
     log.roll();
     log.flushAndWait();
@@ -374,7 +373,7 @@ class LogCompactionTest {
   }
 
   @Test
-  void whatWasRemovedMeanwhileIsNotBroughtBack() throws Exception {
+  void aSegmentDeletedDuringCompactionIsNotRestored() throws Exception {
     append("a", "1");
     log.roll();
     append("b", "1");
@@ -388,9 +387,9 @@ class LogCompactionTest {
       now = cleaner.step(1 << 20);
     }
     assertThat(log.deleteOldSegments(2)).isEqualTo(1);
-    assertThat(log.compaction().adopt(cleaner.takeReady())).isFalse();
+    assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isFalse();
     cleaner.abandon();
-    assertThat(fixture.folder().list()).noneMatch(name -> name.endsWith(".cleaned"));
+    assertThat(fixture.dir().list()).noneMatch(name -> name.endsWith(".cleaned"));
     assertThat(records()).containsExactly("1 b=1");
   }
 
@@ -402,26 +401,28 @@ class LogCompactionTest {
     log.flushAndWait();
     for (int position = 0; position < 140; position++) {
       boolean leaderEpoch = position % 70 >= 12 && position % 70 < 16; // no CRC covers it
-      fixture.disk.rot(LogFixture.ID.folderName() + "/00000000000000000000.log", position);
+      fixture.disk.rot(LogFixture.ID.dirName() + "/00000000000000000000.log", position);
       Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
       if (!leaderEpoch) {
         assertThatThrownBy(() -> cleaner.step(1 << 20))
             .as("byte %s", position)
-            .isInstanceOf(CorruptLog.class)
+            .isInstanceOf(CorruptLogException.class)
             .hasMessageContaining("is damaged at position " + position / 70 * 70);
       }
       cleaner.abandon();
-      fixture.disk.rot(LogFixture.ID.folderName() + "/00000000000000000000.log", position);
+      fixture.disk.rot(LogFixture.ID.dirName() + "/00000000000000000000.log", position);
     }
     assertThat(log.failure()).isNull();
     append("a", "3");
   }
 
-  /** Without a checkpoint, recovery reads all segments, and compaction has left gaps between them. */
+  /**
+   * Without a checkpoint, recovery reads all segments, and compaction has left gaps between them.
+   */
   @Test
-  void aCompactedLogIsWholeAlsoWhenNobodyKnowsWhatWasSynced() throws Exception {
+  void aCompactedLogRecoversCompletelyWithoutARecoveryPoint() throws Exception {
     fixture.settings = fixture.settings.withSegmentBytes(600);
-    log.updateSettings(fixture.settings);
+    log.updateConfig(fixture.settings);
     String large = "x".repeat(400);
     append("a", large);
     append("b", "1");
@@ -458,13 +459,13 @@ class LogCompactionTest {
     log.flushAndWait();
     Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
     while (cleaner.step(1 << 20) == Cleaner.Progress.MORE) {
-      assertThat(log.compaction().holdsSourcesOf(cleaner)).isTrue();
+      assertThat(log.compaction().hasSourcesOf(cleaner)).isTrue();
     }
     log.truncateTo(1);
     append("b", "2");
     log.roll();
     log.flushAndWait();
-    assertThat(log.compaction().adopt(cleaner.takeReady())).isFalse();
+    assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isFalse();
     assertThat(records()).containsExactly("0 a=1", "1 b=2");
   }
 

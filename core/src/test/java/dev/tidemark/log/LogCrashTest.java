@@ -2,7 +2,7 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class LogCrashTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
 
   @Test
-  void manyLivesOfALogAgreeWithTheModel() throws Exception {
+  void randomHistoriesOfALogMatchTheModel() throws Exception {
     int resumptions = 0;
     for (long seed = 0; seed < 300 * ROUNDS; seed++) {
       try {
@@ -27,7 +27,7 @@ class LogCrashTest {
   }
 
   @Test
-  void afterPowerLossAtAnyChangeTheSyncedIsThereAndAllIsAWholePrefix() throws Exception {
+  void aPowerLossAtAnyChangeLeavesAValidPrefixWithAllSyncedRecords() throws Exception {
     int crashes = 0;
     for (long seed = 0; seed < 12 * ROUNDS; seed++) {
       VirtualDisk calm = new VirtualDisk(seed);
@@ -49,7 +49,7 @@ class LogCrashTest {
       disk.faults().powerOffAt(change);
       scenario.run(STEPS);
       return 0;
-    } catch (PowerWentOff e) {
+    } catch (PowerLossError e) {
       disk.powerLoss(seed * 1_000_003 + change);
       try {
         scenario.recoverAndCheck();
@@ -61,7 +61,7 @@ class LogCrashTest {
   }
 
   @Test
-  void afterAFailureOfAnyChangeNothingIsLostAndTheLogOpensAgain() throws Exception {
+  void afterAFailureOfAnyChangeNothingIsLostAndTheLogReopens() throws Exception {
     int failures = 0;
     for (long seed = 0; seed < 6 * ROUNDS; seed++) {
       VirtualDisk calm = new VirtualDisk(seed);
@@ -81,7 +81,7 @@ class LogCrashTest {
     try {
       scenario.run(STEPS);
       return 0;
-    } catch (IOException | RefusedAppend e) {
+    } catch (IOException | AppendRejectedException e) {
       disk.faults().failAt(-1);
       disk.processKill();
       try {

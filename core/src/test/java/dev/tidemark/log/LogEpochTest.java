@@ -9,7 +9,7 @@ class LogEpochTest {
   private final LogFixture fixture = new LogFixture();
 
   @Test
-  void aLeaderWithoutRecordsStillEndsTheEpochBefore() throws Exception {
+  void aLeaderWithoutRecordsStillEndsThePreviousEpoch() throws Exception {
     // KAFKA-7415
     PartitionLog log = fixture.open();
     log.assignEpochStart(4);
@@ -24,15 +24,15 @@ class LogEpochTest {
   }
 
   @Test
-  void anEpochBeforeTheFirstKnownOneEndsWhereThatOneBegins() throws Exception {
-    PartitionLog log = fixture.open(new LogOpening(true, 10, 10));
+  void anEpochBeforeTheFirstKnownOneEndsWhereThatOneStarts() throws Exception {
+    PartitionLog log = fixture.open(new LogOpenOptions(true, 10, 10));
     log.assignEpochStart(5);
     fixture.append(log, 5, "a");
     assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 10));
   }
 
   @Test
-  void theAnswerForAnUnknownEpochCarriesTheNextLowerKnownOne() throws Exception {
+  void theLookupOfAnUnknownEpochReturnsTheNextLowerKnownOne() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 0, "a");
     fixture.append(log, 3, "b");
@@ -43,7 +43,7 @@ class LogEpochTest {
   }
 
   @Test
-  void truncationToTheEndRemovesAConflictingEpochThoughNoRecordIsCut() throws Exception {
+  void truncationToTheLogEndRemovesAConflictingEpochWithoutRecords() throws Exception {
     // KAFKA-10706
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
@@ -55,35 +55,36 @@ class LogEpochTest {
   }
 
   @Test
-  void recoveryFindsEpochZeroWhenTheFileOfEpochsIsGone() throws Exception {
+  void recoveryFindsEpochZeroWhenTheEpochFileIsMissing() throws Exception {
     // KAFKA-10432
     PartitionLog log = fixture.open();
     fixture.append(log, 0, "a", "b");
     log.flushAndWait();
-    fixture.folder().delete(FileNames.EPOCHS);
+    fixture.dir().delete(FileNames.EPOCHS);
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(again.epochStarts()).containsExactly(new EpochStart(0, 0));
 
     again.close(true);
-    fixture.folder().delete(FileNames.EPOCHS);
-    PartitionLog started = fixture.open(new LogOpening(false, 0, 1));
+    fixture.dir().delete(FileNames.EPOCHS);
+    PartitionLog started = fixture.open(new LogOpenOptions(false, 0, 1));
     assertThat(started.epochStarts()).as("from its start on").containsExactly(new EpochStart(0, 1));
   }
 
   @Test
-  void whereAKillTakesTheLogStartBackTheEpochsReachBackToo() throws Exception {
+  void epochsAreRestoredWhenAKillRevertsTheLogStartOffset() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
     fixture.append(log, 2, "c");
     log.advanceLogStartOffset(2, 3);
-    log.close(true); // writes the epochs from the new start; the log start offset is never checkpointed
+    log.close(
+        true); // writes the epochs from the new start; the log start offset is never checkpointed
     PartitionLog again = fixture.openAfterKill(3);
     assertThat(again.logStartOffset()).isZero();
     assertThat(again.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, 2));
   }
 
   @Test
-  void aTornFileOfEpochsIsRebuiltFromTheBatches() throws Exception {
+  void aTornEpochFileIsRebuiltFromTheBatches() throws Exception {
     // KAFKA-16541
     fixture.settings = fixture.settings.withSegmentBytes(200);
     PartitionLog log = fixture.open();
@@ -91,11 +92,11 @@ class LogEpochTest {
       fixture.append(log, epoch, "some text of this length", "and more");
     }
     log.flushAndWait();
-    byte[] whole = fixture.folder().readAll(FileNames.EPOCHS);
+    byte[] whole = fixture.dir().readAll(FileNames.EPOCHS);
     for (int bytes = 0; bytes < whole.length; bytes++) {
       log.close(true);
-      fixture.cut(FileNames.EPOCHS, bytes);
-      log = fixture.open(new LogOpening(true, 12, 0));
+      fixture.truncateFile(FileNames.EPOCHS, bytes);
+      log = fixture.open(new LogOpenOptions(true, 12, 0));
       assertThat(log.epochStarts()).hasSize(6).startsWith(new EpochStart(0, 0));
       assertThat(log.endOffsetForEpoch(3)).isEqualTo(new EpochEnd(3, 8));
     }
@@ -103,19 +104,19 @@ class LogEpochTest {
   }
 
   @Test
-  void aFileOfEpochsThatContradictsTheBatchesIsRebuilt() throws Exception {
+  void anEpochFileThatContradictsTheBatchesIsRebuilt() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 2, "b");
     log.close(false);
-    fixture.cut(FileNames.EPOCHS, 0);
+    fixture.truncateFile(FileNames.EPOCHS, 0);
     fixture.overwrite(FileNames.EPOCHS, 0, "0\n1\n2 0\n".getBytes(StandardCharsets.UTF_8));
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(again.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, 1));
   }
 
   @Test
-  void theEpochThatHoldsTheLogStartBeginsThere() throws Exception {
+  void theEpochThatContainsTheLogStartOffsetStartsThere() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
     fixture.append(log, 2, "c", "d", "e");
@@ -132,8 +133,7 @@ class LogEpochTest {
   }
 
   @Test
-  void whereTheLatestEpochsBelowTheLogStartEndedIsKeptForReplicasAndNotToldToClients()
-      throws Exception {
+  void endOffsetsOfRecentEpochsBelowTheLogStartAreKeptOnlyForReplicas() throws Exception {
     PartitionLog log = fixture.open();
     int epochs = LeaderEpochs.MAX_ENDED + 10;
     for (int epoch = 0; epoch < epochs; epoch++) {

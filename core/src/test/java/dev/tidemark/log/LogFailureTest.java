@@ -16,16 +16,17 @@ import org.junit.jupiter.api.Test;
 class LogFailureTest {
   private final LogFixture fixture = new LogFixture();
 
-  private void assertRefusesAppends(PartitionLog log) {
+  private void assertRejectsAppends(PartitionLog log) {
     assertThatThrownBy(() -> fixture.append(log, 1, "x"))
         .isInstanceOfSatisfying(
-            RefusedAppend.class, e -> assertThat(e.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR))
+            AppendRejectedException.class,
+            e -> assertThat(e.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR))
         .hasMessageContaining("opened again");
     assertThatThrownBy(() -> log.close(true)).isInstanceOf(IOException.class);
   }
 
   @Test
-  void aFailedWriteClosesTheLogToAppendsUntilItIsOpenedAgain() throws Exception {
+  void afterAFailedWriteTheLogRejectsAppendsUntilItIsReopened() throws Exception {
     for (int seed = 0; seed < 20; seed++) {
       LogFixture own = new LogFixture();
       PartitionLog log = own.open();
@@ -34,7 +35,7 @@ class LogFailureTest {
       assertThatThrownBy(() -> own.append(log, 1, "b")).isInstanceOf(IOException.class);
       assertThat(log.logEndOffset()).isEqualTo(1);
       assertThat(LogFixture.bases(log)).containsExactly(0L);
-      assertRefusesAppends(log);
+      assertRejectsAppends(log);
       PartitionLog again = own.openAfterKill(0);
       assertThat(again.logEndOffset()).isBetween(1L, 2L);
       assertThat(own.append(again, 1, "c").baseOffset()).isEqualTo(again.logEndOffset() - 1);
@@ -74,7 +75,7 @@ class LogFailureTest {
   }
 
   @Test
-  void readsGoOnAfterAFailedIndexWrite() throws Exception {
+  void readsContinueAfterAFailedIndexWrite() throws Exception {
     for (int batches = 2; batches < 30; batches++) {
       LogFixture own = new LogFixture();
       own.settings = own.settings.withIndexIntervalBytes(0);
@@ -100,24 +101,24 @@ class LogFailureTest {
     assertThatThrownBy(() -> fixture.append(log, 1, "b".repeat(300)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no space left");
-    assertRefusesAppends(log);
+    assertRejectsAppends(log);
     fixture.disk.faults().capacityBytes(Long.MAX_VALUE);
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(LogFixture.bases(again)).containsExactly(0L);
   }
 
   @Test
-  void aFailedSyncIsNeverTakenForASyncedEnd() throws Exception {
+  void aFailedSyncDoesNotAdvanceTheSyncedEndOffset() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.disk.faults().failNext(Change.SYNC, 0);
     assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
     assertThat(log.syncedEndOffset()).isZero();
-    assertRefusesAppends(log);
+    assertRejectsAppends(log);
   }
 
   @Test
-  void aLogThatIsOpenedAgainWritesOnceMoreWhatAFailedSyncDropped() throws Exception {
+  void aReopenedLogRewritesThePagesThatAFailedSyncDropped() throws Exception {
     for (int seed = 0; seed < 20; seed++) {
       LogFixture own = new LogFixture();
       own.disk.faults().failedSyncsDrop(true);
@@ -131,19 +132,19 @@ class LogFailureTest {
       own.disk.faults().failNext(Change.SYNC, seed % 4);
       assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
       log.close(false);
-      PartitionLog again = own.open(LogOpening.afterFailure(recoveryPoint, 0));
+      PartitionLog again = own.open(LogOpenOptions.afterFailure(recoveryPoint, 0));
       assertThat(LogFixture.bases(again)).containsExactly(0L, 1L, 2L);
       again.flushAndWait();
       long synced = again.recoveryPoint();
       own.disk.powerLoss(seed);
-      PartitionLog last = own.open(new LogOpening(false, synced, 0));
+      PartitionLog last = own.open(new LogOpenOptions(false, synced, 0));
       assertThat(LogFixture.bases(last)).containsExactly(0L, 1L, 2L);
     }
   }
 
   /** Covers both recovery from the files and resuming from a summary. */
   @Test
-  void whatAKilledProcessCouldNotSyncIsSyncedByTheNext() throws Exception {
+  void theNextProcessSyncsTheRecordsThatAKilledOneFailedToSync() throws Exception {
     for (int seed = 0; seed < 40; seed++) {
       LogFixture own = new LogFixture();
       own.disk.faults().failedSyncsDrop(true);
@@ -164,19 +165,19 @@ class LogFailureTest {
       PartitionLog next =
           goesOn
               ? PartitionLog.resume(
-                  LogFixture.ID, own.folder(), own.settings, requireNonNull(left), false, own.clock)
-              : own.open(new LogOpening(false, recoveryPoint, 0));
+                  LogFixture.ID, own.dir(), own.settings, requireNonNull(left), false, own.clock)
+              : own.open(new LogOpenOptions(false, recoveryPoint, 0));
       next.rewriteAndWait();
       long synced = next.recoveryPoint();
       assertThat(next.syncedEndOffset()).isEqualTo(3);
       own.disk.powerLoss(seed);
-      PartitionLog last = own.open(new LogOpening(false, synced, 0));
+      PartitionLog last = own.open(new LogOpenOptions(false, synced, 0));
       assertThat(LogFixture.bases(last)).containsExactly(0L, 1L, 2L);
     }
   }
 
   @Test
-  void anOpeningThatFailsLeavesNoFileOpen() throws Exception {
+  void aFailedOpenLeavesNoFileOpen() throws Exception {
     for (int change = 0; change < 12; change++) {
       LogFixture own = new LogFixture();
       PartitionLog log = own.open();
@@ -186,7 +187,7 @@ class LogFailureTest {
       log.close(false);
       own.disk.faults().failAt(own.disk.faults().changes() + change);
       try {
-        own.open(LogOpening.afterFailure(0, 0)).close(false);
+        own.open(LogOpenOptions.afterFailure(0, 0)).close(false);
       } catch (IOException e) {
         assertThat(e).hasMessageContaining("injected");
       }
@@ -195,7 +196,7 @@ class LogFailureTest {
   }
 
   @Test
-  void aFailureIsToldOnceToWhoListens() throws Exception {
+  void aFailureIsReportedToTheListenerOnce() throws Exception {
     PartitionLog log = fixture.open();
     List<String> told = new ArrayList<>();
     log.onFailure(
@@ -247,7 +248,7 @@ class LogFailureTest {
   }
 
   @Test
-  void aSyncThatATruncationOvertakesProvesNothing() throws Exception {
+  void aSyncThatATruncationOvertakesDoesNotCount() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b");
@@ -262,7 +263,7 @@ class LogFailureTest {
   }
 
   @Test
-  void aCleanCloseSyncsWhatASyncThatHasYetToRunTook() throws Exception {
+  void aCleanCloseSyncsTheFilesOfAPendingSync() throws Exception {
     for (int seed = 0; seed < 20; seed++) {
       LogFixture own = new LogFixture();
       PartitionLog log = own.open();
@@ -275,13 +276,13 @@ class LogFailureTest {
       late.onDone(true, null);
       assertThat(own.disk.openFiles()).isZero();
       own.disk.powerLoss(seed);
-      PartitionLog again = own.open(new LogOpening(true, 2, 0));
+      PartitionLog again = own.open(new LogOpenOptions(true, 2, 0));
       assertThat(LogFixture.bases(again)).containsExactly(0L, 1L);
     }
   }
 
   @Test
-  void aCloseIsNotCleanWhenASyncFailedWhoseEndTheLogHasNotHeardOf() throws Exception {
+  void aCloseIsNotCleanAfterASyncFailureThatHasNotBeenReportedYet() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     FlushTask flush = log.flush();
@@ -293,7 +294,7 @@ class LogFailureTest {
   }
 
   @Test
-  void flushMessagesAndFlushMsAskForASync() throws Exception {
+  void flushMessagesAndFlushMsTriggerASync() throws Exception {
     fixture.settings = fixture.settings.withFlushMessages(3).withFlushMs(1000);
     PartitionLog log = fixture.open();
     log.flushAndWait();

@@ -18,33 +18,33 @@ final class LogFixture {
 
   final VirtualDisk disk = new VirtualDisk(1);
   final VirtualClock clock = new VirtualClock(1_700_000_000_000L);
-  LogSettings settings = LogSettings.defaults();
+  LogConfig settings = LogConfig.defaults();
 
-  Directory folder() {
-    return disk.root().directory(ID.folderName());
+  Directory dir() {
+    return disk.root().directory(ID.dirName());
   }
 
   PartitionLog open() throws IOException {
-    return open(LogOpening.unknown());
+    return open(LogOpenOptions.unknown());
   }
 
-  PartitionLog open(LogOpening opening) throws IOException {
-    return PartitionLog.open(ID, folder(), settings, opening, clock);
+  PartitionLog open(LogOpenOptions opening) throws IOException {
+    return PartitionLog.open(ID, dir(), settings, opening, clock);
   }
 
   PartitionLog openAfterKill(long recoveryPoint) throws IOException {
     disk.processKill();
-    return open(new LogOpening(false, recoveryPoint, 0));
+    return open(new LogOpenOptions(false, recoveryPoint, 0));
   }
 
-  PartitionLog openAfterCleanStop(PartitionLog log) throws IOException {
+  PartitionLog openAfterCleanShutdown(PartitionLog log) throws IOException {
     log.close(true);
     disk.processKill();
-    return open(new LogOpening(true, log.logEndOffset(), log.logStartOffset()));
+    return open(new LogOpenOptions(true, log.logEndOffset(), log.logStartOffset()));
   }
 
   AppendResult append(PartitionLog log, int epoch, String... values)
-      throws RefusedAppend, IOException {
+      throws AppendRejectedException, IOException {
     return log.append(Batches.plain(clock.wallMs(), values), epoch, AppendOrigin.CLIENT);
   }
 
@@ -64,10 +64,10 @@ final class LogFixture {
         now != Cleaner.Progress.DONE;
         now = cleaner.step(1 << 20)) {
       if (now == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+        assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
       }
     }
-    log.compaction().noteCompacted(cleaner.cleanEndOffset());
+    log.compaction().markCompacted(cleaner.cleanEndOffset());
   }
 
   /** The base offsets of all readable batches. */
@@ -78,13 +78,13 @@ final class LogFixture {
   }
 
   void overwrite(String name, int position, byte... bytes) throws IOException {
-    try (LogFile file = folder().open(name, OpenMode.READ_WRITE)) {
+    try (LogFile file = dir().open(name, OpenMode.READ_WRITE)) {
       file.write(ByteBuffer.wrap(bytes), position);
     }
   }
 
-  void cut(String name, long size) throws IOException {
-    try (LogFile file = folder().open(name, OpenMode.READ_WRITE)) {
+  void truncateFile(String name, long size) throws IOException {
+    try (LogFile file = dir().open(name, OpenMode.READ_WRITE)) {
       file.truncate(size);
     }
   }

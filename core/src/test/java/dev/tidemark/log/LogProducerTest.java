@@ -46,14 +46,15 @@ class LogProducerTest {
         AppendOrigin.COORDINATOR);
   }
 
-  private static void assertRefused(Errors error, ThrowingCallable call) {
+  private static void assertRejected(Errors error, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
-            RefusedAppend.class, e -> assertThat(e.error()).as(e.getMessage()).isEqualTo(error));
+            AppendRejectedException.class,
+            e -> assertThat(e.error()).as(e.getMessage()).isEqualTo(error));
   }
 
   @Test
-  void eachOfTheLastFiveBatchesIsAnsweredWithItsFirstOffsets() throws Exception {
+  void aRetryOfAnyOfTheLastFiveBatchesReturnsItsOriginalOffsets() throws Exception {
     for (int i = 5; i < 10; i++) {
       AppendResult again = append(0, 2 * i, "a", "b");
       assertThat(again.duplicate()).isTrue();
@@ -64,31 +65,31 @@ class LogProducerTest {
   }
 
   @Test
-  void aRetryOlderThanTheFiveIsCalledADuplicateAndNotStoredAgain() throws Exception {
-    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
-    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
+  void aRetryOlderThanTheLastFiveBatchesIsADuplicateAndIsNotStored() throws Exception {
+    assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
+    assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
     assertThat(log.logEndOffset()).isEqualTo(20);
   }
 
   @Test
   void aGapAndAnOverlapAreOutOfOrder() throws Exception {
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 21, "a"));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 19, "a", "b"));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(1, 5, "a"));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 21, "a"));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 19, "a", "b"));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(1, 5, "a"));
     assertThat(append(0, 20, "a").baseOffset()).isEqualTo(20);
   }
 
   @Test
   void aNewEpochStartsAtZeroAndFencesTheOldOne() throws Exception {
     assertThat(append(1, 0, "a").baseOffset()).isEqualTo(20);
-    assertRefused(Errors.INVALID_PRODUCER_EPOCH, () -> append(0, 20, "a"));
+    assertRejected(Errors.INVALID_PRODUCER_EPOCH, () -> append(0, 20, "a"));
   }
 
   @Test
-  void aProducerThatIsNotKnownMayBeginAnywhereButMayNotPretendToRepeat() throws Exception {
+  void anUnknownProducerMayStartAtAnySequenceButMayNotGoBack() throws Exception {
     long other = 77;
     log.append(Batches.of(other, 0, 50, fixture.clock.wallMs(), "a"), 1, AppendOrigin.CLIENT);
-    assertRefused(
+    assertRejected(
         Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
         () ->
             log.append(
@@ -96,7 +97,7 @@ class LogProducerTest {
   }
 
   @Test
-  void sequencesGoOnAtZeroAfterTheLargest() throws Exception {
+  void sequencesWrapAroundToZero() throws Exception {
     long other = 78;
     int sequence = Integer.MAX_VALUE - 1;
     log.append(
@@ -116,7 +117,7 @@ class LogProducerTest {
   }
 
   @Test
-  void aFollowerTakesAnySequenceFromItsLeader() throws Exception {
+  void aFollowerAcceptsAnySequenceFromItsLeader() throws Exception {
     // KAFKA-6003
     ByteBuffer batch = Batches.of(5, 0, 7, fixture.clock.wallMs(), "a");
     log.appendReplicated(batch.putLong(0, 20).putInt(12, 1));
@@ -127,7 +128,7 @@ class LogProducerTest {
 
   @Test
   void theLastBatchOfEachProducerIsKnownAfterAnyRestart() throws Exception {
-    log = fixture.openAfterCleanStop(log);
+    log = fixture.openAfterCleanShutdown(log);
     assertThat(append(0, 18, "a", "b").duplicate()).isTrue();
     append(0, 20, "c");
     log = fixture.openAfterKill(0);
@@ -135,9 +136,11 @@ class LogProducerTest {
     assertThat(append(0, 21, "d").baseOffset()).isEqualTo(21);
   }
 
-  /** Every batch that a client may have in flight is kept, so that a restart causes no duplicates. */
+  /**
+   * Every batch that a client may have in flight is kept, so that a restart causes no duplicates.
+   */
   @Test
-  void ofASnapshotTheLastFiveBatchesKeepTheirOffsetsAndOlderOnesAreDuplicates() throws Exception {
+  void aSnapshotKeepsTheOffsetsOfTheLastFiveBatchesAndOlderOnesAreDuplicates() throws Exception {
     log.roll(); // takes a snapshot
     log = fixture.openAfterKill(20);
     for (int sequence = 10; sequence < 20; sequence += 2) {
@@ -145,18 +148,17 @@ class LogProducerTest {
           .matches(AppendResult::duplicate)
           .returns((long) sequence, AppendResult::baseOffset);
     }
-    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
-    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
+    assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
+    assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
     for (int sequence = 20; sequence < 25; sequence++) {
       assertThat(append(0, sequence, "c").duplicate()).isFalse();
     }
-    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 10, "a", "b"));
+    assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 10, "a", "b"));
     assertThat(log.logEndOffset()).isEqualTo(25);
   }
 
   @Test
-  void aBatchWhoseWriteFailsIsNotRememberedAndItsRetryIsStoredOnceWhenTheLogIsOpenedAgain()
-      throws Exception {
+  void aBatchWhoseWriteFailsIsStoredOnceByItsRetryAfterTheLogIsReopened() throws Exception {
     for (int seed = 0; seed < 20; seed++) {
       long wrote = fixture.disk.faults().changes();
       int next = log.producers().entry(ID).lastSequence() + 1;
@@ -167,24 +169,24 @@ class LogProducerTest {
       assertThat(log.producers().entry(ID).lastSequence()).isEqualTo(next - 1);
       assertThat(log.logEndOffset()).isEqualTo(end);
       log.close(false);
-      log = fixture.open(LogOpening.afterFailure(0, 0));
+      log = fixture.open(LogOpenOptions.afterFailure(0, 0));
       assertThat(append(0, next, "c").baseOffset()).isEqualTo(end);
       assertThat(log.logEndOffset()).isEqualTo(end + 1);
     }
   }
 
   @Test
-  void whatATruncationRemovesIsForgottenAndMayComeAgain() throws Exception {
+  void truncatedBatchesAreForgottenAndCanBeAppendedAgain() throws Exception {
     log.truncateTo(16);
     assertThat(append(0, 14, "a", "b").duplicate()).isTrue();
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 18, "a", "b"));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 18, "a", "b"));
     AppendResult again = append(0, 16, "a", "b");
     assertThat(again.duplicate()).isFalse();
     assertThat(again.baseOffset()).isEqualTo(16);
   }
 
   @Test
-  void aTruncationBringsBackTheEpochThatWasThere() throws Exception {
+  void aTruncationRestoresThePreviousProducerEpoch() throws Exception {
     append(1, 0, "a");
     log.truncateTo(20);
     assertThat(append(0, 20, "c").baseOffset()).isEqualTo(20);
@@ -195,16 +197,16 @@ class LogProducerTest {
   void epochsAndWindowsAreTheSameAfterAnyRestart() throws Exception {
     append(3, 0, "a");
     log = fixture.openAfterKill(0);
-    assertRefused(Errors.INVALID_PRODUCER_EPOCH, () -> append(2, 0, "a"));
+    assertRejected(Errors.INVALID_PRODUCER_EPOCH, () -> append(2, 0, "a"));
     assertThat(append(3, 0, "a").duplicate()).isTrue();
-    log = fixture.openAfterCleanStop(log);
-    assertRefused(Errors.INVALID_PRODUCER_EPOCH, () -> append(2, 0, "a"));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(3, 2, "b"));
+    log = fixture.openAfterCleanShutdown(log);
+    assertRejected(Errors.INVALID_PRODUCER_EPOCH, () -> append(2, 0, "a"));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(3, 2, "b"));
     assertThat(append(3, 1, "b").duplicate()).isFalse();
   }
 
   @Test
-  void aDuplicateIsAnsweredWithTheTimeOfTheBatchThatIsThere() throws Exception {
+  void aDuplicateReturnsTheTimestampOfTheStoredBatch() throws Exception {
     long written = fixture.clock.wallMs();
     append(0, 20, "c");
     fixture.clock.advanceMs(5000);
@@ -215,7 +217,7 @@ class LogProducerTest {
   }
 
   @Test
-  void anIdleProducerIsForgottenUnlessItsTransactionIsOpen() throws Exception {
+  void anIdleProducerExpiresUnlessItsTransactionIsOpen() throws Exception {
     fixture.clock.advanceMs(86_400_000);
     ByteBuffer open = Batches.transactional(4, 0, 0, fixture.clock.wallMs() - 86_400_000, "t");
     log.append(open, 1, AppendOrigin.COORDINATOR);
@@ -225,7 +227,7 @@ class LogProducerTest {
   }
 
   @Test
-  void theStableOffsetWaitsForTheMarkerToBeBelowTheWatermark() throws Exception {
+  void theLastStableOffsetWaitsUntilTheMarkerIsBelowTheHighWatermark() throws Exception {
     inTransaction(20);
     append2(21);
     assertThat(log.lastStableOffset(22)).isEqualTo(20);
@@ -253,7 +255,7 @@ class LogProducerTest {
     assertThat(log.abortedTransactions(23, 24)).containsExactly(first);
     log = fixture.openAfterKill(0);
     assertThat(log.abortedTransactions(0, 24)).containsExactly(first, second);
-    log = fixture.openAfterCleanStop(log);
+    log = fixture.openAfterCleanShutdown(log);
     assertThat(log.abortedTransactions(0, 24)).containsExactly(first, second);
     assertThat(log.lastStableOffset(24)).isEqualTo(24);
   }
@@ -262,10 +264,10 @@ class LogProducerTest {
   void aRetryFromBeforeTheWindowIsStillADuplicateAfterRestartsFromASnapshot() throws Exception {
     for (int restart = 0; restart < 2; restart++) {
       log.roll();
-      log = fixture.openAfterCleanStop(log);
-      assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
-      assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
-      assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, Integer.MAX_VALUE, "a"));
+      log = fixture.openAfterCleanShutdown(log);
+      assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
+      assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
+      assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, Integer.MAX_VALUE, "a"));
       assertThat(append(0, 18, "a", "b").baseOffset()).isEqualTo(18);
       append(0, 20 + restart, "c");
     }
@@ -275,16 +277,16 @@ class LogProducerTest {
   void aVerificationHoldsUntilAMarkerIsAppendedOrAProducerIsForgotten() throws Exception {
     ByteBuffer batch = Batches.transactional(ID, 0, 20, fixture.clock.wallMs(), "t");
     BatchHeader header = new BatchHeader().wrap(batch, batch.position());
-    assertRefused(
+    assertRejected(
         Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, null, false));
     TransactionGuard guard = TransactionChecks.guard(log, ID, (short) 0);
     TransactionChecks.checkBatch(log, header, guard, false);
 
     end(false, 0);
-    assertRefused(
+    assertRejected(
         Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
     log.evictProducers(0, Long.MAX_VALUE);
-    assertRefused(
+    assertRejected(
         Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
   }
 
@@ -299,19 +301,19 @@ class LogProducerTest {
 
     ByteBuffer batch = Batches.transactional(ID, 0, 0, fixture.clock.wallMs(), "t");
     BatchHeader header = new BatchHeader().wrap(batch, batch.position());
-    assertRefused(
+    assertRejected(
         Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
   }
 
   @Test
-  void aReplacedCoordinatorAndAStrayWriteAreRefused() throws Exception {
+  void aFencedCoordinatorAndAWriteOutsideTheTransactionAreRejected() throws Exception {
     inTransaction(20);
-    assertRefused(Errors.INVALID_TXN_STATE, () -> append(0, 21, "plain"));
+    assertRejected(Errors.INVALID_TXN_STATE, () -> append(0, 21, "plain"));
     end(true, 5);
     assertThat(log.logEndOffset()).isEqualTo(22);
-    assertRefused(Errors.TRANSACTION_COORDINATOR_FENCED, () -> end(true, 4));
+    assertRejected(Errors.TRANSACTION_COORDINATOR_FENCED, () -> end(true, 4));
     append(1, 0, "of a later producer epoch");
-    assertRefused(Errors.INVALID_PRODUCER_EPOCH, () -> end(true, 5));
+    assertRejected(Errors.INVALID_PRODUCER_EPOCH, () -> end(true, 5));
     assertThat(log.logEndOffset()).isEqualTo(23);
   }
 }

@@ -44,7 +44,7 @@ class LogReadTest {
   }
 
   @Test
-  void aBatchThatReachesTheBoundIsLeftOut() throws Exception {
+  void aBatchThatReachesTheBoundIsOmitted() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b", "c", "d");
@@ -53,7 +53,7 @@ class LogReadTest {
   }
 
   @Test
-  void anIndexThatIsWrongCostsTimeAlone() throws Exception {
+  void aWrongIndexOnlySlowsDownARead() throws Exception {
     fixture.settings = fixture.settings.withIndexIntervalBytes(0);
     PartitionLog log = fixture.open();
     for (int i = 0; i < 10; i++) {
@@ -67,7 +67,7 @@ class LogReadTest {
     int batch = bytes / 10;
     for (int position : new int[] {9 * batch, 9 * batch + 7, bytes, bytes + 1000, -1}) {
       fixture
-          .folder()
+          .dir()
           .writeAtomically(
               "00000000000000000000.index",
               ByteBuffer.allocate(8).putInt(2).putInt(position).array());
@@ -82,7 +82,7 @@ class LogReadTest {
   }
 
   @Test
-  void batchesAreWholeAndTheFirstOneComesHoweverSmallTheBound() throws Exception {
+  void aReadReturnsWholeBatchesAndAtLeastOneHoweverSmallTheLimit() throws Exception {
     fixture.settings = fixture.settings.withIndexIntervalBytes(300);
     PartitionLog log = fixture.open();
     for (int i = 0; i < 100; i++) {
@@ -100,7 +100,7 @@ class LogReadTest {
   }
 
   @Test
-  void anEmptyReadAndAFullOneCarryTheBoundsOfTheSameMoment() throws Exception {
+  void emptyAndFullReadsCarryAConsistentSnapshotOfTheLogBounds() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
     log.advanceLogStartOffset(1, 2);
@@ -108,7 +108,7 @@ class LogReadTest {
     assertThat(read.logStartOffset()).isEqualTo(1);
     assertThat(read.logEndOffset()).isEqualTo(2);
     assertThatThrownBy(() -> log.read(3, 100, true, 2))
-        .isInstanceOf(OffsetOutOfRange.class)
+        .isInstanceOf(LogOffsetOutOfRangeException.class)
         .hasMessageContaining("from 1 to 2");
   }
 
@@ -121,7 +121,7 @@ class LogReadTest {
       fixture.append(log, i / 10, "a", "b");
       fixture.clock.advanceMs(10);
     }
-    log = fixture.openAfterCleanStop(log);
+    log = fixture.openAfterCleanShutdown(log);
     for (int i = 0; i < 40; i++) {
       assertThat(log.offsetForTimestamp(start + 10L * i, 80))
           .isEqualTo(new TimestampedOffset(start + 10L * i, 2L * i, i / 10));
@@ -147,7 +147,7 @@ class LogReadTest {
   }
 
   @Test
-  void idleFilesAreClosedAndOpenAgainWhenNeeded() throws Exception {
+  void idleFilesAreClosedAndReopenedOnDemand() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     log.releaseIdleFiles();
@@ -161,7 +161,7 @@ class LogReadTest {
   }
 
   @Test
-  void aClosedLogRefusesToRead() throws Exception {
+  void aClosedLogRejectsReads() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     log.close(true);

@@ -30,16 +30,16 @@ class LogRecoveryTest {
 
   private String last() throws IOException {
     List<String> logs =
-        fixture.folder().list().stream().filter(name -> name.endsWith(FileNames.LOG)).toList();
+        fixture.dir().list().stream().filter(name -> name.endsWith(FileNames.LOG)).toList();
     return logs.get(logs.size() - 1);
   }
 
   @Test
-  void halfABatchAtTheEndIsCutThoughTheIndexesAreIntact() throws Exception {
+  void aPartialLastBatchIsTruncatedAlthoughTheIndexesAreIntact() throws Exception {
     String active = last();
-    long size = fixture.folder().size(active);
+    long size = fixture.dir().size(active);
     for (int lost = 1; lost < 60; lost += 7) {
-      fixture.cut(active, size - lost);
+      fixture.truncateFile(active, size - lost);
       PartitionLog again = fixture.openAfterKill(0);
       assertThat(again.logEndOffset()).isEqualTo(19);
       assertThat(LogFixture.bases(again)).hasSize(19);
@@ -47,32 +47,32 @@ class LogRecoveryTest {
   }
 
   @Test
-  void halfABatchIsFoundAlsoBehindACleanMarker() throws Exception {
+  void aPartialBatchIsDetectedDespiteACleanShutdownMarker() throws Exception {
     log.close(true);
     String active = last();
-    fixture.cut(active, fixture.folder().size(active) - 5);
-    PartitionLog again = fixture.open(new LogOpening(true, 0, 0));
+    fixture.truncateFile(active, fixture.dir().size(active) - 5);
+    PartitionLog again = fixture.open(new LogOpenOptions(true, 0, 0));
     assertThat(again.logEndOffset()).isEqualTo(19);
     assertThat(fixture.append(again, 1, "x").baseOffset()).isEqualTo(19);
   }
 
   @Test
-  void damageOfWhatWasSyncedIsReportedByNameAndNothingIsCut() throws Exception {
+  void damageToSyncedDataIsReportedWithTheFileNameAndNotTruncated() throws Exception {
     String active = last();
-    long size = fixture.folder().size(active);
+    long size = fixture.dir().size(active);
     log.flushAndWait();
     long recoveryPoint = log.recoveryPoint();
     fixture.disk.rot("orders-0/" + active, 70);
     assertThatThrownBy(() -> fixture.openAfterKill(recoveryPoint))
-        .isInstanceOf(CorruptLog.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("orders-0/" + active)
         .hasMessageContaining("position 0")
         .hasMessageContaining("stays offline");
-    assertThat(fixture.folder().size(active)).isEqualTo(size);
+    assertThat(fixture.dir().size(active)).isEqualTo(size);
   }
 
   @Test
-  void whatLiesBehindAnUnsyncedFaultIsTakenOut() throws Exception {
+  void everythingAfterDamageToUnsyncedDataIsRemoved() throws Exception {
     fixture.disk.rot("orders-0/" + FIRST, 100);
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(again.segmentCount()).isEqualTo(1);
@@ -92,27 +92,26 @@ class LogRecoveryTest {
     fixture.disk.processKill();
     fixture.overwrite(FileNames.of(20, FileNames.LOG), 0, new byte[Long.BYTES]);
 
-    assertThat(fixture.open(new LogOpening(false, 20, 0)).logEndOffset()).isEqualTo(20);
+    assertThat(fixture.open(new LogOpenOptions(false, 20, 0)).logEndOffset()).isEqualTo(20);
   }
 
   @Test
-  void indexesThatAreLostAreRebuilt() throws Exception {
-    PartitionLog before = fixture.openAfterCleanStop(log);
-    byte[] offsets = fixture.folder().readAll(FileNames.of(0, FileNames.OFFSET_INDEX));
-    byte[] times = fixture.folder().readAll(FileNames.of(0, FileNames.TIME_INDEX));
+  void missingIndexesAreRebuilt() throws Exception {
+    PartitionLog before = fixture.openAfterCleanShutdown(log);
+    byte[] offsets = fixture.dir().readAll(FileNames.of(0, FileNames.OFFSET_INDEX));
+    byte[] times = fixture.dir().readAll(FileNames.of(0, FileNames.TIME_INDEX));
     assertThat(offsets.length).isPositive();
     before.close(true);
-    fixture.folder().delete(FileNames.of(0, FileNames.OFFSET_INDEX));
-    fixture.cut(FileNames.of(0, FileNames.TIME_INDEX), 5);
-    PartitionLog again = fixture.open(new LogOpening(true, 20, 0));
-    assertThat(fixture.folder().readAll(FileNames.of(0, FileNames.OFFSET_INDEX)))
-        .isEqualTo(offsets);
-    assertThat(fixture.folder().readAll(FileNames.of(0, FileNames.TIME_INDEX))).isEqualTo(times);
+    fixture.dir().delete(FileNames.of(0, FileNames.OFFSET_INDEX));
+    fixture.truncateFile(FileNames.of(0, FileNames.TIME_INDEX), 5);
+    PartitionLog again = fixture.open(new LogOpenOptions(true, 20, 0));
+    assertThat(fixture.dir().readAll(FileNames.of(0, FileNames.OFFSET_INDEX))).isEqualTo(offsets);
+    assertThat(fixture.dir().readAll(FileNames.of(0, FileNames.TIME_INDEX))).isEqualTo(times);
     assertThat(again.logEndOffset()).isEqualTo(20);
   }
 
   @Test
-  void indexesThatWereNeverSyncedAreNotTakenOnTrust() throws Exception {
+  void unsyncedIndexesAreNotTrusted() throws Exception {
     for (int seed = 0; seed < 200; seed++) {
       LogFixture own = new LogFixture();
       own.settings = own.settings.withSegmentBytes(100_000).withIndexIntervalBytes(0);
@@ -133,7 +132,7 @@ class LogRecoveryTest {
       PartitionLog second = own.openAfterKill(recoveryPoint);
       own.append(second, 1, "more");
       own.disk.powerLoss(seed);
-      PartitionLog third = own.open(new LogOpening(false, recoveryPoint, 0));
+      PartitionLog third = own.open(new LogOpenOptions(false, recoveryPoint, 0));
       assertThat(third.logEndOffset()).isGreaterThanOrEqualTo(300);
       for (long offset = 0; offset < 300; offset += 7) {
         assertThat(third.read(offset, 1, true, 300).nextOffset()).isEqualTo(offset + 1);
@@ -142,28 +141,28 @@ class LogRecoveryTest {
   }
 
   @Test
-  void whereEachAppendIsSyncedNoSegmentIsCutThatHasAFollower() throws Exception {
+  void withSyncedAppendsADamagedSegmentThatHasASuccessorIsNotTruncated() throws Exception {
     log.close(false);
     fixture.disk.processKill();
-    int lastByte = (int) fixture.folder().size(FIRST) - 1;
+    int lastByte = (int) fixture.dir().size(FIRST) - 1;
     fixture.disk.rot("orders-0/" + FIRST, lastByte);
-    assertThatThrownBy(() -> fixture.open(LogOpening.ofSyncedAppends()))
-        .isInstanceOf(CorruptLog.class)
+    assertThatThrownBy(() -> fixture.open(LogOpenOptions.ofSyncedAppends()))
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining(FIRST)
         .hasMessageContaining("follows");
-    assertThat(fixture.folder().size(FIRST)).isEqualTo(lastByte + 1);
+    assertThat(fixture.dir().size(FIRST)).isEqualTo(lastByte + 1);
   }
 
   @Test
-  void leftoversGoAndForeignFilesStay() throws Exception {
+  void leftoverFilesAreDeletedAndForeignFilesKept() throws Exception {
     log.close(true);
-    Directory folder = fixture.folder();
+    Directory folder = fixture.dir();
     fixture.overwrite(FileNames.of(0, ".log.deleted"), 0, (byte) 1);
     fixture.overwrite(FileNames.of(77, ".log.cleaned"), 0, (byte) 1);
     fixture.overwrite(FileNames.of(77, ".index"), 0, (byte) 1);
     fixture.overwrite("leader-epoch-checkpoint.tmp", 0, (byte) 1);
     fixture.overwrite("notes.txt", 0, (byte) 1);
-    PartitionLog again = fixture.open(new LogOpening(true, 20, 0));
+    PartitionLog again = fixture.open(new LogOpenOptions(true, 20, 0));
     assertThat(again.logEndOffset()).isEqualTo(20);
     assertThat(folder.list())
         .contains("notes.txt")
@@ -174,63 +173,67 @@ class LogRecoveryTest {
   @Test
   void anInterruptedReplacementOfSegmentsIsCompleted() throws Exception {
     log.close(true);
-    Directory folder = fixture.folder();
+    Directory folder = fixture.dir();
     byte[] first = folder.readAll(FIRST);
     fixture.overwrite(FIRST + ".swap", 0, first);
-    PartitionLog again = fixture.open(new LogOpening(true, 20, 0));
+    PartitionLog again = fixture.open(new LogOpenOptions(true, 20, 0));
     assertThat(LogFixture.bases(again)).hasSize(20);
     assertThat(folder.list()).noneMatch(name -> name.endsWith(".swap"));
   }
 
   @Test
-  void aDamagedSnapshotOfProducersIsPassedOver() throws Exception {
+  void aDamagedProducerSnapshotIsSkipped() throws Exception {
     log.append(Batches.of(4, 0, 0, fixture.clock.wallMs(), "p"), 1, AppendOrigin.CLIENT);
     log.close(true);
     String snapshot = FileNames.of(21, FileNames.SNAPSHOT);
     fixture.overwrite(snapshot, 12, (byte) 99);
-    PartitionLog again = fixture.open(new LogOpening(true, 21, 0));
+    PartitionLog again = fixture.open(new LogOpenOptions(true, 21, 0));
     assertThat(again.producers().entries()).hasSize(1);
-    assertThat(fixture.folder().exists(snapshot)).isFalse();
+    assertThat(fixture.dir().exists(snapshot)).isFalse();
   }
 
   @Test
-  void aFolderOfAnotherTopicIdIsRefusedUntouched() throws Exception {
+  void aDirectoryWithAnotherTopicIdIsRejectedAndLeftUnchanged() throws Exception {
     log.close(true);
-    List<String> before = fixture.folder().list();
+    List<String> before = fixture.dir().list();
     LogId other = new LogId("orders", 0, new Uuid(7, 7));
     assertThatThrownBy(
             () ->
                 PartitionLog.open(
-                    other, fixture.folder(), fixture.settings, LogOpening.unknown(), fixture.clock))
+                    other,
+                    fixture.dir(),
+                    fixture.settings,
+                    LogOpenOptions.unknown(),
+                    fixture.clock))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("belongs to the topic id");
-    assertThat(fixture.folder().list()).isEqualTo(before);
+    assertThat(fixture.dir().list()).isEqualTo(before);
   }
 
   @Test
-  void openingAfterACleanStopChangesNothingOnDisk() throws Exception {
+  void openingAfterACleanShutdownChangesNothingOnDisk() throws Exception {
     log.close(true);
     long changes = fixture.disk.faults().changes();
-    fixture.open(new LogOpening(true, 20, 0)).close(true);
+    fixture.open(new LogOpenOptions(true, 20, 0)).close(true);
     assertThat(fixture.disk.faults().changes()).isEqualTo(changes);
   }
 
   @Test
-  void aLogThatEndsBelowItsStartBeginsAnewThere() throws Exception {
+  void aLogThatEndsBelowItsStartOffsetRestartsThere() throws Exception {
     log.close(false);
     fixture.disk.processKill();
-    PartitionLog again = fixture.open(new LogOpening(false, 0, 50));
+    PartitionLog again = fixture.open(new LogOpenOptions(false, 0, 50));
     assertThat(again.logStartOffset()).isEqualTo(50);
     assertThat(again.logEndOffset()).isEqualTo(50);
     assertThat(fixture.append(again, 1, "x").baseOffset()).isEqualTo(50);
   }
 
   @Test
-  void aTornFirstBatchThatHoldsAFollowersLogStartIsNoDamage() throws Exception {
+  void aTornFirstBatchThatContainsAFollowersLogStartIsNotDamage() throws Exception {
     LogFixture own = new LogFixture();
     PartitionLog log = own.open();
     log.truncateFullyAndStartAt(7);
-    LogOpening checkpointed = new LogOpening(false, log.recoveryPoint(), 7);
+    LogOpenOptions checkpointed = new LogOpenOptions(false, log.recoveryPoint(), 7);
     log.appendReplicated(own.replicated(5, 1, "a", "b", "c", "d", "e"));
     assertThat(log.recoveryPoint()).isLessThanOrEqualTo(5);
     own.disk.processKill();

@@ -48,18 +48,18 @@ class LogRetentionTest {
   }
 
   @Test
-  void retentionBySizeKeepsAtLeastThatMuch() throws Exception {
+  void retentionBySizeKeepsAtLeastRetentionBytes() throws Exception {
     PartitionLog log = tenSegments();
     long one = log.sizeInBytes() / 10;
-    log.updateSettings(fixture.settings.withRetentionMs(-1).withRetentionBytes(3 * one + 5));
+    log.updateConfig(fixture.settings.withRetentionMs(-1).withRetentionBytes(3 * one + 5));
     assertThat(log.deleteOldSegments(10)).isEqualTo(6);
     assertThat(log.sizeInBytes()).isEqualTo(4 * one);
   }
 
   @Test
-  void deletedRecordsGoAlsoWhereCleanupIsCompactOnly() throws Exception {
+  void deletedRecordsAreRemovedFromACompactOnlyLogToo() throws Exception {
     PartitionLog log = tenSegments();
-    log.updateSettings(fixture.settings.withDelete(false).withCompact(true));
+    log.updateConfig(fixture.settings.withDelete(false).withCompact(true));
     fixture.clock.advanceMs(5000);
     assertThat(log.deleteOldSegments(10)).isZero();
     log.advanceLogStartOffset(3, 10);
@@ -82,11 +82,13 @@ class LogRetentionTest {
   void recordsAboveTheHighWatermarkCannotBeDeleted() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b", "c");
-    assertThatThrownBy(() -> log.advanceLogStartOffset(3, 2)).isInstanceOf(OffsetOutOfRange.class);
+    assertThatThrownBy(() -> log.advanceLogStartOffset(3, 2))
+        .isInstanceOf(LogOffsetOutOfRangeException.class);
     log.advanceLogStartOffset(2, 2);
     log.advanceLogStartOffset(1, 2);
     assertThat(log.logStartOffset()).isEqualTo(2);
-    assertThatThrownBy(() -> log.read(1, 100, true, 3)).isInstanceOf(OffsetOutOfRange.class);
+    assertThatThrownBy(() -> log.read(1, 100, true, 3))
+        .isInstanceOf(LogOffsetOutOfRangeException.class);
   }
 
   @Test
@@ -101,7 +103,7 @@ class LogRetentionTest {
         .allMatch(
             name -> {
               try {
-                return fixture.folder().exists(name);
+                return fixture.dir().exists(name);
               } catch (IOException e) {
                 return false;
               }
@@ -111,13 +113,13 @@ class LogRetentionTest {
   }
 
   @Test
-  void whatAReaderHoldsStaysReadableWhenItsSegmentIsDeleted() throws Exception {
+  void anOpenReadStaysReadableWhenItsSegmentIsDeleted() throws Exception {
     PartitionLog log = tenSegments();
     FileSlice slice = Objects.requireNonNull(log.read(0, 1000, true, 10).slice());
     fixture.clock.advanceMs(5000);
     log.deleteOldSegments(10);
     for (String name : log.takeFilesToDelete()) {
-      fixture.folder().delete(name);
+      fixture.dir().delete(name);
     }
     ByteBuffer bytes = ByteBuffer.allocate(slice.length());
     assertThat(slice.read(bytes, 0)).isEqualTo(slice.length());
@@ -137,7 +139,7 @@ class LogRetentionTest {
   }
 
   @Test
-  void jitterSpreadsTheRollsByTimeAndNoneComesLaterThanWithout() throws Exception {
+  void jitterSpreadsTimeBasedRollsAndNeverDelaysThem() throws Exception {
     fixture.settings = fixture.settings.withSegmentMs(1000).withSegmentJitterMs(1000);
     PartitionLog log = fixture.open();
     List<Long> ages = new ArrayList<>();
@@ -157,7 +159,7 @@ class LogRetentionTest {
       long from = quarter;
       assertThat(ages).anyMatch(age -> age > from && age <= from + 250);
     }
-    log.updateSettings(fixture.settings.withSegmentJitterMs(0));
+    log.updateConfig(fixture.settings.withSegmentJitterMs(0));
     int count = log.segmentCount();
     fixture.clock.advanceMs(1000);
     fixture.append(log, 1, "b");
@@ -185,7 +187,7 @@ class LogRetentionTest {
   }
 
   @Test
-  void aLogThatFilledTheDiskStillDeletesOldSegmentsWithoutAFreeByte() throws Exception {
+  void aLogOnAFullDiskStillDeletesOldSegments() throws Exception {
     PartitionLog log = tenSegments();
     fixture.disk.faults().capacityBytes(fixture.disk.usedBytes());
     assertThatThrownBy(() -> fixture.append(log, 1, "x")).hasMessageContaining("no space left");
@@ -193,7 +195,7 @@ class LogRetentionTest {
 
     assertThat(log.deleteOldSegments(9)).isEqualTo(9);
     for (String name : log.takeFilesToDelete()) {
-      fixture.folder().delete(name);
+      fixture.dir().delete(name);
     }
     assertThat(log.deleteOldSegments(10)).as("the active segment").isEqualTo(1);
 

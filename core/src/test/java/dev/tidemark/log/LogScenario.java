@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** A seeded history of a log, checked against a model in plain collections: the appended batches, the synced offset and the broker's checkpoints. */
+/**
+ * A seeded history of a log, checked against a model in plain collections: the appended batches,
+ * the synced offset and the broker's checkpoints.
+ */
 final class LogScenario {
   static final LogId ID = new LogId("t", 0, new Uuid(3, 4));
   private static final long START_MS = 1_700_000_000_000L;
@@ -28,7 +31,7 @@ final class LogScenario {
   final VirtualDisk disk;
   final VirtualClock clock = new VirtualClock(START_MS);
   private final SeededRandomness random;
-  private final LogSettings settings;
+  private final LogConfig settings;
   PartitionLog log;
 
   /** Batches by base offset. */
@@ -54,7 +57,7 @@ final class LogScenario {
     this.disk = disk;
     this.random = new SeededRandomness(seed);
     this.settings =
-        LogSettings.defaults()
+        LogConfig.defaults()
             .withSegmentBytes(1500 + random.nextInt(3000))
             .withIndexIntervalBytes(random.nextInt(400))
             .withRetentionBytes(4000 + random.nextInt(8000))
@@ -62,16 +65,16 @@ final class LogScenario {
     this.log = open(false);
   }
 
-  Directory folder() {
-    return disk.root().directory(ID.folderName());
+  Directory dir() {
+    return disk.root().directory(ID.dirName());
   }
 
   PartitionLog open(boolean clean) throws IOException {
-    LogOpening opening = new LogOpening(clean, checkpoint, startOffset);
+    LogOpenOptions opening = new LogOpenOptions(clean, checkpoint, startOffset);
     boolean isSameBoot = disk.powerLosses() == powerLossesAtOpening;
     PartitionLog opened =
         PartitionLog.open(
-            ID, folder(), settings, isSameBoot ? opening.withAllWrites() : opening, clock);
+            ID, dir(), settings, isSameBoot ? opening.withAllWrites() : opening, clock);
     powerLossesAtOpening = disk.powerLosses();
     return opened;
   }
@@ -235,7 +238,7 @@ final class LogScenario {
     }
     log.deleteOldSegments(endOffset);
     startOffset = log.logStartOffset();
-    Directory folder = folder();
+    Directory folder = dir();
     for (String name : log.takeFilesToDelete()) {
       folder.delete(name);
     }
@@ -251,10 +254,10 @@ final class LogScenario {
       checkpoint = endOffset;
     }
     disk.processKill();
-    if (byFiles || left == null || !left.isStillTrue(folder())) {
+    if (byFiles || left == null || !left.matchesFiles(dir())) {
       log = open(clean);
     } else {
-      log = PartitionLog.resume(ID, folder(), settings, left, clean, clock);
+      log = PartitionLog.resume(ID, dir(), settings, left, clean, clock);
       resumptions++;
     }
     known = null;
@@ -282,7 +285,7 @@ final class LogScenario {
     checkEpochs(found);
     checkProducers(found);
     checkTransactions(expected, found);
-    assertThat(folder().list()).noneMatch(name -> name.endsWith(".tmp"));
+    assertThat(dir().list()).noneMatch(name -> name.endsWith(".tmp"));
   }
 
   private void checkPrefix(List<StoredBatch> found, Map<Long, StoredBatch> expected) {
@@ -334,7 +337,11 @@ final class LogScenario {
     assertThat(actual).isEqualTo(expected);
   }
 
-  /** Compares the log's open and aborted transactions with those derived from its batches. The log may reflect all batches ever appended or, if a power loss destroyed the snapshot that covered deleted segments, only the remaining ones. Both hide the same readable records. */
+  /**
+   * Compares the log's open and aborted transactions with those derived from its batches. The log
+   * may reflect all batches ever appended or, if a power loss destroyed the snapshot that covered
+   * deleted segments, only the remaining ones. Both hide the same readable records.
+   */
   private void checkTransactions(Map<Long, StoredBatch> all, List<StoredBatch> left)
       throws Exception {
     Transactions ever = new Transactions(all.values());

@@ -24,37 +24,37 @@ class LogSummaryTest {
   }
 
   @Test
-  void anUnchangedFolderIsAsItWas() throws Exception {
+  void anUnchangedDirectoryMatchesItsSummary() throws Exception {
     PartitionLog log = log();
-    assertThat(summary(log).isStillTrue(fixture.folder())).isTrue();
+    assertThat(summary(log).matchesFiles(fixture.dir())).isTrue();
     log.roll();
-    assertThat(summary(log).isStillTrue(fixture.folder())).as("an empty segment").isTrue();
+    assertThat(summary(log).matchesFiles(fixture.dir())).as("an empty segment").isTrue();
   }
 
   @Test
-  void theFileOfANewLogIsStillToCome() throws Exception {
+  void aNewLogWithoutAFileMatchesItsSummary() throws Exception {
     PartitionLog log = fixture.open();
-    assertThat(summary(log).isStillTrue(fixture.folder())).isTrue();
+    assertThat(summary(log).matchesFiles(fixture.dir())).isTrue();
   }
 
   @Test
-  void anAppendShows() throws Exception {
+  void anAppendIsDetected() throws Exception {
     PartitionLog log = log();
     LogSummary before = summary(log);
     fixture.append(log, 1, "d");
-    assertThat(before.isStillTrue(fixture.folder())).isFalse();
+    assertThat(before.matchesFiles(fixture.dir())).isFalse();
   }
 
   @Test
-  void aSegmentThatWentShowsAlsoWhileTheActiveOneIsEmpty() throws Exception {
+  void aDeletedSegmentIsDetectedEvenIfTheActiveSegmentIsEmpty() throws Exception {
     PartitionLog log = log();
     log.roll();
     LogSummary before = summary(log);
     log.advanceLogStartOffset(2, 3);
     assertThat(log.deleteOldSegments(3)).isEqualTo(1);
     for (String name : log.takeFilesToDelete()) {
-      fixture.folder().delete(name);
+      fixture.dir().delete(name);
     }
-    assertThat(before.isStillTrue(fixture.folder())).isFalse();
+    assertThat(before.matchesFiles(fixture.dir())).isFalse();
   }
 }

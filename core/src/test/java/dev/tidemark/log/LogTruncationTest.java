@@ -16,7 +16,7 @@ class LogTruncationTest {
   private final LogFixture fixture = new LogFixture();
 
   @Test
-  void truncationKeepsTheSegmentsBelowAndGoesOnInThem() throws Exception {
+  void truncationKeepsEarlierSegmentsAndAppendsContinueInThem() throws Exception {
     fixture.settings = fixture.settings.withSegmentBytes(250);
     PartitionLog log = fixture.open();
     for (int i = 0; i < 20; i++) {
@@ -32,13 +32,13 @@ class LogTruncationTest {
   }
 
   @Test
-  void fullTruncationToTheOwnStartLeavesAnEmptyLogThatAcceptsAppends() throws Exception {
+  void fullTruncationToTheLogStartLeavesAnEmptyLogThatAcceptsAppends() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     log.truncateFullyAndStartAt(0);
     assertThat(log.logEndOffset()).isZero();
     assertThat(log.logStartOffset()).isZero();
-    assertThat(fixture.folder().exists(FileNames.of(0, FileNames.LOG))).isTrue();
+    assertThat(fixture.dir().exists(FileNames.of(0, FileNames.LOG))).isTrue();
     assertThat(fixture.append(log, 2, "b").baseOffset()).isZero();
     assertThat(LogFixture.bases(fixture.openAfterKill(0))).containsExactly(0L);
   }
@@ -73,7 +73,7 @@ class LogTruncationTest {
   }
 
   @Test
-  void appendsGoOnInAnEarlierSegmentThatWasCutAtItsStart() throws Exception {
+  void appendsContinueInAnEarlierSegmentThatWasTruncatedToItsStart() throws Exception {
     // KAFKA-6492
     fixture.settings = fixture.settings.withIndexIntervalBytes(0).withIndexBytes(64);
     PartitionLog log = fixture.open();
@@ -102,7 +102,7 @@ class LogTruncationTest {
   }
 
   @Test
-  void anEmptyFollowerTakesTheBatchThatHoldsTheLogStart() throws Exception {
+  void anEmptyFollowerAcceptsTheBatchThatContainsTheLogStart() throws Exception {
     // KAFKA-6975
     PartitionLog log = fixture.open();
     log.truncateFullyAndStartAt(7);
@@ -113,11 +113,11 @@ class LogTruncationTest {
   }
 
   @Test
-  void aFollowerRefusesABatchBelowItsEnd() throws Exception {
+  void aFollowerRejectsABatchBelowItsLogEnd() throws Exception {
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(0, 1, "a", "b"));
     assertThatThrownBy(() -> log.appendReplicated(fixture.replicated(1, 1, "b", "c")))
-        .isInstanceOf(RefusedAppend.class)
+        .isInstanceOf(AppendRejectedException.class)
         .hasMessageContaining("next offset is 2");
     assertThat(log.logEndOffset()).isEqualTo(2);
   }
@@ -135,7 +135,7 @@ class LogTruncationTest {
   }
 
   @Test
-  void aReplicatedBatchThatIsCutOffIsLeftOut() throws Exception {
+  void anIncompleteReplicatedBatchIsSkipped() throws Exception {
     PartitionLog log = fixture.open();
     ByteBuffer whole = fixture.replicated(0, 1, "a");
     ByteBuffer part = fixture.replicated(1, 1, "b");
@@ -146,7 +146,7 @@ class LogTruncationTest {
   }
 
   @Test
-  void truncationOfTheFirstOpenTransactionTakesItOutOfTheStableOffset() throws Exception {
+  void truncatingTheFirstOpenTransactionReleasesTheLastStableOffset() throws Exception {
     // KAFKA-12153
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
@@ -161,13 +161,14 @@ class LogTruncationTest {
   }
 
   @Test
-  void aFailedTruncationClosesTheLogToAppends() throws Exception {
+  void afterAFailedTruncationTheLogRejectsAppends() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b");
     fixture.disk.faults().failNext(dev.tidemark.virtual.DiskFaults.Change.SYNC, 0);
     assertThatThrownBy(() -> log.truncateTo(1)).isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> fixture.append(log, 1, "c")).isInstanceOf(RefusedAppend.class);
+    assertThatThrownBy(() -> fixture.append(log, 1, "c"))
+        .isInstanceOf(AppendRejectedException.class);
   }
 
   @ParameterizedTest
@@ -185,7 +186,7 @@ class LogTruncationTest {
     if (prepared != null) {
       prepared.run();
     }
-    log.beginTruncateTo(1, prepared).runAndComplete();
+    log.truncateToAsync(1, prepared).runAndComplete();
 
     assertThat(log.lastStableOffset(1)).isZero();
     log.append(Batches.marker(9, 0, false, 1, nowMs), 2, AppendOrigin.COORDINATOR);
@@ -201,6 +202,6 @@ class LogTruncationTest {
     log.roll();
     log.appendReplicated(fixture.replicated(5, 2, "c"));
 
-    assertThat(LogFixture.bases(fixture.openAfterCleanStop(log))).containsExactly(0L, 5L);
+    assertThat(LogFixture.bases(fixture.openAfterCleanShutdown(log))).containsExactly(0L, 5L);
   }
 }

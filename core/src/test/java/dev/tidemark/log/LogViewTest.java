@@ -26,10 +26,10 @@ class LogViewTest {
 
   /** Has several segments, unordered timestamps, and open, committed and aborted transactions. */
   private PartitionLog randomLog(LogFixture on, long seed) throws Exception {
-    LogSettings settings = on.settings.withSegmentBytes(8_000).withIndexIntervalBytes(200);
+    LogConfig settings = on.settings.withSegmentBytes(8_000).withIndexIntervalBytes(200);
     PartitionLog log =
         PartitionLog.open(
-            LogFixture.ID, cache.over(on.folder()), settings, LogOpening.unknown(), on.clock);
+            LogFixture.ID, cache.over(on.dir()), settings, LogOpenOptions.unknown(), on.clock);
     Random random = new Random(seed);
     int[] sequences = new int[PRODUCERS];
     for (int i = 0; i < 300; i++) {
@@ -99,10 +99,10 @@ class LogViewTest {
     log.advanceLogStartOffset(300, 300);
     startSearch(log, 0, log.logEndOffset());
     assertThat(log.deleteOldSegments(300)).isPositive();
-    List<String> files = fixture.folder().list();
+    List<String> files = fixture.dir().list();
     shard.runAll();
     assertThat(results).containsExactly(OUTDATED);
-    assertThat(fixture.folder().list()).isEqualTo(files);
+    assertThat(fixture.dir().list()).isEqualTo(files);
   }
 
   @Test
@@ -133,19 +133,19 @@ class LogViewTest {
 
       PreparedTruncation prepared = new PreparedTruncation(log, offset);
       prepared.run();
-      for (String name : log.folder().list()) {
+      for (String name : log.dir().list()) {
         if (name.endsWith(FileNames.SNAPSHOT)) {
-          log.folder().delete(name); // a replay would fail without it
+          log.dir().delete(name); // a replay would fail without it
         }
       }
-      log.beginTruncateTo(offset, prepared).runAndComplete();
+      log.truncateToAsync(offset, prepared).runAndComplete();
 
       assertSameProducers(log, expected);
     }
   }
 
   @Test
-  void aTruncationIgnoresWhatWasPreparedForOtherRecords() throws Exception {
+  void aTruncationIgnoresStatePreparedForOtherRecords() throws Exception {
     PartitionLog log = randomLog(fixture, 1);
     PartitionLog expected = randomLog(new LogFixture(), 1);
     PreparedTruncation prepared = new PreparedTruncation(log, 300);
@@ -157,7 +157,7 @@ class LogViewTest {
       }
     }
     expected.truncateTo(300);
-    log.beginTruncateTo(300, prepared).runAndComplete();
+    log.truncateToAsync(300, prepared).runAndComplete();
     assertSameProducers(log, expected);
   }
 

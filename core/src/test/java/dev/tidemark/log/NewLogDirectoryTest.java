@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class NewLogDirectoryTest {
   private final LogFixture fixture = new LogFixture();
   private final NewLogDirectory directory =
-      new NewLogDirectory(LogFixture.ID, fixture.folder(), () -> {});
+      new NewLogDirectory(LogFixture.ID, fixture.dir(), () -> {});
 
   /** A new follower does this when its leader's log starts above 0. */
   @Test
@@ -26,7 +26,7 @@ class NewLogDirectoryTest {
 
   @Test
   void theCreationDoesNotChangeWhichFilesExist() throws Exception {
-    NewLogDirectory untouched = new NewLogDirectory(LogFixture.ID, fixture.folder(), () -> {});
+    NewLogDirectory untouched = new NewLogDirectory(LogFixture.ID, fixture.dir(), () -> {});
     List<String> created = directory.list();
 
     assertThat(created).isNotEmpty();

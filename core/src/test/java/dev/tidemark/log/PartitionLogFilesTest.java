@@ -34,7 +34,7 @@ class PartitionLogFilesTest {
 
   @TempDir Path folder;
 
-  private PartitionLog open(LogOpening opening, LogSettings settings) throws Exception {
+  private PartitionLog open(LogOpenOptions opening, LogConfig settings) throws Exception {
     return PartitionLog.open(ID, new NioDirectory(folder), settings, opening, CLOCK);
   }
 
@@ -55,11 +55,10 @@ class PartitionLogFilesTest {
   }
 
   @Test
-  void whatIsAppendedIsReadBackInOrderAcrossSegmentsAndRestarts() throws Exception {
-    LogSettings settings =
-        LogSettings.defaults().withSegmentBytes(2000).withIndexIntervalBytes(200);
+  void recordsAreReadBackInOrderAcrossSegmentsAndRestarts() throws Exception {
+    LogConfig settings = LogConfig.defaults().withSegmentBytes(2000).withIndexIntervalBytes(200);
     List<String> expected = new ArrayList<>();
-    PartitionLog log = open(LogOpening.unknown(), settings);
+    PartitionLog log = open(LogOpenOptions.unknown(), settings);
     for (int i = 0; i < 200; i += 2) {
       AppendResult result =
           log.append(Batches.plain(NOW + i, "v" + i, "v" + (i + 1)), 3, AppendOrigin.CLIENT);
@@ -71,12 +70,12 @@ class PartitionLogFilesTest {
     assertThat(values(log, 0)).isEqualTo(expected);
     assertThat(log.segmentCount()).isGreaterThan(4);
     log.close(true);
-    try (PartitionLog again = open(new LogOpening(true, 200, 0), settings)) {
+    try (PartitionLog again = open(new LogOpenOptions(true, 200, 0), settings)) {
       assertThat(again.logEndOffset()).isEqualTo(200);
       assertThat(values(again, 0)).isEqualTo(expected);
       again.close(false);
     }
-    try (PartitionLog again = open(new LogOpening(false, 0, 0), settings)) {
+    try (PartitionLog again = open(new LogOpenOptions(false, 0, 0), settings)) {
       assertThat(values(again, 0)).isEqualTo(expected);
       assertThat(again.epochStarts()).containsExactly(new EpochStart(3, 0));
     }

@@ -21,9 +21,9 @@ class PrefetchTest {
     log =
         PartitionLog.open(
             id,
-            cache.over(disk.root().directory(id.folderName())),
-            LogSettings.defaults(),
-            LogOpening.unknown(),
+            cache.over(disk.root().directory(id.dirName())),
+            LogConfig.defaults(),
+            LogOpenOptions.unknown(),
             shard.clock());
     for (int i = 0; i < 1_500; i++) { // enough for the index to reach its file
       append(i % 100 == 0 ? 60_000 : random.nextInt(5_000));
@@ -49,7 +49,7 @@ class PrefetchTest {
     }
   }
 
-  private long read(long offset, int maxBytes) throws IOException, OffsetOutOfRange {
+  private long read(long offset, int maxBytes) throws IOException, LogOffsetOutOfRangeException {
     LogRead read = log.read(offset, maxBytes, true, Long.MAX_VALUE);
     assertThat(read.copyAndRelease(Integer.MAX_VALUE).remaining()).isPositive();
     return read.nextOffset();
@@ -71,7 +71,7 @@ class PrefetchTest {
   /** As in a compacted log, where a read that starts in a gap may continue in the next segment. */
   @Test
   void aReadInAGapFindsTheBatchesAfterItLoaded() throws Exception {
-    log.updateSettings(LogSettings.defaults().withCompact(true));
+    log.updateConfig(LogConfig.defaults().withCompact(true));
     long start = log.logEndOffset();
     for (int i = 0; i < 60; i++) {
       if (i % 10 == 0) {
@@ -124,7 +124,7 @@ class PrefetchTest {
   }
 
   @Test
-  void readsBeyondItsBytesAreNotLoaded() throws Exception {
+  void dataBeyondMaxBytesIsNotLoaded() throws Exception {
     cache.evictAll();
     prefetch(0, 1); // the index
     long before = cache.loadedBytes;

@@ -25,7 +25,7 @@ class ProducerEvictionTest {
   }
 
   @Test
-  void theCrowdedLogForgetsThoseThatWroteLongestAgoAlsoAfterRecovery() throws Exception {
+  void theLeastRecentProducersAreEvictedAlsoAfterRecovery() throws Exception {
     PartitionLog quiet = withProducers(new LogFixture().open(), 10, 1);
     PartitionLog crowded = withProducers(fixture.open(), 100, 1);
     append(crowded, 0, 1, 1);

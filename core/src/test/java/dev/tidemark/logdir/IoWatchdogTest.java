@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class IoWatchdogTest {
   private static final long LIMIT_MS = 1_000;
-  private static final long SECOND_LOOK_MS = 1_000;
+  private static final long RECHECK_MS = 1_000;
 
   private final VirtualClock clock = new VirtualClock(1_000_000);
   private final VirtualTimers timers = new VirtualTimers(clock);
@@ -16,52 +16,52 @@ class IoWatchdogTest {
   private final IoWatchdog watch = new IoWatchdog(clock, timers, LIMIT_MS, () -> hangs++);
 
   @Test
-  void aWorkThatDoesNotComeBackIsNoticedOnce() {
-    watch.begun();
-    timers.advanceMs(LIMIT_MS + SECOND_LOOK_MS - 1);
+  void aHangingTaskIsReportedOnce() {
+    watch.onQueued();
+    timers.advanceMs(LIMIT_MS + RECHECK_MS - 1);
     assertThat(hangs).isZero();
     timers.advanceMs(1);
     assertThat(hangs).isEqualTo(1);
-    watch.begun();
+    watch.onQueued();
     timers.advanceMs(10 * LIMIT_MS);
     assertThat(hangs).isEqualTo(1);
   }
 
   @Test
-  void manyThatTakeLongTogetherDoNotHang() {
-    watch.begun();
+  void manyTasksThatTakeLongInTotalAreNotAHang() {
+    watch.onQueued();
     for (int i = 0; i < 100; i++) {
-      watch.begun();
+      watch.onQueued();
       timers.advanceMs(LIMIT_MS / 2);
-      watch.ended();
+      watch.onCompleted();
     }
     assertThat(hangs).isZero();
   }
 
   @Test
-  void aShardThatStoodStillHearsFirstWhatHasEnded() {
-    watch.begun();
+  void aPausedShardProcessesCompletionsBeforeItReportsAHang() {
+    watch.onQueued();
     clock.advanceMs(10 * LIMIT_MS);
     timers.advanceMs(0);
-    watch.ended(); // an event that waited behind the timer
+    watch.onCompleted(); // an event that waited behind the timer
     timers.advanceMs(10 * LIMIT_MS);
     assertThat(hangs).isZero();
   }
 
   @Test
-  void oneThatHungAndCameBackIsWatchedAgain() {
-    watch.begun();
-    timers.advanceMs(LIMIT_MS + SECOND_LOOK_MS);
-    watch.ended();
-    watch.begun();
-    timers.advanceMs(LIMIT_MS + SECOND_LOOK_MS);
+  void aDirectoryThatRecoveredFromAHangIsWatchedAgain() {
+    watch.onQueued();
+    timers.advanceMs(LIMIT_MS + RECHECK_MS);
+    watch.onCompleted();
+    watch.onQueued();
+    timers.advanceMs(LIMIT_MS + RECHECK_MS);
     assertThat(hangs).isEqualTo(2);
   }
 
   @Test
   void withoutWorkThereIsNoTimer() {
-    watch.begun();
-    watch.ended();
+    watch.onQueued();
+    watch.onCompleted();
     timers.advanceMs(2 * LIMIT_MS);
     assertThat(timers.size()).isZero();
   }

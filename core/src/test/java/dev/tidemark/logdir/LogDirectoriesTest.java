@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.quorum.SingleVoterLog;
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -24,7 +24,7 @@ class LogDirectoriesTest {
   private final SeededRandomness randomness = new SeededRandomness(5);
   private VirtualDisk disk = new VirtualDisk(1);
 
-  private List<Directory> folders(String... names) {
+  private List<Directory> logDirs(String... names) {
     List<Directory> folders = new ArrayList<>();
     for (String name : names) {
       folders.add(disk.root().directory(name));
@@ -35,7 +35,12 @@ class LogDirectoriesTest {
   private List<LogDirIdentity> format(String clusterId, int nodeId, String... names)
       throws IOException {
     return LogDirectories.format(
-        folders(names), clusterId, nodeId, new InitialVoters.Alone(Map.of()), randomness, clock);
+        logDirs(names),
+        clusterId,
+        nodeId,
+        new InitialVoters.Standalone(Map.of()),
+        randomness,
+        clock);
   }
 
   private void write(String folder, String name, String text) throws IOException {
@@ -45,9 +50,9 @@ class LogDirectoriesTest {
   }
 
   @Test
-  void formatted_folders_are_told_apart_and_belong_to_node_and_cluster() throws Exception {
+  void formatted_directories_have_distinct_ids_and_belong_to_node_and_cluster() throws Exception {
     List<LogDirIdentity> formatted = format(CLUSTER, 3, "a", "b");
-    List<LogDirIdentity> loaded = LogDirectories.load(folders("a", "b"), 3);
+    List<LogDirIdentity> loaded = LogDirectories.load(logDirs("a", "b"), 3);
 
     assertThat(loaded).isEqualTo(formatted);
     assertThat(loaded.get(0).directoryId()).isNotEqualTo(loaded.get(1).directoryId());
@@ -60,21 +65,21 @@ class LogDirectoriesTest {
     format(CLUSTER, 1, "a");
     int[] records = {0};
     try (SingleVoterLog log =
-        new SingleVoterLog(folders("a").get(0), 1, identity.directoryId(), clock)) {
+        new SingleVoterLog(logDirs("a").get(0), 1, identity.directoryId(), clock)) {
       log.start(batch -> records[0] += batch.records().size());
     }
     assertThat(records[0]).isEqualTo(6);
   }
 
   @Test
-  void a_folder_that_is_not_formatted_is_refused_with_the_command_to_run() {
-    assertThatThrownBy(() -> LogDirectories.load(folders("a"), 1))
+  void an_unformatted_directory_is_rejected_with_the_command_to_run() {
+    assertThatThrownBy(() -> LogDirectories.load(logDirs("a"), 1))
         .isInstanceOf(LogDirRejectedException.class)
         .hasMessageContaining("tidemark format");
   }
 
   @Test
-  void folders_of_others_are_refused_and_left_as_they_are() throws Exception {
+  void directories_of_other_nodes_or_clusters_are_rejected_and_left_unchanged() throws Exception {
     format(CLUSTER, 1, "a");
     format("c2", 1, "b");
     write("kafka", "meta.properties", "version=1\ncluster.id=x\nnode.id=1\n");
@@ -85,29 +90,29 @@ class LogDirectoriesTest {
     write("cut", "meta.properties", "# Written by Tidemark. It says whose\nversion=1\nnode.id=1\n");
     write("torn", "meta.properties", "version=1\nnode.id=\\u00\n");
 
-    assertRefused("node 1, but node.id is 2", () -> LogDirectories.load(folders("a"), 2));
-    assertRefused("belongs to cluster c2", () -> LogDirectories.load(folders("a", "b"), 1));
-    assertRefused("belongs to cluster", () -> format("c2", 1, "a"));
-    assertRefused("Apache Kafka", () -> LogDirectories.load(folders("kafka"), 1));
-    assertRefused("Apache Kafka", () -> format(CLUSTER, 1, "kafka"));
-    assertRefused("newer Tidemark", () -> LogDirectories.load(folders("newer"), 1));
-    assertRefused("cluster.id is missing", () -> LogDirectories.load(folders("damaged"), 1));
+    assertRejected("node 1, but node.id is 2", () -> LogDirectories.load(logDirs("a"), 2));
+    assertRejected("belongs to cluster c2", () -> LogDirectories.load(logDirs("a", "b"), 1));
+    assertRejected("belongs to cluster", () -> format("c2", 1, "a"));
+    assertRejected("Apache Kafka", () -> LogDirectories.load(logDirs("kafka"), 1));
+    assertRejected("Apache Kafka", () -> format(CLUSTER, 1, "kafka"));
+    assertRejected("newer Tidemark", () -> LogDirectories.load(logDirs("newer"), 1));
+    assertRejected("cluster.id is missing", () -> LogDirectories.load(logDirs("damaged"), 1));
     for (String folder : List.of("empty", "cut", "torn")) {
-      assertRefused(
-          folder + "/meta.properties is damaged", () -> LogDirectories.load(folders(folder), 1));
+      assertRejected(
+          folder + "/meta.properties is damaged", () -> LogDirectories.load(logDirs(folder), 1));
     }
-    assertRefused("photo.jpg", () -> format(CLUSTER, 1, "other"));
+    assertRejected("photo.jpg", () -> format(CLUSTER, 1, "other"));
     assertThat(disk.root().directory("kafka").list()).containsExactly("meta.properties");
     assertThat(disk.root().directory("other").list()).containsExactly("photo.jpg");
   }
 
   @Test
-  void a_copied_folder_is_refused() throws Exception {
+  void a_copied_directory_is_rejected() throws Exception {
     format(CLUSTER, 1, "a");
     byte[] meta = disk.root().directory("a").readAll("meta.properties");
     write("b", "meta.properties", new String(meta, StandardCharsets.UTF_8));
 
-    assertRefused("it is a copy", () -> LogDirectories.load(folders("a", "b"), 1));
+    assertRejected("it is a copy", () -> LogDirectories.load(logDirs("a", "b"), 1));
   }
 
   @Test
@@ -119,17 +124,17 @@ class LogDirectoriesTest {
       disk.faults().powerOffAt(change);
       try {
         format(CLUSTER, 1, "a", "b");
-      } catch (PowerWentOff e) {
+      } catch (PowerLossError e) {
         disk.powerLoss(change);
       }
       List<LogDirIdentity> formatted = format(CLUSTER, 1, "a", "b");
-      assertThat(LogDirectories.load(folders("a", "b"), 1))
+      assertThat(LogDirectories.load(logDirs("a", "b"), 1))
           .as("power off at change " + change)
           .isEqualTo(formatted);
     }
   }
 
-  private static void assertRefused(
+  private static void assertRejected(
       String message, org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOf(LogDirRejectedException.class)
@@ -137,44 +142,44 @@ class LogDirectoriesTest {
   }
 
   @Test
-  void an_identity_that_was_edited_is_refused_with_what_it_was_and_nothing_changes()
+  void an_edited_identity_is_rejected_with_its_original_value_and_nothing_changes()
       throws Exception {
     format(CLUSTER, 3, "a");
-    LogDirIdentity identity = LogDirectories.load(folders("a"), 3).get(0);
-    Directory folder = folders("a").get(0);
+    LogDirIdentity identity = LogDirectories.load(logDirs("a"), 3).get(0);
+    Directory folder = logDirs("a").get(0);
     new LogDirIdentity("edited", 3, identity.directoryId(), 1).write(folder);
     long changes = disk.faults().changes();
-    assertRefused(
-        "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(folders("a"), false));
-    assertRefused("set cluster.id=c1 again", () -> format("edited", 3, "a"));
+    assertRejected(
+        "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(logDirs("a"), false));
+    assertRejected("set cluster.id=c1 again", () -> format("edited", 3, "a"));
     assertThat(disk.faults().changes()).isEqualTo(changes);
 
     new LogDirIdentity(CLUSTER, 4, identity.directoryId(), 1).write(folder);
-    assertRefused(
-        "set node.id=3 again", () -> LogDirectories.requireMetadataLog(folders("a"), false));
+    assertRejected(
+        "set node.id=3 again", () -> LogDirectories.requireMetadataLog(logDirs("a"), false));
     identity.write(folder);
-    LogDirectories.requireMetadataLog(folders("a"), false);
+    LogDirectories.requireMetadataLog(logDirs("a"), false);
   }
 
   @Test
-  void a_folder_of_before_its_owner_was_noted_gets_the_note_with_its_next_start() throws Exception {
+  void an_older_directory_gets_its_owner_recorded_at_the_next_start() throws Exception {
     LogDirIdentity identity = format(CLUSTER, 3, "a").get(0);
-    Directory folder = folders("a").get(0);
-    folder.directory(SingleVoterLog.LOG_ID.folderName()).delete(MetadataOwner.FILE);
-    LogDirectories.requireMetadataLog(folders("a"), false);
+    Directory folder = logDirs("a").get(0);
+    folder.directory(SingleVoterLog.LOG_ID.dirName()).delete(MetadataOwner.FILE);
+    LogDirectories.requireMetadataLog(logDirs("a"), false);
     new LogDirIdentity("edited", 3, identity.directoryId(), 1).write(folder);
-    assertRefused(
-        "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(folders("a"), false));
+    assertRejected(
+        "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(logDirs("a"), false));
   }
 
   @Test
-  void format_begins_no_metadata_log_beside_partitions_that_had_one() throws Exception {
+  void format_creates_no_metadata_log_beside_existing_partitions() throws Exception {
     format(CLUSTER, 3, "a");
-    Directory folder = folders("a").get(0);
+    Directory folder = logDirs("a").get(0);
     folder.directory("t-0").create();
-    folder.delete(SingleVoterLog.LOG_ID.folderName());
-    assertRefused("holds t-0", () -> format(CLUSTER, 3, "a"));
-    assertThat(folder.exists(SingleVoterLog.LOG_ID.folderName())).isFalse();
+    folder.delete(SingleVoterLog.LOG_ID.dirName());
+    assertRejected("holds t-0", () -> format(CLUSTER, 3, "a"));
+    assertThat(folder.exists(SingleVoterLog.LOG_ID.dirName())).isFalse();
   }
 
   private static final String LIST =
@@ -183,7 +188,7 @@ class LogDirectoriesTest {
   private void formatListed(String folder, int nodeId, String list) throws IOException {
     var unused =
         LogDirectories.format(
-            folders(folder),
+            logDirs(folder),
             CLUSTER,
             nodeId,
             InitialVoters.parse("CONTROLLER", list),
@@ -199,13 +204,12 @@ class LogDirectoriesTest {
   }
 
   @Test
-  void all_first_controllers_get_the_same_voters_and_the_directory_ids_of_the_list()
-      throws Exception {
+  void all_initial_controllers_get_the_same_voters_and_the_listed_directory_ids() throws Exception {
     formatListed("a", 1, LIST);
     formatListed("b", 2, LIST);
 
     assertThat(voters("a")).isEqualTo(voters("b"));
-    assertThat(LogDirectories.load(folders("b"), 2).get(0).directoryId()).isEqualTo(new Uuid(7, 2));
+    assertThat(LogDirectories.load(logDirs("b"), 2).get(0).directoryId()).isEqualTo(new Uuid(7, 2));
     formatListed("a", 1, LIST);
     assertThatThrownBy(() -> formatListed("a", 1, LIST.replace("AQ,", "Aw,")))
         .isInstanceOf(LogDirRejectedException.class)
@@ -213,17 +217,17 @@ class LogDirectoriesTest {
   }
 
   @Test
-  void a_node_that_hears_of_the_voters_gets_no_metadata_log() throws Exception {
+  void a_node_that_discovers_the_voters_is_formatted_without_a_metadata_log() throws Exception {
     var unused =
         LogDirectories.format(
-            folders("a"), CLUSTER, 1, new InitialVoters.Unknown(), randomness, clock);
+            logDirs("a"), CLUSTER, 1, new InitialVoters.Unknown(), randomness, clock);
 
     assertThat(disk.root().directory("a").exists("__cluster_metadata-0")).isFalse();
-    LogDirectories.requireMetadataLog(folders("a"), false);
+    LogDirectories.requireMetadataLog(logDirs("a"), false);
   }
 
   @Test
-  void a_list_of_controllers_that_cannot_be_is_refused() {
+  void an_invalid_controller_list_is_rejected() {
     for (String bad :
         List.of(
             "1@h:9093",

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 class LogDirectoryTest {
   /** Otherwise the empty log of a returning replica would look like one that has lost its files. */
   @Test
-  void whatWasSyncedOfAPartitionThatHasLeftIsNotExpectedOfTheNextOne() throws IOException {
+  void theCheckpointEntryOfARemovedPartitionDoesNotApplyToItsSuccessor() throws IOException {
     LogDirectory folder = LogDirectory.load(new VirtualDisk(1).root(), new Uuid(1, 1), "boot");
     LogId id = new LogId("tides", 2, new Uuid(2, 2));
     folder.remember(new LogDirCheckpoint.Entry(id, 151, 0, 151));
 
     folder.forget(id);
 
-    assertThat(folder.reopening(id).recoveryPoint()).isZero();
+    assertThat(folder.reopenOptions(id).recoveryPoint()).isZero();
   }
 
   @Test
@@ -32,9 +32,9 @@ class LogDirectoryTest {
       createWithLostTails(folder, id);
       folder.renameForDeletion(id);
       createWithLostTails(folder, id);
-      folder.renameForLeaving(id);
+      folder.renameAfterReassignment(id);
       createWithLostTails(folder, id);
-      folder.setAside(id.folderName());
+      folder.setAside(id.dirName());
       createWithLostTails(folder, id);
       folder.setAsideDamaged(id);
     }
@@ -42,16 +42,16 @@ class LogDirectoryTest {
     assertThat(root.list())
         .filteredOn(name -> name.startsWith("x"))
         .hasSize(9)
-        .allMatch(name -> name.length() == 255 && PartitionDirectoryNames.isOurs(name));
+        .allMatch(name -> name.length() == 255 && PartitionDirectoryNames.isPartitionDir(name));
 
-    assertThat(LogDirectory.load(root, new Uuid(1, 1), "boot").hasCopyOf(id)).isTrue();
-    assertThat(LostTailDirectory.leftIn(root))
+    assertThat(LogDirectory.load(root, new Uuid(1, 1), "boot").hasFutureLog(id)).isTrue();
+    assertThat(LostTailDirectory.leftBehindIn(root))
         .hasSize(6)
         .allMatch(left -> left.topic().equals(id.topic()) && left.partition() == id.partition());
   }
 
   private static void createWithLostTails(LogDirectory folder, LogId id) throws IOException {
-    Directory partition = folder.directory().directory(id.folderName());
+    Directory partition = folder.directory().directory(id.dirName());
     partition.create();
     partition.writeAtomically(TailCopy.LIST, new byte[0]);
     folder.added(id);

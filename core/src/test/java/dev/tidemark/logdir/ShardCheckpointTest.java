@@ -21,7 +21,7 @@ class ShardCheckpointTest {
   private static final ShardPlacement TWO = new ShardPlacement(2);
 
   /** Per checkpoint read: an existence check and a read for each of the two files. */
-  private static final int LOOKS_OF_ONE = 4;
+  private static final int ACCESSES_PER_READ = 4;
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final FakeShard shard = new FakeShard();
@@ -57,7 +57,7 @@ class ShardCheckpointTest {
   }
 
   @Test
-  void nothingOnTheDiskClaimsMoreThanALogThatGetsShorterHas() throws IOException {
+  void theCheckpointNeverExceedsTheEndOfATruncatedLog() throws IOException {
     checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
     checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);
     checkpoint.lower(ID, 50, this::ok);
@@ -66,7 +66,7 @@ class ShardCheckpointTest {
   }
 
   @Test
-  void whatIsGatheredBeforeTheTruncationIsLoweredWhenItIsWritten() throws IOException {
+  void anEntryCollectedBeforeATruncationIsLoweredWhenItIsWritten() throws IOException {
     checkpoint.lower(ID, 50, this::ok);
     checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
     checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);
@@ -82,15 +82,15 @@ class ShardCheckpointTest {
   }
 
   @Test
-  void manyLogsThatGetShorterTogetherCostOneLook() throws IOException {
+  void manyConcurrentTruncationsReadTheCheckpointOnce() throws IOException {
     checkpoint.writeAll(IntStream.range(0, 100).mapToObj(i -> entry(id(i), 50)).toList(), this::ok);
     shard.runAll();
-    long before = disk.looksInto("data");
+    long before = disk.accessCount("data");
     for (int partition = 0; partition < 100; partition++) {
       checkpoint.lower(id(partition), 60, this::ok); // above every checkpointed offset
     }
     shard.runAll();
-    assertThat(disk.looksInto("data") - before).isLessThanOrEqualTo(LOOKS_OF_ONE);
+    assertThat(disk.accessCount("data") - before).isLessThanOrEqualTo(ACCESSES_PER_READ);
     checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
     checkpoint.lower(ID, 70, this::ok);
     assertThat(written().all()).as("a newer checkpoint is seen").containsExactly(entry(ID, 70));
@@ -108,7 +108,7 @@ class ShardCheckpointTest {
   }
 
   @Test
-  void entriesFromBeforeAPowerLossNeverStandUnderTheNewBootId() throws IOException {
+  void entriesFromBeforeAPowerLossAreNeverWrittenWithTheNewBootId() throws IOException {
     checkpoint.writeAll(List.of(entry(id(0), 1), entry(id(1), 1)), this::ok);
     shard.runAll();
     directory = LogDirectory.load(folder, new Uuid(1, 1), "next boot");
@@ -120,7 +120,7 @@ class ShardCheckpointTest {
   }
 
   @Test
-  void afterTheFileIsLostEveryShardHasToWriteAllAgain() throws IOException {
+  void afterTheFileIsLostEveryShardRewritesAllItsEntries() throws IOException {
     ownerOf(id(0)).writeAll(List.of(entry(id(0), 1)), this::ok);
     ownerOf(id(1)).writeAll(List.of(entry(id(1), 1)), this::ok);
     shard.runAll();

@@ -41,20 +41,20 @@ class CleanerAndRetentionTest {
     }
   }
 
-  private Directory folder() {
+  private Directory dir() {
     return disk.root().directory("data").directory(TOPIC + "-0");
   }
 
   private long bytes() throws IOException {
     long bytes = 0;
-    for (String name : folder().list()) {
-      bytes += name.endsWith(".log") ? folder().size(name) : 0;
+    for (String name : dir().list()) {
+      bytes += name.endsWith(".log") ? dir().size(name) : 0;
     }
     return bytes;
   }
 
   @Test
-  void theLogIsNotTakenForOneThatCannotBeCompacted() throws Exception {
+  void theLogIsNotMarkedUncleanable() throws Exception {
     broker = SimBroker.formatted(disk, clock, SLOW_CLEANER);
     client()
         .create(
@@ -80,6 +80,6 @@ class CleanerAndRetentionTest {
     assertThat(bytes()).as("all are").isLessThan(all / 4);
     assertThat(client().latest(TOPIC)).isEqualTo(400);
     assertThat(client().fetchError(TOPIC)).isEqualTo(Errors.NONE);
-    assertThat(folder().list()).noneMatch(name -> name.endsWith(".cleaned"));
+    assertThat(dir().list()).noneMatch(name -> name.endsWith(".cleaned"));
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.CleanerCheckpoint;
 import dev.tidemark.node.SimBroker;
@@ -62,12 +62,12 @@ class LogCleanerTest {
         .partitionSize();
   }
 
-  private Directory folder() {
+  private Directory logDir() {
     return disk.root().directory("data");
   }
 
   @Test
-  void theCleanersSettingsHoldAtOnceAndAfterARestart() throws Exception {
+  void cleanerConfigsApplyAtOnceAndAfterARestart() throws Exception {
     assertThat(client().alterBrokers("log.cleaner.backoff.ms", "3600000")).isEqualTo(Errors.NONE);
     client().create("compacted", COMPACT);
     write("compacted", 50);
@@ -84,7 +84,7 @@ class LogCleanerTest {
   }
 
   @Test
-  void aCompactedTopicStaysSmallAndKnowsAfterARestartWhatIsDone() throws Exception {
+  void aCompactedTopicStaysSmallAndKeepsItsProgressAcrossARestart() throws Exception {
     client().create("compacted", COMPACT);
     client().create("kept", "internal.segment.bytes", "2000");
     write("compacted", 50);
@@ -96,13 +96,13 @@ class LogCleanerTest {
     assertThat(client().earliest("compacted")).isZero();
     assertThat(client().fetchError("compacted")).isEqualTo(Errors.NONE);
     String offsets =
-        new String(folder().readAll("cleaner-offset-checkpoint"), StandardCharsets.UTF_8);
+        new String(logDir().readAll("cleaner-offset-checkpoint"), StandardCharsets.UTF_8);
     assertThat(offsets).matches("0\n1\ncompacted 0 4\\d\\d\n");
 
     broker = broker.killedAndStarted();
     long changes = disk.faults().changes();
     broker.advanceMs(SOON_MS);
-    assertThat(new String(folder().readAll("cleaner-offset-checkpoint"), StandardCharsets.UTF_8))
+    assertThat(new String(logDir().readAll("cleaner-offset-checkpoint"), StandardCharsets.UTF_8))
         .isEqualTo(offsets);
     assertThat(disk.faults().changes()).isEqualTo(changes);
     write("compacted", 50);
@@ -111,7 +111,7 @@ class LogCleanerTest {
   }
 
   @Test
-  void aLogThatCannotBeCompactedIsLeftOutAloneAndTriedAgain() throws Exception {
+  void onlyTheUncleanableLogIsSkippedAndItIsRetried() throws Exception {
     client().create("bad", COMPACT);
     client().create("good", COMPACT);
     write("bad", 20);
@@ -122,7 +122,7 @@ class LogCleanerTest {
     assertThat(size("good")).isLessThan(full / 2);
     assertThat(size("bad")).isEqualTo(full);
     assertThat(client().produce("bad", 1)).isEqualTo(Errors.NONE);
-    assertThat(folder().directory("bad-0").list()).noneMatch(name -> name.endsWith(".cleaned"));
+    assertThat(logDir().directory("bad-0").list()).noneMatch(name -> name.endsWith(".cleaned"));
 
     disk.rot("data/bad-0/00000000000000000000.log", 100); // flips the bits back
     broker.advanceMs(120_000);
@@ -162,7 +162,7 @@ class LogCleanerTest {
   }
 
   @Test
-  void logsThatIdleAreNotLookedAt() {
+  void idleLogsAreNotChecked() {
     client().create("compacted", 50, COMPACT);
     for (int partition = 0; partition < 50; partition++) {
       for (int i = 0; i < 100; i++) {
@@ -182,7 +182,7 @@ class LogCleanerTest {
   }
 
   @Test
-  void whatWasTooYoungIsCompactedWhenItIsOldEnoughThoughNobodyUsesIt() {
+  void anIdleLogIsCompactedOnceItsMinCompactionLagHasPassed() {
     int open = disk.openFiles();
     client().create("compacted", with("min.compaction.lag.ms", "3600000"));
     write("compacted", 50);
@@ -195,7 +195,7 @@ class LogCleanerTest {
   }
 
   @Test
-  void whatIsOverdueIsCompactedThoughThereIsLittleOfIt() {
+  void anOverdueLogIsCompactedDespiteALowDirtyRatio() {
     client()
         .create(
             "compacted",
@@ -219,7 +219,7 @@ class LogCleanerTest {
   }
 
   @Test
-  void ofATopicThatWasCreatedAgainNothingCountsAsCompacted() throws Exception {
+  void aRecreatedTopicStartsWithoutCompactionProgress() throws Exception {
     client().create("compacted", COMPACT);
     write("compacted", 50);
     broker.advanceMs(SOON_MS);
@@ -236,20 +236,22 @@ class LogCleanerTest {
   }
 
   @Test
-  void whatTheCleanerKnewIsKeptByTopicIdAndOnlyIfItIsWhole() throws Exception {
+  void theCleanerCheckpointIsUsedByTopicIdAndOnlyIfItIsIntact() throws Exception {
     Map<LogId, Long> offsets =
         Map.of(new LogId("a", 1, new Uuid(1, 2)), 5L, new LogId("a", 0, new Uuid(1, 2)), 70L);
-    CleanerCheckpoint.write(folder(), offsets);
-    assertThat(CleanerCheckpoint.read(folder())).isEqualTo(offsets);
-    int bytes = (int) folder().size(CleanerCheckpoint.FILE);
+    CleanerCheckpoint.write(logDir(), offsets);
+    assertThat(CleanerCheckpoint.read(logDir())).isEqualTo(offsets);
+    int bytes = (int) logDir().size(CleanerCheckpoint.FILE);
     for (int at = 0; at < bytes; at++) {
       disk.rot("data/" + CleanerCheckpoint.FILE, at);
-      assertThatThrownBy(() -> CleanerCheckpoint.read(folder())).isInstanceOf(CorruptLog.class);
+      assertThatThrownBy(() -> CleanerCheckpoint.read(logDir()))
+          .isInstanceOf(CorruptLogException.class);
       disk.rot("data/" + CleanerCheckpoint.FILE, at); // flips the bits back
     }
-    folder().writeAtomically(CleanerCheckpoint.FILE, new byte[0]);
-    assertThatThrownBy(() -> CleanerCheckpoint.read(folder())).isInstanceOf(CorruptLog.class);
-    assertThat(folder().exists("cleaner-offset-checkpoint")).isTrue();
+    logDir().writeAtomically(CleanerCheckpoint.FILE, new byte[0]);
+    assertThatThrownBy(() -> CleanerCheckpoint.read(logDir()))
+        .isInstanceOf(CorruptLogException.class);
+    assertThat(logDir().exists("cleaner-offset-checkpoint")).isTrue();
   }
 
   @Test
@@ -258,7 +260,7 @@ class LogCleanerTest {
     write("compacted", 30);
     client().delete("compacted");
     broker.advanceMs(SOON_MS);
-    assertThat(folder().list()).noneMatch(name -> name.startsWith("compacted"));
+    assertThat(logDir().list()).noneMatch(name -> name.startsWith("compacted"));
   }
 
   @Test
@@ -285,18 +287,17 @@ class LogCleanerTest {
   }
 
   @Test
-  void anOffsetFromBeforeTheStartDoesNotCoverRecordsOfALogThatGrewAndWasReopened()
-      throws Exception {
+  void aStaleCleanerOffsetDoesNotCoverTheRecordsOfALogThatGrewAndWasReopened() throws Exception {
     assertThat(client().alterBrokers("log.cleaner.backoff.ms", "3600000")).isEqualTo(Errors.NONE);
     client().create("compacted", COMPACT);
     write("compacted", 1);
     String metadata =
         new String(
-            folder().directory("compacted-0").readAll("partition.metadata"),
+            logDir().directory("compacted-0").readAll("partition.metadata"),
             StandardCharsets.UTF_8);
     Uuid topicId = Uuid.fromString(metadata.substring(metadata.lastIndexOf(' ')).strip());
     // The entry of a replica that was lost and is about to be replicated again.
-    CleanerCheckpoint.write(folder(), Map.of(new LogId("compacted", 0, topicId), 450L));
+    CleanerCheckpoint.write(logDir(), Map.of(new LogId("compacted", 0, topicId), 450L));
     broker = broker.killedAndStarted();
     write("compacted", 49);
     long full = size("compacted");

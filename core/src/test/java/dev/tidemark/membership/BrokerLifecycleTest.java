@@ -10,7 +10,7 @@ import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
 import dev.tidemark.env.Dialer;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.virtual.FakeShard;
@@ -46,18 +46,18 @@ class BrokerLifecycleTest {
         control,
         data,
         new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-        new BrokerControlSettings(CLUSTER, 9_000, 9_000, true, true, 300_000, false),
+        new BrokerControlConfig(CLUSTER, 9_000, 9_000, true, true, 300_000, false),
         BrokerProbe.none());
   }
 
   @BeforeEach
   void start() throws Exception {
     controller.start();
-    pass(0);
+    advance(0);
   }
 
   /** Advances time on both shards. */
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed <= ms; passed += 10) {
       for (int i = 0; i < 5; i++) {
         control.runAll();
@@ -70,11 +70,11 @@ class BrokerLifecycleTest {
     }
   }
 
-  private BrokerLifecycle life(String clusterId) {
-    return life(clusterId, new Uuid(1, 1));
+  private BrokerLifecycle newLifecycle(String clusterId) {
+    return newLifecycle(clusterId, new Uuid(1, 1));
   }
 
-  private BrokerLifecycle life(String clusterId, Uuid incarnationId) {
+  private BrokerLifecycle newLifecycle(String clusterId, Uuid incarnationId) {
     Dialer nobody = (host, port, timeoutMs, attempt) -> attempt.onUnreachable("no network");
     ControllerCalls calls = new ControllerCalls(controller, control, data);
     return new BrokerLifecycle(
@@ -108,7 +108,7 @@ class BrokerLifecycleTest {
         });
   }
 
-  private void controllerIsHere() {
+  private void activateLocalController() {
     known.set(new ActiveController(9, 1, true, null));
   }
 
@@ -121,27 +121,27 @@ class BrokerLifecycleTest {
   }
 
   private BrokerLifecycle running() {
-    controllerIsHere();
-    BrokerLifecycle life = life(CLUSTER);
+    activateLocalController();
+    BrokerLifecycle life = newLifecycle(CLUSTER);
     life.start();
-    pass(200);
+    advance(200);
     life.onLoaded();
-    pass(200);
+    advance(200);
     return life;
   }
 
   @Test
-  void itWantsToLeadOnlyWhenItsLogsAreOpen() {
-    controllerIsHere();
-    BrokerLifecycle life = life(CLUSTER);
+  void aBrokerRequestsUnfencingOnlyWhenItsLogsAreOpen() {
+    activateLocalController();
+    BrokerLifecycle life = newLifecycle(CLUSTER);
     life.start();
-    pass(5_000);
+    advance(5_000);
     assertThat(told).containsExactly("registered");
     assertThat(registered().fenced()).isTrue();
     assertThat(isHeld()).isFalse();
 
     life.onLoaded();
-    pass(100);
+    advance(100);
 
     assertThat(told).containsExactly("registered", "unfenced");
     assertThat(registered().fenced()).isFalse();
@@ -153,33 +153,33 @@ class BrokerLifecycleTest {
   void heartbeatsKeepTheLeaseAndTheSession() {
     BrokerLifecycle unused = running();
     for (int i = 0; i < 30; i++) {
-      pass(1_000);
+      advance(1_000);
       assertThat(isHeld()).as("after %s s", i).isTrue();
     }
     assertThat(registered().fenced()).isFalse();
   }
 
   @Test
-  void withoutAnAnswerTheLeaseEndsBeforeTheSession() {
-    theLeaseEndsBeforeTheSessionOfTheController();
+  void withoutAResponseTheLeaseExpiresBeforeTheSession() {
+    assertLeaseExpiresBeforeSession();
     assertThat(registered().fenced()).isFalse();
-    controllerIsHere();
-    pass(200);
+    activateLocalController();
+    advance(200);
     assertThat(isHeld()).isTrue();
   }
 
   @Test
-  void aBrokerWithALongerSessionThanItsControllerLeadsNoLongerThanThatWaits() {
+  void theControllersShorterSessionTimeoutBoundsTheLease() {
     ownSessionMs = 60_000;
-    theLeaseEndsBeforeTheSessionOfTheController();
+    assertLeaseExpiresBeforeSession();
   }
 
-  private void theLeaseEndsBeforeTheSessionOfTheController() {
+  private void assertLeaseExpiresBeforeSession() {
     BrokerLifecycle unused = running();
     known.set(ActiveController.NONE);
-    pass(5_000);
+    advance(5_000);
     assertThat(isHeld()).isTrue();
-    pass(3_000);
+    advance(3_000);
     assertThat(isHeld()).isFalse();
   }
 
@@ -198,7 +198,7 @@ class BrokerLifecycleTest {
             throw new AssertionError(cause);
           }
         });
-    pass(2_500);
+    advance(2_500);
 
     assertThat(life.brokerEpoch()).isGreaterThan(before);
     assertThat(registered().epoch()).isEqualTo(life.brokerEpoch());
@@ -208,12 +208,12 @@ class BrokerLifecycleTest {
   }
 
   @Test
-  void aStartWithoutAControllerFailsInTimeAndSaysWhatToLookAt() {
-    BrokerLifecycle life = life(CLUSTER);
+  void startupWithoutAControllerTimesOutAndNamesTheRemedy() {
+    BrokerLifecycle life = newLifecycle(CLUSTER);
     life.start();
-    pass(59_000);
+    advance(59_000);
     assertThat(told).isEmpty();
-    pass(2_000);
+    advance(2_000);
     assertThat(told)
         .singleElement()
         .asString()
@@ -221,45 +221,48 @@ class BrokerLifecycleTest {
   }
 
   @Test
-  void aBrokerOfAnotherClusterIsRefusedAtOnce() {
-    controllerIsHere();
-    BrokerLifecycle life = life("another");
+  void aBrokerOfAnotherClusterIsRejectedAtOnce() {
+    activateLocalController();
+    BrokerLifecycle life = newLifecycle("another");
     life.start();
-    pass(100);
+    advance(100);
     assertThat(told).singleElement().asString().contains("INCONSISTENT_CLUSTER_ID");
   }
 
   @Test
-  void aSecondProcessWithTheSameIdIsToldWhatToDo() {
+  void aSecondProcessWithTheSameIdGetsAnErrorWithTheRemedy() {
     BrokerLifecycle first = running();
     told.clear();
-    BrokerLifecycle second = life(CLUSTER, new Uuid(2, 2));
+    BrokerLifecycle second = newLifecycle(CLUSTER, new Uuid(2, 2));
     second.start();
-    pass(61_000);
-    assertThat(told).singleElement().asString().contains("is, or recently was, broker 4 of this cluster", "node.id");
+    advance(61_000);
+    assertThat(told)
+        .singleElement()
+        .asString()
+        .contains("is, or recently was, broker 4 of this cluster", "node.id");
     assertThat(registered().incarnationId()).isEqualTo(new Uuid(1, 1));
     assertThat(first.brokerEpoch()).isEqualTo(registered().epoch());
   }
 
   @Test
-  void aStopWaitsUntilTheControllerSaysSoAndEndsTheLease() {
+  void shutdownWaitsForTheControllersApprovalAndEndsTheLease() {
     BrokerLifecycle life = running();
-    life.leave(() -> told.add("gone"));
+    life.startControlledShutdown(() -> told.add("gone"));
     assertThat(told).doesNotContain("gone");
-    pass(1_000);
+    advance(1_000);
     assertThat(told).endsWith("gone");
     assertThat(registered().fenced()).isTrue();
     assertThat(isHeld()).isFalse();
   }
 
   @Test
-  void aStopWithoutAControllerDoesNotWaitForLong() {
+  void shutdownWithoutAControllerDoesNotWaitLong() {
     BrokerLifecycle life = running();
     known.set(ActiveController.NONE);
-    life.leave(() -> told.add("gone"));
-    pass(2_000);
+    life.startControlledShutdown(() -> told.add("gone"));
+    advance(2_000);
     assertThat(told).doesNotContain("gone");
-    pass(1_500);
+    advance(1_500);
     assertThat(told).endsWith("gone");
   }
 }

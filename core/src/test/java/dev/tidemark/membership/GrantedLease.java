@@ -29,12 +29,12 @@ public final class GrantedLease {
   }
 
   /** As if the controller had been found dead. */
-  public void beginElection() {
+  public void startElection() {
     lease.onControllerElection();
   }
 
   /** As if the connection to the controller had broken. */
   public void lose() {
-    lease.lose();
+    lease.revoke();
   }
 }

@@ -13,25 +13,25 @@ class HeartbeatScheduleTest {
           new LifecycleConfig("cluster", 9_000, INTERVAL_MS, 60_000, "PLAINTEXT", false));
 
   @Test
-  void aBrokerWaitsForOthersThatWereAnsweredNow() {
+  void aBrokerPostponesItsHeartbeatToAlignWithOthers() {
     rhythm.onSent(0);
-    rhythm.rest(INTERVAL_MS);
-    assertThat(rhythm.joinMs(500)).isEqualTo(500 + INTERVAL_MS);
-    assertThat(rhythm.isPostponed(500)).isTrue();
+    rhythm.setDue(INTERVAL_MS);
+    assertThat(rhythm.alignedDueMs(500)).isEqualTo(500 + INTERVAL_MS);
+    assertThat(rhythm.shouldPostpone(500)).isTrue();
   }
 
   @Test
-  void whoHasStoodStillForLongerThanItMayWaitSendsNow() {
+  void aBrokerThatWasPausedBeyondItsLongestWaitSendsAtOnce() {
     rhythm.onSent(0);
-    rhythm.rest(INTERVAL_MS);
+    rhythm.setDue(INTERVAL_MS);
     long thawedMs = 5 * INTERVAL_MS;
-    assertThat(rhythm.joinMs(thawedMs)).isEqualTo(thawedMs);
+    assertThat(rhythm.alignedDueMs(thawedMs)).isEqualTo(thawedMs);
   }
 
   @Test
   void aBrokerDoesNotWaitForOthersThatAreFarBehindIt() {
     rhythm.onSent(0);
-    rhythm.rest(INTERVAL_MS);
-    assertThat(rhythm.isPostponed(INTERVAL_MS - 100)).isFalse();
+    rhythm.setDue(INTERVAL_MS);
+    assertThat(rhythm.shouldPostpone(INTERVAL_MS - 100)).isFalse();
   }
 }

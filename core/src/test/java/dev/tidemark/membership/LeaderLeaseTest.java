@@ -26,7 +26,7 @@ class LeaderLeaseTest {
     }
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     monotonicMs += ms;
     wallMs += ms;
   }
@@ -36,42 +36,42 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void itCountsFromWhenTheHeartbeatWasSentAndEndsAMarginEarly() {
+  void theLeaseCountsFromTheSendingOfTheHeartbeatAndExpiresAMarginEarly() {
     assertThat(isHeld()).isFalse();
     long sentMs = monotonicMs;
     long sentWallMs = wallMs;
-    pass(700);
+    advance(700);
     lease.grant(sentMs, sentWallMs, SESSION_MS);
     assertThat(isHeld()).isTrue();
-    pass(SESSION_MS - MARGIN_MS - 700 - 1);
+    advance(SESSION_MS - MARGIN_MS - 700 - 1);
     assertThat(isHeld()).isTrue();
-    pass(1);
+    advance(1);
     assertThat(isHeld()).isFalse();
   }
 
   @Test
-  void anAnswerThatComesLateDoesNotShortenIt() {
+  void aLateResponseDoesNotShortenTheLease() {
     lease.grant(monotonicMs, wallMs, SESSION_MS);
-    pass(100);
+    advance(100);
     lease.grant(monotonicMs - 90, wallMs - 90, SESSION_MS);
-    pass(SESSION_MS - MARGIN_MS - 95);
+    advance(SESSION_MS - MARGIN_MS - 95);
     assertThat(isHeld()).isTrue();
   }
 
   @Test
-  void theShorterSessionOfTheNextControllerCountsFromItsFirstAnswerOn() {
+  void theNextControllersShorterSessionAppliesFromItsFirstResponse() {
     lease.grant(monotonicMs, wallMs, SESSION_MS);
-    pass(100);
+    advance(100);
     lease.grant(monotonicMs, wallMs, SESSION_MS / 10);
     assertThat(lease.marginMs()).isEqualTo(MARGIN_MS / 10);
-    pass((SESSION_MS - MARGIN_MS) / 10 - 1);
+    advance((SESSION_MS - MARGIN_MS) / 10 - 1);
     assertThat(isHeld()).isTrue();
-    pass(1);
+    advance(1);
     assertThat(isHeld()).isFalse();
   }
 
   @Test
-  void aMachineThatWasSuspendedHasNone() {
+  void aSuspendedMachineLosesTheLease() {
     long sentMs = monotonicMs;
     long sentWallMs = wallMs;
     lease.grant(sentMs, sentWallMs, SESSION_MS);
@@ -85,23 +85,23 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void whenItIsLostOnlyAGrantBringsItBackAndThatIsTold() {
+  void onlyAGrantRestoresALostLeaseAndNotifiesTheListener() {
     int[] told = {0};
     lease.whenGranted(() -> told[0]++);
     lease.grant(monotonicMs, wallMs, SESSION_MS);
-    pass(10);
+    advance(10);
     lease.grant(monotonicMs, wallMs, SESSION_MS);
     assertThat(told[0]).isEqualTo(1);
-    lease.lose();
+    lease.revoke();
     assertThat(isHeld()).isFalse();
-    pass(10);
+    advance(10);
     lease.grant(monotonicMs, wallMs, SESSION_MS);
     assertThat(isHeld()).isTrue();
     assertThat(told[0]).isEqualTo(2);
   }
 
   @Test
-  void aNodeThatNeedsNoneAlwaysServes() {
+  void aNodeThatNeedsNoLeaseAlwaysServes() {
     assertThat(LeaderLease.notNeeded(new BothClocks()).isHeld(monotonicMs)).isTrue();
   }
 }

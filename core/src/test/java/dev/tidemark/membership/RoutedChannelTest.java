@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A lost connection revokes the lease, so an election must not close the connection needlessly. */
-class RoutedChannelTest implements PeerConnection.Answer {
+class RoutedChannelTest implements PeerConnection.ResponseHandler {
   private final FakeShard shard = new FakeShard();
   private final KnownController known = new KnownController();
   private final FakeConnection connection = new FakeConnection();
@@ -28,7 +28,7 @@ class RoutedChannelTest implements PeerConnection.Answer {
   }
 
   @BeforeEach
-  void sendAHeartbeatAndBeginAnElection() {
+  void sendHeartbeatAndStartElection() {
     Dialer dialer = (host, port, timeoutMs, attempt) -> attempt.onConnected(connection);
     ControllerCalls noController = new ControllerCalls(null, shard, shard);
     RoutedChannel channel = new RoutedChannel(known, noController, dialer, shard, "broker");

@@ -10,7 +10,7 @@ import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
 import dev.tidemark.env.Dialer;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class SharedHeartbeatsTest {
             control,
             data,
             new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-            new BrokerControlSettings(CLUSTER, sessionMs, sessionMs, true, true, 300_000, false),
+            new BrokerControlConfig(CLUSTER, sessionMs, sessionMs, true, true, 300_000, false),
             BrokerProbe.none());
     controller.start();
     step();
@@ -53,19 +53,19 @@ class SharedHeartbeatsTest {
     ControllerCalls calls = new ControllerCalls(controller, control, data);
     for (int id = 1; id <= brokers; id++) {
       lives.add(
-          life(
+          newLifecycle(
               id,
               calls,
               new LifecycleConfig(CLUSTER, sessionMs, intervalMs, 60_000, "PLAINTEXT", false)));
     }
     for (BrokerLifecycle life : lives) {
-      pass(intervalMs / (brokers - 1) + 50);
+      advance(intervalMs / (brokers - 1) + 50);
       life.onLoaded();
     }
-    pass(300);
+    advance(300);
   }
 
-  private BrokerLifecycle life(int id, ControllerCalls calls, LifecycleConfig settings) {
+  private BrokerLifecycle newLifecycle(int id, ControllerCalls calls, LifecycleConfig settings) {
     Dialer nobody = (host, port, timeoutMs, attempt) -> attempt.onUnreachable("no network");
     LeaderLease lease = LeaderLease.needed(data.clock(), settings.sessionTimeoutMs());
     leases.add(lease);
@@ -106,7 +106,7 @@ class SharedHeartbeatsTest {
     }
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += STEP_MS) {
       control.advance(STEP_MS);
       data.advance(STEP_MS);
@@ -114,11 +114,13 @@ class SharedHeartbeatsTest {
     }
   }
 
-  /** Advances one minute, in which all leases must hold, and returns the number of records appended. */
+  /**
+   * Advances one minute, in which all leases must hold, and returns the number of records appended.
+   */
   private long recordsInAMinute() {
     long before = log.state().logEndOffset();
     for (int passed = 0; passed < MINUTE_MS; passed += STEP_MS) {
-      pass(STEP_MS);
+      advance(STEP_MS);
       assertThat(leases)
           .as("after %d ms", passed)
           .allMatch(one -> one.isHeld(data.clock().monotonicMs()));
@@ -126,7 +128,9 @@ class SharedHeartbeatsTest {
     return log.state().logEndOffset() - before;
   }
 
-  /** Expects a record every one or two intervals, and up to four more before the heartbeats align. */
+  /**
+   * Expects a record every one or two intervals, and up to four more before the heartbeats align.
+   */
   private void assertSettles(long intervalsAMinute) {
     long settling = recordsInAMinute();
 
@@ -135,13 +139,13 @@ class SharedHeartbeatsTest {
   }
 
   @Test
-  void brokersThatSendAtDifferentTimesSendTogetherSoon() throws IOException {
+  void staggeredHeartbeatsSoonAlign() throws IOException {
     run(4, 2_000, 9_000);
     assertSettles(30);
   }
 
   @Test
-  void theSameWithShortIntervals() throws IOException {
+  void staggeredHeartbeatsAlignWithShortIntervalsToo() throws IOException {
     run(3, 500, 2_500);
     assertSettles(120);
   }
@@ -155,23 +159,23 @@ class SharedHeartbeatsTest {
   }
 
   @Test
-  void nobodyWaitsForMoreThanTwoIntervalsWhoeverIsAnswered() throws IOException {
+  void frequentHeartbeatsOfOneBrokerDelayNoOtherByMoreThanTwoIntervals() throws IOException {
     run(2, 2_000, 9_000);
     BrokerLifecycle hasty = lives.get(0);
     for (int passed = 0; passed < MINUTE_MS; passed += 100) {
-      hasty.beatNow();
-      pass(100);
+      hasty.sendHeartbeatNow();
+      advance(100);
       assertThat(leases).allMatch(one -> one.isHeld(data.clock().monotonicMs() + 3_500));
     }
   }
 
   @Test
-  void aBrokerThatStopsIsNotHeldUp() throws IOException {
+  void aControlledShutdownIsNotDelayed() throws IOException {
     run(3, 2_000, 9_000);
-    pass(10_000);
+    advance(10_000);
     List<String> told = new ArrayList<>();
-    lives.get(2).leave(() -> told.add("gone"));
-    pass(2_200); // the other brokers acknowledge within an interval
+    lives.get(2).startControlledShutdown(() -> told.add("gone"));
+    advance(2_200); // the other brokers acknowledge within an interval
 
     assertThat(told).containsExactly("gone");
   }

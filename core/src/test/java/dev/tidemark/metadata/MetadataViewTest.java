@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class MetadataViewTest {
   @Test
-  void aListenerThatCannotFollowIsNamedWithTheOffset() {
+  void aFailingListenerIsReportedWithTheOffset() {
     MetadataView view = new MetadataView();
     view.addListener(
         (delta, image) -> {
@@ -26,16 +26,16 @@ class MetadataViewTest {
                 view.publish(
                     new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build(),
                     MetadataImage.EMPTY))
-        .isInstanceOf(MetadataNotApplied.class)
+        .isInstanceOf(MetadataApplyException.class)
         .hasMessageContaining("failed to apply the metadata up to offset -1")
         .hasMessageContaining("for this test");
   }
 
   @Test
-  void deletionsAreKeptUntilLogsAreOpenedForFoldersOfTopicsThatAreGoneSince() {
+  void topicDeletionsAreRememberedUntilTheLogsAreOpened() {
     MetadataView view = new MetadataView();
     Uuid before = new Uuid(1, 1);
-    view.noteDeletedBefore(Set.of(before));
+    view.setDeletedBefore(Set.of(before));
     view.keepDeletions();
     Uuid topic = new Uuid(1, 2);
     change(view, new TopicRecord().setName("t").setTopicId(topic));
@@ -45,7 +45,7 @@ class MetadataViewTest {
     assertThat(view.wasDeletedBefore(topic)).isTrue();
     assertThat(view.wasDeletedBefore(before)).isTrue();
 
-    view.forgetDeletions();
+    view.takeDeletions();
     assertThat(view.wasDeletedBefore(topic)).isFalse();
   }
 

@@ -14,7 +14,7 @@ class LatencyTest {
   private final Latency latency = new Latency(0);
 
   @Test
-  void quantilesAreOfWhatWasAdded() {
+  void quantilesReflectTheRecordedValues() {
     for (int i = 1; i <= 999; i++) {
       latency.add(i * MS, 0);
     }
@@ -26,7 +26,7 @@ class LatencyTest {
   }
 
   @Test
-  void whatIsOlderThanTwoMinutesNoLongerCountsInQuantiles() {
+  void valuesOlderThanTwoMinutesDoNotCountInQuantiles() {
     latency.add(700 * MS, 0);
     latency.add(3 * MS, MINUTE);
     assertThat(latency.sample(MINUTE).quantilesMs(MEDIAN_AND_MAX)[1])
@@ -39,7 +39,7 @@ class LatencyTest {
   }
 
   @Test
-  void oneQuietMinuteForgetsTheMinuteBeforeIt() {
+  void anIdleMinuteDiscardsTheMinuteBeforeIt() {
     latency.add(700 * MS, 0);
     latency.add(3 * MS, 2 * MINUTE);
     assertThat(latency.sample(2 * MINUTE).quantilesMs(MEDIAN_AND_MAX)[1])

@@ -36,7 +36,7 @@ class ClientConnectionTest {
           .add(
               ApiKeys.API_VERSIONS,
               AccessRule.OPEN,
-              request -> request.answer(new ApiVersionsResponseData()));
+              request -> request.respond(new ApiVersionsResponseData()));
   private boolean slow;
   private final FakeShard shard = new FakeShard();
   private final ClientErrorLogLimiter mistakes =
@@ -49,7 +49,7 @@ class ClientConnectionTest {
   private void onProduce(Request request) {
     produces.add(request);
     if (slow) {
-      request.takesLonger();
+      request.suspend();
     }
   }
 
@@ -73,60 +73,60 @@ class ClientConnectionTest {
   }
 
   @Test
-  void producesStartAtOnceAndAreAnsweredInTheirOrder() {
+  void produceRequestsStartAtOnceAndGetTheirResponsesInOrder() {
     receive(produce(), 1);
     receive(produce(), 2);
     receive(produce(), 3);
     assertThat(produces).hasSize(3);
 
     Request first = produces.remove();
-    produces.remove().answer(new ProduceResponseData());
-    assertThat(peer.answered()).isEmpty();
-    first.answer(new ProduceResponseData());
-    assertThat(peer.answered()).containsExactly(1, 2);
-    produces.remove().answer(new ProduceResponseData());
-    assertThat(peer.answered()).containsExactly(1, 2, 3);
+    produces.remove().respond(new ProduceResponseData());
+    assertThat(peer.respondedIds()).isEmpty();
+    first.respond(new ProduceResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
+    produces.remove().respond(new ProduceResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1, 2, 3);
     assertThat(peer.framesInUse).isZero();
   }
 
   @Test
-  void anotherRequestWaitsUntilTheOneBeforeIsAnswered() {
+  void otherRequestsWaitForThePreviousResponse() {
     receive(produce(), 1);
     receive(metadata(), 2);
     receive(produce(), 3);
     assertThat(metadatas).isEmpty();
 
-    produces.remove().answer(new ProduceResponseData());
+    produces.remove().respond(new ProduceResponseData());
     shard.runAll();
     assertThat(metadatas).hasSize(1);
     assertThat(produces).isEmpty();
-    metadatas.remove().answer(new MetadataResponseData());
+    metadatas.remove().respond(new MetadataResponseData());
     shard.runAll();
     assertThat(produces).hasSize(1);
-    produces.remove().answer(new ProduceResponseData());
-    assertThat(peer.answered()).containsExactly(1, 2, 3);
+    produces.remove().respond(new ProduceResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1, 2, 3);
   }
 
   @Test
-  void aPeerThatSendsFarAheadIsNotReadFromUntilItsFramesAreTaken() {
+  void readingPausesWhileAPeerHasTooManyQueuedFrames() {
     receive(metadata(), 0);
     for (int i = 1; i <= 8; i++) {
       receive(apiVersions(), i);
     }
     assertThat(peer.paused).isTrue();
-    metadatas.remove().answer(new MetadataResponseData());
+    metadatas.remove().respond(new MetadataResponseData());
     shard.runAll();
     assertThat(peer.paused).isFalse();
-    assertThat(peer.answered()).isEqualTo(List.of(0, 1, 2, 3, 4, 5, 6, 7, 8));
+    assertThat(peer.respondedIds()).isEqualTo(List.of(0, 1, 2, 3, 4, 5, 6, 7, 8));
     assertThat(peer.framesInUse).isZero();
   }
 
   @Test
-  void whatIsAnsweredAfterTheEndIsDropped() {
+  void aResponseAfterTheConnectionClosesIsDropped() {
     receive(produce(), 1);
     receive(metadata(), 2);
     connection.onClosed(peer);
-    produces.remove().answer(new ProduceResponseData());
+    produces.remove().respond(new ProduceResponseData());
     shard.runAll();
     assertThat(peer.sent).isEmpty();
     assertThat(metadatas).isEmpty();
@@ -134,7 +134,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aWaitingRequestHearsThatItsClientIsGone() {
+  void aWaitingRequestIsNotifiedWhenItsClientDisconnects() {
     receive(metadata(), 1);
     boolean[] abandoned = {false};
     metadatas.remove().whenAbandoned(() -> abandoned[0] = true);
@@ -143,7 +143,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aProduceThatTakesLongerKeepsItsFrameAndHoldsBackThoseBehindIt() {
+  void aSuspendedProduceKeepsItsFrameAndBlocksLaterRequests() {
     slow = true;
     receive(produce(), 1);
     slow = false;
@@ -151,42 +151,42 @@ class ClientConnectionTest {
     assertThat(produces).hasSize(1);
     assertThat(peer.framesInUse).isEqualTo(2);
 
-    produces.getFirst().tookIn();
+    produces.getFirst().endSuspension();
     assertThat(produces).hasSize(2);
     assertThat(peer.framesInUse).isZero();
-    produces.remove().answer(new ProduceResponseData());
-    produces.remove().answer(new ProduceResponseData());
-    assertThat(peer.answered()).containsExactly(1, 2);
+    produces.remove().respond(new ProduceResponseData());
+    produces.remove().respond(new ProduceResponseData());
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
   }
 
   @Test
-  void theFrameOfAProduceThatTakesLongerStaysUntilItIsInAlsoWhenTheClientIsGone() {
+  void aSuspendedProduceKeepsItsFrameEvenIfTheClientDisconnects() {
     slow = true;
     receive(produce(), 1);
     connection.onClosed(peer);
     assertThat(produces.getFirst().isAbandoned()).isTrue();
     assertThat(peer.framesInUse).isEqualTo(1);
-    produces.remove().tookIn();
+    produces.remove().endSuspension();
     assertThat(peer.framesInUse).isZero();
   }
 
   @Test
-  void whatFailsLaterIsTheFailureOfItsRequestAndThoseBehindItGoOn() {
+  void aFailedContinuationFailsItsRequestAndLaterRequestsProceed() {
     slow = true;
     receive(produce(), 1);
     receive(metadata(), 2);
     Request failing = produces.remove();
-    failing.goOn(
+    failing.runContinuation(
         () -> {
           throw new IllegalStateException("for this test");
         });
-    assertThat(peer.answered()).containsExactly(1);
+    assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(metadatas).hasSize(1);
     assertThat(peer.framesInUse).isZero();
   }
 
   @Test
-  void bytesThatAreNoRequestCloseTheConnection() {
+  void aMalformedFrameClosesTheConnection() {
     connection.onFrame(peer, peer.frame(ByteBuffer.wrap(new byte[] {0x7f, 0x7f, 0, 0, 1, 2, 3})));
     assertThat(peer.closed).isTrue();
     assertThat(peer.framesInUse).isZero();
@@ -202,28 +202,28 @@ class ClientConnectionTest {
   }
 
   @Test
-  void anApiWithoutHandlerGetsItsErrorAnswer() {
+  void anApiWithoutAHandlerGetsItsErrorResponse() {
     receive(
         new ListGroupsRequest(new ListGroupsRequestData(), ApiKeys.LIST_GROUPS.latestVersion()), 5);
-    assertThat(peer.answered()).containsExactly(5);
+    assertThat(peer.respondedIds()).containsExactly(5);
     assertThat(peer.closed).isFalse();
   }
 
   /** Kafka builds this API's error response by iterating over a list that a client may omit. */
   @Test
-  void aRequestForWhichThereIsNotEvenAnErrorAnswerEndsItsConnection() {
+  void aRequestWhoseErrorResponseCannotBeBuiltClosesItsConnection() {
     receive(
         new DescribeUserScramCredentialsRequest.Builder(
                 new DescribeUserScramCredentialsRequestData().setUsers(null))
             .build(),
         5);
-    assertThat(peer.answered()).isEmpty();
+    assertThat(peer.respondedIds()).isEmpty();
     assertThat(peer.closed).isTrue();
     assertThat(peer.framesInUse).isZero();
   }
 
   @Test
-  void aHandlerThatFailsBecomesAnErrorAnswer() {
+  void aHandlerExceptionBecomesAnErrorResponse() {
     HandlerRegistry failing =
         new HandlerRegistry(null)
             .add(
@@ -236,17 +236,17 @@ class ClientConnectionTest {
         new ClientConnection(
             peer, shard, failing, new RequestMetrics(shard.clock()), mistakes, null, null);
     broken.onFrame(peer, peer.frame(metadata(), 9));
-    assertThat(peer.answered()).containsExactly(9);
+    assertThat(peer.respondedIds()).containsExactly(9);
     assertThat(peer.closed).isFalse();
   }
 
   @Test
-  void apiVersionsOfAnUnknownVersionIsAnsweredInVersionZero() {
+  void apiVersionsOfAnUnknownVersionGetsAVersionZeroResponse() {
     ByteBuffer frame = peer.frame(apiVersions(), 7).buffer();
     peer.framesInUse = 0;
     frame.putShort(2, (short) 99);
     connection.onFrame(peer, peer.frame(frame));
-    assertThat(peer.answered()).containsExactly(7);
+    assertThat(peer.respondedIds()).containsExactly(7);
   }
 
   @Test

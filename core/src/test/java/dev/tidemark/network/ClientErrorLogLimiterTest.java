@@ -14,28 +14,28 @@ class ClientErrorLogLimiterTest {
   private final ClientErrorLogLimiter mistakes =
       new ClientErrorLogLimiter(shard.clock(), shard.timers(), (kind, count) -> leftOut.add(count));
 
-  private int told(Kind kind, int times) {
+  private int loggedCount(Kind kind, int times) {
     int told = 0;
     for (int i = 0; i < times; i++) {
-      told += mistakes.mayTell(kind) ? 1 : 0;
+      told += mistakes.shouldLog(kind) ? 1 : 0;
     }
     return told;
   }
 
   @Test
-  void ofAFloodTheFirstLinesAreToldThenTheNumberOfTheOthers() {
-    assertThat(told(Kind.BAD_REQUEST, 1000)).isEqualTo(ClientErrorLogLimiter.MAX_LINES);
+  void aFloodLogsTheFirstLinesAndThenTheNumberSuppressed() {
+    assertThat(loggedCount(Kind.BAD_REQUEST, 1000)).isEqualTo(ClientErrorLogLimiter.MAX_LINES);
     assertThat(leftOut).isEmpty();
     shard.advance(ClientErrorLogLimiter.WINDOW_MS);
     assertThat(leftOut).containsExactly(1000 - ClientErrorLogLimiter.MAX_LINES);
-    assertThat(told(Kind.BAD_REQUEST, 1)).isEqualTo(1);
+    assertThat(loggedCount(Kind.BAD_REQUEST, 1)).isEqualTo(1);
     shard.advance(ClientErrorLogLimiter.WINDOW_MS);
     assertThat(leftOut).hasSize(1);
   }
 
   @Test
-  void eachKindIsCountedForItself() {
-    assertThat(told(Kind.BAD_REQUEST, 1000)).isEqualTo(ClientErrorLogLimiter.MAX_LINES);
-    assertThat(told(Kind.CONNECTION_REFUSED, 1)).isEqualTo(1);
+  void eachKindIsCountedSeparately() {
+    assertThat(loggedCount(Kind.BAD_REQUEST, 1000)).isEqualTo(ClientErrorLogLimiter.MAX_LINES);
+    assertThat(loggedCount(Kind.CONNECTION_REJECTED, 1)).isEqualTo(1);
   }
 }

@@ -22,7 +22,7 @@ class EnvelopeHandlerTest {
   private final HandlerRegistry handlers = new HandlerRegistry(null);
 
   @Test
-  void aControllerThatHasNotLoadedItsAclsTellsTheBrokerToAskAgain() {
+  void aControllerThatHasNotLoadedItsAclsMakesTheBrokerRetry() {
     EnvelopeResponseData[] response = {null};
     handlers
         .add(
@@ -35,7 +35,7 @@ class EnvelopeHandlerTest {
             ApiKeys.ENVELOPE,
             AccessRule.OPEN,
             request -> {
-              request.beforeAnswer(data -> response[0] = (EnvelopeResponseData) data);
+              request.beforeResponse(data -> response[0] = (EnvelopeResponseData) data);
               new EnvelopeHandler(handlers, shard).handle(request);
             });
     var election =

@@ -23,7 +23,7 @@ public final class FakeConnection implements Connection {
   int maxFrameBytes = Integer.MAX_VALUE;
 
   /** The correlation ids of the responses, in the order sent. */
-  public List<Integer> answered() {
+  public List<Integer> respondedIds() {
     List<Integer> ids = new ArrayList<>();
     for (OutboundFrame frame : sent) {
       ByteBuffer first = ((OutboundFrame.Bytes) frame.parts().get(0)).buffer();

@@ -31,11 +31,11 @@ class HandlerFailureTest {
 
   private void handle(Request request, boolean later, boolean overflows) {
     if (request.header().correlationId() == 3) {
-      request.answer(new HeartbeatResponseData());
+      request.respond(new HeartbeatResponseData());
       return;
     }
     failed.add(request);
-    request.takesLonger();
+    request.suspend();
     request.whenAbandoned(() -> cancelled++);
     Runnable failing =
         () -> {
@@ -45,7 +45,7 @@ class HandlerFailureTest {
           throw new IllegalStateException("a bug");
         };
     if (later) {
-      other.execute(() -> request.goOn(failing));
+      other.execute(() -> request.runContinuation(failing));
     } else {
       failing.run();
     }
@@ -56,7 +56,7 @@ class HandlerFailureTest {
     "false,false,false", "false,false,true", "false,true,false", "false,true,true",
     "true,false,false", "true,false,true", "true,true,false", "true,true,true"
   })
-  void theRequestFailsItsFrameIsReleasedAndTheQueueGoesOn(
+  void theRequestFailsItsFrameIsReleasedAndTheQueueContinues(
       boolean onOtherShard, boolean later, boolean overflows) {
     HandlerRegistry primary =
         new HandlerRegistry(null)
@@ -78,10 +78,10 @@ class HandlerFailureTest {
       connection.onFrame(peer, peer.frame(request, id));
     }
     runAll();
-    failed.forEach(request -> request.answer(new HeartbeatResponseData())); // too late
+    failed.forEach(request -> request.respond(new HeartbeatResponseData())); // too late
     runAll();
 
-    assertThat(peer.answered()).containsExactly(1, 2, 3);
+    assertThat(peer.respondedIds()).containsExactly(1, 2, 3);
     assertThat(IntStream.range(0, 3).mapToObj(this::error))
         .containsExactly(Errors.UNKNOWN_SERVER_ERROR, Errors.UNKNOWN_SERVER_ERROR, Errors.NONE);
     assertThat(cancelled).isEqualTo(2);

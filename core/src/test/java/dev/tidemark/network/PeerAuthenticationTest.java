@@ -63,7 +63,7 @@ class PeerAuthenticationTest {
   private void echoLater(Request request) {
     String key = request.data(FindCoordinatorRequestData.class).key();
     var response = new FindCoordinatorResponseData().setHost(request.client().principal() + key);
-    var unused = far.timers().schedule(RESPONSE_DELAY_MS, () -> request.answer(response));
+    var unused = far.timers().schedule(RESPONSE_DELAY_MS, () -> request.respond(response));
   }
 
   private void send(PeerConnection peer, int number) {
@@ -74,7 +74,7 @@ class PeerAuthenticationTest {
                 (short) 3,
                 new FindCoordinatorRequestData().setKey(" " + number),
                 5_000,
-                new PeerConnection.Answer() {
+                new PeerConnection.ResponseHandler() {
                   @Override
                   public void onResponse(ApiMessage response) {
                     outcomes.add(((FindCoordinatorResponseData) response).host());
@@ -88,7 +88,7 @@ class PeerAuthenticationTest {
   }
 
   @Test
-  void renewalsFitBetweenPipelinedRequestsOnOneConnection() {
+  void reauthenticationFitsBetweenPipelinedRequestsOnOneConnection() {
     passwords.maxSessionMs = 3_000;
     PeerConnection peer = connect("SASL_PLAINTEXT", "node-secret");
 

@@ -50,13 +50,13 @@ class SaslSessionTest {
           .add(
               ApiKeys.API_VERSIONS,
               AccessRule.OPEN,
-              one -> one.answer(new ApiVersionsResponseData()))
+              one -> one.respond(new ApiVersionsResponseData()))
           .add(ApiKeys.SASL_HANDSHAKE, AccessRule.OPEN, new NoSaslHandler())
           .add(ApiKeys.SASL_AUTHENTICATE, AccessRule.OPEN, new NoSaslHandler());
 
   private void serve(Request request) {
     served.add(request.client().principal().toString());
-    request.answer(new MetadataResponseData());
+    request.respond(new MetadataResponseData());
   }
 
   private final class Client {
@@ -146,7 +146,7 @@ class SaslSessionTest {
   }
 
   @Test
-  void aRequestOutOfTurnClosesTheConnectionUnserved() {
+  void anUnexpectedRequestClosesTheConnectionWithoutBeingServed() {
     AbstractRequest versions = new ApiVersionsRequest.Builder().build();
     List<Client> clients =
         List.of(
@@ -162,7 +162,7 @@ class SaslSessionTest {
   }
 
   @Test
-  void aWrongPasswordIsReportedAfterTheDelayAndWhatWasPipelinedIsDropped() {
+  void aWrongPasswordIsReportedAfterTheDelayAndPipelinedRequestsAreDropped() {
     Client client = new Client().send(handshake("PLAIN", 1)).send(token("alice", "guess"));
     client.send(metadata()).send(token("alice", "alice-secret"));
     shard.advance(FAILURE_DELAY_MS - 1);
@@ -205,7 +205,7 @@ class SaslSessionTest {
   }
 
   @Test
-  void aBlockedMechanismStallsNobodyElseAndItsClientTimesOut() {
+  void aBlockedMechanismStallsNoOtherClientAndItsOwnTimesOut() {
     shard.hold(Passwords.OTHER);
     Client slow = new Client().send(handshake(Passwords.OTHER, 1)).send(token("bob", "bob-secret"));
 
@@ -236,7 +236,7 @@ class SaslSessionTest {
   }
 
   @Test
-  void aSessionEndsUnlessItIsRenewed() {
+  void aSessionExpiresWithoutReauthentication() {
     passwords.maxSessionMs = 5_000;
     Client renewing = new Client().logIn("alice");
     Client forgetful = new Client().logIn("bob");
@@ -252,7 +252,7 @@ class SaslSessionTest {
   }
 
   @Test
-  void aRenewalKeepsUserAndMechanismAndAdmitsNothingElse() {
+  void reauthenticationMustKeepTheUserAndMechanism() {
     passwords.maxSessionMs = 5_000;
     new Client().logIn("alice").logIn("bob").assertRejected("Cannot change principals");
     new Client()
@@ -272,7 +272,7 @@ class SaslSessionTest {
   }
 
   @Test
-  void aSessionWithoutAnEndCannotAuthenticateAgain() {
+  void aSessionWithoutAnExpiryCannotReauthenticate() {
     Client client = new Client().logIn("alice").logIn("bob");
     assertThat(client.response(SaslAuthenticateResponseData.class).errorCode())
         .isEqualTo(Errors.ILLEGAL_SASL_STATE.code());

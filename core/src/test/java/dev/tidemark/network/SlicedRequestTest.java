@@ -127,7 +127,7 @@ class SlicedRequestTest {
     }
     var response = new ProduceResponseData();
     response.responses().add(topic);
-    produce.answer(response);
+    produce.respond(response);
     shard.runAll();
   }
 
@@ -140,7 +140,7 @@ class SlicedRequestTest {
     var member =
         new DescribeGroupsResponseData.DescribedGroupMember().setMemberMetadata(new byte[bytes]);
     var group = new DescribeGroupsResponseData.DescribedGroup().setMembers(List.of(member));
-    slice.answer(new DescribeGroupsResponseData().setGroups(List.of(group)));
+    slice.respond(new DescribeGroupsResponseData().setGroups(List.of(group)));
     shard.runAll();
   }
 
@@ -168,13 +168,13 @@ class SlicedRequestTest {
   }
 
   @Test
-  void aSliceThatIsStillBeingAppendedDelaysWhatFollows() {
-    handler = Request::takesLonger;
+  void aSliceThatIsStillBeingAppendedDelaysLaterWork() {
+    handler = Request::suspend;
     new Client().send(produce(-1, THREE_SLICES)).send(produce(-1, 1));
 
     for (int started = 1; started < 4; started++) {
       assertThat(handled).hasSize(started);
-      latest().tookIn();
+      latest().endSuspension();
       shard.runAll();
     }
     assertThat(partitionsOf(latest())).hasSize(1);
@@ -200,13 +200,13 @@ class SlicedRequestTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theFrameOutlivesItsConnectionWhileASliceUsesIt(boolean onAnotherShard) {
-    handler = onAnotherShard ? Request::retainFrame : Request::takesLonger;
+    handler = onAnotherShard ? Request::retainFrame : Request::suspend;
     Client client = new Client().send(produce(-1, THREE_SLICES)).disconnect();
 
     for (Request slice : handled) {
       assertThat(slice.isAbandoned()).isTrue();
       assertThat(client.peer.framesInUse).isOne();
-      (onAnotherShard ? (Runnable) slice::releaseFrame : (Runnable) slice::tookIn).run();
+      (onAnotherShard ? (Runnable) slice::releaseFrame : (Runnable) slice::endSuspension).run();
       shard.runAll();
     }
     assertThat(client.peer.framesInUse).isZero();
@@ -252,8 +252,8 @@ class SlicedRequestTest {
   }
 
   @Test
-  void producersWithoutAcksLeaveOnlySoManyFramesToRead() {
-    handler = Request::answerNothing;
+  void theUnreadFramesOfAcksZeroProducersAreBounded() {
+    handler = Request::completeWithoutResponse;
     shard.hold(LargeRequests.QUEUE);
     ByteBuffer bytes = frame(produce(0, 1_000), "app");
     List<Client> gone =

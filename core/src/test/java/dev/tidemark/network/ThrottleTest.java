@@ -56,9 +56,9 @@ class ThrottleTest {
   private void onProduce(Request request) {
     used += request.sizeInBytes();
     if (request.data(ProduceRequestData.class).acks() == 0) {
-      request.answerNothing();
+      request.completeWithoutResponse();
     } else {
-      var unused = shard.timers().schedule(5, () -> request.answer(new ProduceResponseData()));
+      var unused = shard.timers().schedule(5, () -> request.respond(new ProduceResponseData()));
     }
   }
 
@@ -67,13 +67,13 @@ class ThrottleTest {
     used += bytes;
     var partition = new FetchResponseData.PartitionData().setRecords(records(bytes));
     var topic = new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition));
-    request.answer(new FetchResponseData().setResponses(List.of(topic)));
+    request.respond(new FetchResponseData().setResponses(List.of(topic)));
   }
 
   private void onMetadata(Request request) {
     used += HANDLER_MS;
     clock.advanceMs(HANDLER_MS);
-    request.answer(new MetadataResponseData());
+    request.respond(new MetadataResponseData());
   }
 
   private static MemoryRecords records(int bytes) {
@@ -224,7 +224,10 @@ class ThrottleTest {
     assertThat(shard.timers().size()).isZero();
   }
 
-  /** Each connection waits for its own requests, but their combined debt always exceeds the longest hold. */
+  /**
+   * Each connection waits for its own requests, but their combined debt always exceeds the longest
+   * hold.
+   */
   @ParameterizedTest
   @CsvSource({"true, 20", "false, 60"})
   void aNewConnectionIsServedWhileOthersKeepTheQuotaBusy(boolean produces, int connections) {
@@ -347,7 +350,7 @@ class ThrottleTest {
   }
 
   @Test
-  void theResponseLeavesAtOnceWithTheTimeForWhichTheConnectionIsMuted() {
+  void theResponseIsSentAtOnceWithTheThrottleTime() {
     limit("producer_byte_rate", RATE);
     Client client = new Client();
     client.send(produce(1, 3 * RATE), "app");

@@ -40,10 +40,10 @@ class UnsentRecordsTest {
     }
   }
 
-  private void answerWith(FetchResponseData response) {
+  private void respondWith(FetchResponseData response) {
     HandlerRegistry handlers =
         new HandlerRegistry(null)
-            .add(ApiKeys.FETCH, AccessRule.OPEN, request -> request.answer(response));
+            .add(ApiKeys.FETCH, AccessRule.OPEN, request -> request.respond(response));
     FakeConnection peer = new FakeConnection();
     ClientConnection connection =
         new ClientConnection(
@@ -66,14 +66,14 @@ class UnsentRecordsTest {
   }
 
   @Test
-  void areGivenBackWhenTheAnswerCannotBeWritten() {
-    answerWith(responseWithRecords().setSessionId(5)); // which this version cannot encode
+  void slicesAreReleasedIfTheResponseCannotBeEncoded() {
+    respondWith(responseWithRecords().setSessionId(5)); // which this version cannot encode
     assertThat(released).isEqualTo(1);
   }
 
   @Test
-  void belongToTheFrameOtherwise() {
-    answerWith(responseWithRecords());
+  void slicesBelongToTheFrameOnceItIsEncoded() {
+    respondWith(responseWithRecords());
     assertThat(released).isZero();
   }
 }

@@ -35,12 +35,12 @@ class BrokerRestartTest {
     return new SimClient(broker, clock);
   }
 
-  private Directory folder() {
+  private Directory logDir() {
     return disk.root().directory("data");
   }
 
   @Test
-  void aTopicCreatedAgainKnowsNothingOfTheOneBefore() {
+  void aRecreatedTopicHasNoStateOfTheOldOne() {
     client().create(TOPIC);
     client().produce(TOPIC, 20);
     client().deleteRecordsBelow(TOPIC, 15);
@@ -55,7 +55,7 @@ class BrokerRestartTest {
   }
 
   @Test
-  void whatDeleteRecordsRemovedStaysRemovedAfterACleanStop() {
+  void deletedRecordsStayDeletedAfterACleanShutdown() {
     client().create(TOPIC);
     client().produce(TOPIC, 20);
     client().deleteRecordsBelow(TOPIC, 15);
@@ -65,7 +65,7 @@ class BrokerRestartTest {
   }
 
   @Test
-  void aDamagedPartitionIsReportedAtEveryStartAndHoldsUpNoOther() throws IOException {
+  void aDamagedPartitionIsReportedAtEveryStartAndBlocksNoOther() throws IOException {
     client().create(TOPIC);
     client().create("others");
     client().produce(TOPIC, 20);
@@ -89,18 +89,18 @@ class BrokerRestartTest {
     client().create(TOPIC);
     client().produce(TOPIC, 20);
     broker = broker.stoppedAndStarted();
-    for (String name : folder().directory("events-0").list()) {
-      folder().directory("events-0").delete(name);
+    for (String name : logDir().directory("events-0").list()) {
+      logDir().directory("events-0").delete(name);
     }
     broker = broker.stoppedAndStarted();
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
   }
 
   @Test
-  void withoutItsMetadataLogANodeDoesNotStartOverItsOwnData() throws IOException {
+  void aNodeWithDataButNoMetadataLogDoesNotStart() throws IOException {
     client().create(TOPIC);
     client().produce(TOPIC, 1);
-    folder().delete("__cluster_metadata-0");
+    logDir().delete("__cluster_metadata-0");
     assertThatThrownBy(() -> broker.killedAndStarted())
         .hasMessageContaining("__cluster_metadata-0 is missing")
         .hasMessageContaining("events-0");
@@ -122,22 +122,21 @@ class BrokerRestartTest {
   }
 
   @Test
-  void aDeletionThatACrashInterruptsBeforeTheFolderIsRenamedIsFinishedByTheNextRun()
-      throws IOException {
+  void aDeletionInterruptedBeforeTheDirectoryRenameIsFinishedAfterTheRestart() throws IOException {
     client().create(TOPIC);
     client().produce(TOPIC, 1);
     client().delete(TOPIC);
     // As if the broker had died between the controller's decision and the rename.
     String deleted =
-        folder().list().stream().filter(name -> name.endsWith("-delete")).findFirst().get();
-    folder().rename(deleted, "events-0");
+        logDir().list().stream().filter(name -> name.endsWith("-delete")).findFirst().get();
+    logDir().rename(deleted, "events-0");
 
     broker = broker.killedAndStarted();
     assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);
     assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);
     assertThat(client().latest(TOPIC)).isEqualTo(2);
     broker.advanceMs(ONE_CHECKPOINT_MS);
-    assertThat(folder().list()).noneMatch(name -> name.startsWith("events-0."));
+    assertThat(logDir().list()).noneMatch(name -> name.startsWith("events-0."));
   }
 
   @Test
@@ -145,7 +144,7 @@ class BrokerRestartTest {
     client().create(TOPIC);
     client().produce(TOPIC, 1);
     broker = broker.stoppedAndStarted();
-    Directory metadata = folder().directory("__cluster_metadata-0");
+    Directory metadata = logDir().directory("__cluster_metadata-0");
     for (String name : metadata.list()) {
       if (name.endsWith(".log")) {
         metadata.delete(name);
@@ -157,37 +156,37 @@ class BrokerRestartTest {
   }
 
   @Test
-  void whatWasSetAsideIsTakenBackWhenItsTopicIsKnownAgain() throws IOException {
+  void aStrayDirectoryIsRestoredWhenItsTopicIsKnownAgain() throws IOException {
     client().create(TOPIC);
     client().produce(TOPIC, 20);
     Uuid id = broker.leader(TOPIC).log().id().topicId();
     broker = broker.stoppedAndStarted();
     // As left by an incarnation whose metadata lacked the topic.
-    folder().rename("events-0", "events-0." + id.toString().replace('-', '_') + "-stray");
-    folder().delete("tidemark-checkpoint");
+    logDir().rename("events-0", "events-0." + id.toString().replace('-', '_') + "-stray");
+    logDir().delete("tidemark-checkpoint");
     broker = broker.killedAndStarted();
     assertThat(client().latest(TOPIC)).isEqualTo(20);
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.NONE);
-    assertThat(folder().list()).noneMatch(name -> name.endsWith("-stray"));
+    assertThat(logDir().list()).noneMatch(name -> name.endsWith("-stray"));
   }
 
   @Test
-  void aFolderOfATopicThatNobodyKnowsIsSetAsideAndKept() throws IOException {
-    Directory foreign = folder().directory("events-0");
+  void theDirectoryOfAnUnknownTopicIsSetAsideAndKept() throws IOException {
+    Directory foreign = logDir().directory("events-0");
     foreign.create();
     foreign.writeAtomically(
         "partition.metadata",
         ("version: 0\ntopic_id: " + new Uuid(7, 7) + "\n").getBytes(StandardCharsets.UTF_8));
     broker = broker.killedAndStarted();
     broker.advanceMs(ONE_CHECKPOINT_MS);
-    assertThat(folder().list())
+    assertThat(logDir().list())
         .anyMatch(name -> name.matches("events-0\\..*-stray"))
         .doesNotContain("events-0");
     assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void everyAcknowledgedRecordIsThereAfterAKill() {
+  void everyAcknowledgedRecordSurvivesAKill() {
     client().create(TOPIC);
     client().produce(TOPIC, 50);
     broker = broker.killedAndStarted();
@@ -197,23 +196,23 @@ class BrokerRestartTest {
   }
 
   @Test
-  void aDeletionThatACrashInterruptsIsFinishedByTheNextRun() throws IOException {
+  void aDeletionInterruptedByACrashIsFinishedAfterTheRestart() throws IOException {
     client().create(TOPIC);
     client().produce(TOPIC, 3);
     client().delete(TOPIC);
-    assertThat(folder().list())
+    assertThat(logDir().list())
         .as("renamed at once, deleted later")
         .anyMatch(name -> name.matches("events-0\\..*-delete"))
         .doesNotContain("events-0");
     broker = broker.killedAndStarted();
     broker.advanceMs(ONE_CHECKPOINT_MS);
-    assertThat(folder().list()).noneMatch(name -> name.startsWith("events-0"));
+    assertThat(logDir().list()).noneMatch(name -> name.startsWith("events-0"));
     assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);
     assertThat(client().latest(TOPIC)).isZero();
   }
 
   @Test
-  void anOffsetComesWithTheEpochOfItsRecordAndTheLatestWithTheCurrentOne() {
+  void listOffsetsReturnsTheRecordsEpochAndTheCurrentEpochForLatest() {
     // redpanda-data/redpanda#30101
     client().create(TOPIC);
     long timeMs = clock.wallMs();
@@ -230,7 +229,7 @@ class BrokerRestartTest {
   }
 
   @Test
-  void whatALossOfPowerTookIsWrittenAnewInALaterEpoch() {
+  void offsetsLostInAPowerLossAreRewrittenInALaterEpoch() {
     // KAFKA-10527
     client().create(TOPIC);
     client().produce(TOPIC, 1);
@@ -252,7 +251,7 @@ class BrokerRestartTest {
   }
 
   @Test
-  void theEndOfAnEpochIsThatOfTheEpochAskedForOrTheNextLowerOne() {
+  void anEpochLookupReturnsTheEndOfThatEpochOrTheNextLowerOne() {
     client().create(TOPIC);
     client().produce(TOPIC, 3);
     int first = client().leaderEpoch(TOPIC);
@@ -280,7 +279,7 @@ class BrokerRestartTest {
   }
 
   @Test
-  void anEmptyPartitionBeginsInTheEpochOfItsLeaderAndHasNoRecordToFind() {
+  void anEmptyPartitionStartsInItsLeadersEpochAndHasNoRecordToFind() {
     client().create(TOPIC);
     assertEmptyAt(0);
     broker = broker.killedAndStarted();
@@ -318,14 +317,14 @@ class BrokerRestartTest {
   }
 
   @Test
-  void nothingIsDeletedWhileTheBrokerStops() throws IOException {
+  void nothingIsDeletedDuringShutdown() throws IOException {
     // KAFKA-13315
     client().create(TOPIC, "internal.segment.bytes", "1000", "retention.ms", "10000");
     client().produce(TOPIC, 50);
     List<String> before = segments();
     assertThat(before).hasSizeGreaterThan(2);
     broker.stop(() -> broker.advanceMs(1_000_000));
-    assertThat(folder().list()).contains(".kafka_cleanshutdown");
+    assertThat(logDir().list()).contains(".kafka_cleanshutdown");
     assertThat(segments()).isEqualTo(before);
 
     broker = SimBroker.started(disk, clock);
@@ -335,19 +334,19 @@ class BrokerRestartTest {
   }
 
   private List<String> segments() throws IOException {
-    return folder().directory("events-0").list().stream()
+    return logDir().directory("events-0").list().stream()
         .filter(name -> name.endsWith(".log"))
         .toList();
   }
 
   @Test
-  void aCleanShutdownDoesNotVouchForADirectoryThatWasSetAside() throws IOException {
+  void aCleanShutdownDoesNotCoverADirectoryThatWasSetAside() throws IOException {
     client().create(TOPIC);
     client().produce(TOPIC, 20);
     Uuid id = broker.leader(TOPIC).log().id().topicId();
     broker.stop();
-    folder().rename("events-0", "events-0." + id.toString().replace('-', '_') + "-stray");
-    folder().delete("tidemark-checkpoint");
+    logDir().rename("events-0", "events-0." + id.toString().replace('-', '_') + "-stray");
+    logDir().delete("tidemark-checkpoint");
 
     broker = SimBroker.started(disk, clock);
 

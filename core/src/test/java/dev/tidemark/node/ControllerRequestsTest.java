@@ -8,7 +8,7 @@ import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
 import dev.tidemark.env.OutboundFrame;
-import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.ClientConnection;
@@ -69,7 +69,7 @@ class ControllerRequestsTest {
             control,
             data,
             new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-            new BrokerControlSettings("the-cluster", 9_000, 9_000, true, true, 300_000, false),
+            new BrokerControlConfig("the-cluster", 9_000, 9_000, true, true, 300_000, false),
             (broker, whenDone) -> {
               probed.add(broker.id());
               whenDone.accept(BrokerProbe.Outcome.REFUSED);
@@ -158,7 +158,7 @@ class ControllerRequestsTest {
     return answer.brokerEpoch();
   }
 
-  private BrokerHeartbeatResponseData beat(int version, long epoch) {
+  private BrokerHeartbeatResponseData sendHeartbeat(int version, long epoch) {
     return call(
         ApiKeys.BROKER_HEARTBEAT,
         version,
@@ -170,7 +170,7 @@ class ControllerRequestsTest {
   }
 
   @Test
-  void a_broker_registers_in_every_version_that_tells_its_folders() {
+  void a_broker_registers_in_every_version_that_carries_log_dirs() {
     for (int version = 2; version <= ApiKeys.BROKER_REGISTRATION.latestVersion(); version++) {
       long epoch = register(version);
       assertThat(view.image().cluster().brokerEpoch(1)).isEqualTo(epoch);
@@ -178,7 +178,7 @@ class ControllerRequestsTest {
   }
 
   @Test
-  void refusals_have_kafkas_codes() {
+  void rejections_have_kafkas_error_codes() {
     BrokerRegistrationResponseData answer =
         call(
             ApiKeys.BROKER_REGISTRATION,
@@ -186,23 +186,25 @@ class ControllerRequestsTest {
             registration(4).setClusterId("another"),
             BrokerRegistrationResponseData.class);
     assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
-    assertThat(Errors.forCode(beat(2, 5).errorCode())).isEqualTo(Errors.BROKER_ID_NOT_REGISTERED);
+    assertThat(Errors.forCode(sendHeartbeat(2, 5).errorCode()))
+        .isEqualTo(Errors.BROKER_ID_NOT_REGISTERED);
     long epoch = register(4);
-    assertThat(Errors.forCode(beat(2, epoch - 1).errorCode())).isEqualTo(Errors.STALE_BROKER_EPOCH);
+    assertThat(Errors.forCode(sendHeartbeat(2, epoch - 1).errorCode()))
+        .isEqualTo(Errors.STALE_BROKER_EPOCH);
   }
 
   @Test
-  void heartbeats_are_answered_in_every_version() {
+  void heartbeats_work_in_every_version() {
     long epoch = register(4);
     for (int version = 0; version <= ApiKeys.BROKER_HEARTBEAT.latestVersion(); version++) {
-      assertThat(beat(version, epoch).isFenced()).isFalse();
+      assertThat(sendHeartbeat(version, epoch).isFenced()).isFalse();
     }
   }
 
   @Test
-  void the_end_of_the_connection_with_the_heartbeats_begins_the_probe() {
+  void closing_the_heartbeat_connection_starts_the_probe() {
     long epoch = register(4);
-    beat(2, epoch);
+    sendHeartbeat(2, epoch);
     assertThat(probed).isEmpty();
 
     last.onClosed(peer);
@@ -215,9 +217,9 @@ class ControllerRequestsTest {
   }
 
   @Test
-  void producer_ids_isr_changes_and_folders_are_asked_with_the_broker_epoch() {
+  void producer_id_isr_and_log_dir_requests_need_the_broker_epoch() {
     long epoch = register(4);
-    beat(2, epoch);
+    sendHeartbeat(2, epoch);
 
     AllocateProducerIdsResponseData ids =
         call(
@@ -246,7 +248,7 @@ class ControllerRequestsTest {
   }
 
   @Test
-  void a_retired_broker_is_forgotten() {
+  void a_retired_broker_is_unregistered() {
     register(4);
 
     for (Errors error : List.of(Errors.NONE, Errors.BROKER_ID_NOT_REGISTERED)) {
@@ -262,7 +264,7 @@ class ControllerRequestsTest {
   }
 
   @Test
-  void none_of_it_is_on_client_listeners() {
+  void controller_apis_are_not_on_client_listeners() {
     assertThat(SimBroker.create(Map.of()).apis())
         .doesNotContain(
             ApiKeys.BROKER_REGISTRATION,

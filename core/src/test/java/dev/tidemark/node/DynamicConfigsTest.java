@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.metadata.TopicKeys;
-import dev.tidemark.metadata.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +102,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void the_strongest_value_of_a_broker_is_told_first_also_after_a_restart() {
+  void broker_config_synonyms_are_in_precedence_order_also_after_a_restart() {
     ConfigResource.Type broker = ConfigResource.Type.BROKER;
     assertThat(alter(broker, "", OpType.SET, "max.connections", "80")).isEqualTo(Errors.NONE);
     assertThat(alter(broker, "1", OpType.SET, "max.connections", "90")).isEqualTo(Errors.NONE);
@@ -118,7 +118,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void limits_of_connections_follow_the_configs_and_fall_back_to_the_file() {
+  void connection_limits_follow_dynamic_configs_and_fall_back_to_the_file() {
     List<String> told = new ArrayList<>();
     node =
         SimBroker.create(
@@ -146,7 +146,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void the_levels_of_loggers_change_at_once_and_only_with_good_requests() {
+  void log_levels_change_at_once_and_only_for_valid_requests() {
     ConfigResource.Type logger = ConfigResource.Type.BROKER_LOGGER;
     String name = "dev.tidemark.log";
     assertThat(alter(logger, "1", OpType.SET, name, "DEBUG", true)).isEqualTo(Errors.NONE);
@@ -167,7 +167,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void client_metrics_are_kept_told_and_checked() {
+  void client_metrics_are_stored_described_and_validated() {
     ConfigResource.Type metrics = ConfigResource.Type.CLIENT_METRICS;
     assertThat(alter(metrics, "sub", OpType.SET, "interval.ms", "60000")).isEqualTo(Errors.NONE);
     node = node.killedAndStarted();
@@ -180,7 +180,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void a_groups_configs_keep_the_brokers_bounds() {
+  void group_configs_must_be_within_the_brokers_bounds() {
     ConfigResource.Type group = ConfigResource.Type.GROUP;
     String key = "consumer.session.timeout.ms";
     assertThat(alter(group, "g", OpType.SET, key, "46000")).isEqualTo(Errors.NONE);
@@ -189,7 +189,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void blanks_and_control_characters_around_a_value_are_no_part_of_it() {
+  void whitespace_and_control_characters_around_a_value_are_trimmed() {
     // Starts the coordinator, which applies group configs from here on.
     node.send(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build());
     createTopic("t");
@@ -200,7 +200,7 @@ class DynamicConfigsTest {
     set.addAll(setPadded(ConfigResource.Type.GROUP, "g", GroupConfig.CONFIG_DEF.configKeys()));
     assertThat(set)
         .contains("segment.bytes", "producer.id.expiration.ms", "consumer.session.timeout.ms");
-    TopicSettings settings =
+    EffectiveTopicConfig settings =
         new TopicConfigs(1, PROPERTIES, 1).of(node.image(), "t"); // parses them as a partition does
     assertThat(settings.log().producerIdExpirationMs()).isEqualTo(86_400_000);
     assertThat(settings.log().segmentBytes()).isEqualTo(1 << 30);
@@ -224,7 +224,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void the_rates_of_throttles_are_bytes_and_told_once_they_are_set() {
+  void throttle_rates_are_in_bytes_and_described_once_they_are_set() {
     ConfigResource.Type broker = ConfigResource.Type.BROKER;
     for (String side : List.of("leader", "follower")) {
       String key = side + ".replication.throttled.rate";
@@ -241,7 +241,7 @@ class DynamicConfigsTest {
   }
 
   @Test
-  void the_throttled_replicas_of_a_topic_are_pairs_or_a_star() {
+  void throttled_replicas_are_pairs_or_a_wildcard() {
     createTopic("t");
     ConfigResource.Type topic = ConfigResource.Type.TOPIC;
     for (String side : List.of("leader", "follower")) {

@@ -7,7 +7,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.replica.PartitionLeader;
@@ -82,7 +82,9 @@ public final class SimBroker {
     return folders.stream().map(name -> disk.root().directory(name)).toList();
   }
 
-  /** Starts a broker on its own disk and clock. Its controller writes the first metadata records. */
+  /**
+   * Starts a broker on its own disk and clock. Its controller writes the first metadata records.
+   */
   public static SimBroker create(Map<String, String> properties) {
     return create(properties, NodeControls.none());
   }
@@ -130,14 +132,14 @@ public final class SimBroker {
         directories(disk, folders),
         "cluster",
         1,
-        new InitialVoters.Alone(properties),
+        new InitialVoters.Standalone(properties),
         new SeededRandomness(folders.size()),
         clock);
     return started(disk, clock, folders, properties);
   }
 
   /** The fatal errors that the broker has reported; empty while it can continue. */
-  public List<String> lastWords() {
+  public List<String> fatalErrors() {
     return lastWords;
   }
 
@@ -313,7 +315,7 @@ public final class SimBroker {
 
   /** Sends a request on a new connection. The response must arrive without advancing time. */
   public <R extends AbstractResponse> R call(AbstractRequest request, Class<R> type) {
-    return send(request).answer(type);
+    return send(request).response(type);
   }
 
   public VirtualClock clock() {
@@ -344,7 +346,7 @@ public final class SimBroker {
     try {
       ((PartitionLeader) broker.insight().replica(topic, partition))
           .append(records.buffer(), AppendOrigin.COORDINATOR);
-    } catch (IOException | RefusedAppend e) {
+    } catch (IOException | AppendRejectedException e) {
       throw new AssertionError(e);
     }
   }

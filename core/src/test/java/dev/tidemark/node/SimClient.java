@@ -96,7 +96,7 @@ public final class SimClient {
   }
 
   /** Tries to create a topic and returns the error message, or null on success. */
-  public @Nullable String whyNotCreated(String topic) {
+  public @Nullable String createErrorMessage(String topic) {
     return created(topic, 1).errorMessage();
   }
 
@@ -134,7 +134,7 @@ public final class SimClient {
   }
 
   /** Sends DeleteTopics without waiting for the response. */
-  public void beginDeletion(String topic) {
+  public void startDeletion(String topic) {
     broker.post(deleteRequest(topic));
   }
 
@@ -153,7 +153,7 @@ public final class SimClient {
   }
 
   /** Tries to produce and returns the error message, or null on success. */
-  public @Nullable String whyRefused(String topic) {
+  public @Nullable String produceErrorMessage(String topic) {
     return produceBatch(topic, 0, Batches.plain(clock.wallMs(), "v")).errorMessage();
   }
 
@@ -173,7 +173,7 @@ public final class SimClient {
 
   /** Returns the partition response to {@link #send}. */
   public static PartitionProduceResponse acknowledged(SimExchange sent) {
-    return acknowledged(sent.answer(ProduceResponse.class));
+    return acknowledged(sent.response(ProduceResponse.class));
   }
 
   private static PartitionProduceResponse acknowledged(ProduceResponse response) {
@@ -181,7 +181,7 @@ public final class SimClient {
   }
 
   /** Produces one record and does not wait. */
-  public void beginProduce(String topic) {
+  public void startProduce(String topic) {
     broker.post(produceRequest(topic, 0, Batches.plain(clock.wallMs(), "v")));
   }
 
@@ -268,7 +268,7 @@ public final class SimClient {
   }
 
   /** Queues that request without running any event. */
-  public void beginMove(String topic, String path) {
+  public void startMove(String topic, String path) {
     broker.post(moveRequest(topic, path));
   }
 
@@ -294,7 +294,7 @@ public final class SimClient {
 
   /** Returns the response to {@link #describeLogDirs}, by path. */
   public static Map<String, DescribeLogDirsResult> logDirs(SimExchange asked) {
-    return logDirs(asked.answer(DescribeLogDirsResponse.class));
+    return logDirs(asked.response(DescribeLogDirsResponse.class));
   }
 
   private static DescribeLogDirsRequest describeLogDirsRequest(short version) {
@@ -406,7 +406,7 @@ public final class SimClient {
   }
 
   /** Requests the deletion of all committed records without waiting for the response. */
-  public void beginDeletingRecords(String topic) {
+  public void startDeletingRecords(String topic) {
     broker.post(deleteRecordsRequest(topic, DeleteRecordsRequest.HIGH_WATERMARK));
   }
 

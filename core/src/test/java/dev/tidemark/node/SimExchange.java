@@ -28,12 +28,12 @@ public final class SimExchange implements Connection {
     broker.onFrame(this, new Frame(request.serializeWithHeader(header)));
   }
 
-  public boolean isAnswered() {
+  public boolean hasResponse() {
     return !sent.isEmpty();
   }
 
   /** Returns the response, which must have arrived and can be taken only once. */
-  public <R extends AbstractResponse> R answer(Class<R> type) {
+  public <R extends AbstractResponse> R response(Class<R> type) {
     if (sent.size() != 1) {
       throw new AssertionError(header + " has " + sent.size() + " answers");
     }
@@ -42,9 +42,9 @@ public final class SimExchange implements Connection {
   }
 
   /** Returns the response, which must have arrived and can be read repeatedly. */
-  public AbstractResponse answer() {
+  public AbstractResponse response() {
     if (response == null) {
-      response = answer(AbstractResponse.class);
+      response = response(AbstractResponse.class);
     }
     return response;
   }

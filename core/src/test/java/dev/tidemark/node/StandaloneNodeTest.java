@@ -21,7 +21,7 @@ class StandaloneNodeTest {
   }
 
   @Test
-  void aFailedRegistrationEndsTheStartAtOnceWithItsCause() {
+  void aFailedRegistrationFailsStartupAtOnceWithItsCause() {
     assertThatThrownBy(() -> node.restartedAdvertising(""))
         .hasMessageContaining("listener PLAINTEXT has the invalid address ':9092'");
   }

@@ -87,7 +87,7 @@ class UsersAndQuotasTest {
   }
 
   @Test
-  void eachUnusableCredentialFailsByItself() {
+  void eachInvalidCredentialFailsIndividually() {
     assertThat(
             alter(
                 List.of(deletion("absent")),

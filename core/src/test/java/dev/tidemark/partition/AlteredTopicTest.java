@@ -46,7 +46,7 @@ class AlteredTopicTest {
   }
 
   @Test
-  void aLowerMessageBoundRefusesTheNextBatchAndItsDeletionTakesItAgain() {
+  void loweringMaxMessageBytesRejectsTheNextBatchUntilTheOverrideIsDeleted() {
     assertThat(client().produce(TOPIC, 0, large())).isEqualTo(Errors.NONE);
     alter("max.message.bytes", "200");
     assertThat(client().produce(TOPIC, 0, large())).isEqualTo(Errors.MESSAGE_TOO_LARGE);
@@ -59,7 +59,7 @@ class AlteredTopicTest {
   }
 
   @Test
-  void aShorterRetentionDeletesWhatIsOldAlsoOfALogThatIdles() {
+  void aShorterRetentionDeletesOldRecordsOfAnIdleLogToo() {
     client().produce(TOPIC, 50);
     client().produce("others", 50);
     broker.advanceMs(ONE_RETENTION_MS);
@@ -72,7 +72,7 @@ class AlteredTopicTest {
   }
 
   @Test
-  void aSizeBoundDeletesTheOldestSegments() {
+  void retentionBytesDeletesTheOldestSegments() {
     client().produce(TOPIC, 50);
     alter("retention.bytes", "1500");
     broker.advanceMs(ONE_RETENTION_MS);
@@ -81,7 +81,7 @@ class AlteredTopicTest {
   }
 
   @Test
-  void aTopicBecomesACompactedOneOnceItsRecordsAreOldEnough() {
+  void aTopicSwitchedToCompactionIsCompactedOnceItsRecordsAreOldEnough() {
     client().produce(TOPIC, 10);
     for (int i = 0; i < 10; i++) {
       client().produce(TOPIC, 10);
@@ -100,12 +100,12 @@ class AlteredTopicTest {
   }
 
   @Test
-  void fromNowOnRecordsAreSyncedFirstAndLaterNotAnyMore() {
+  void syncBeforeAcknowledgmentCanBeEnabledAndDisabled() {
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.NONE);
     alter("flush.messages", "1");
     broker.hold(PartitionLeader.SYNCS);
     SimExchange sent = client().send(TOPIC, large());
-    assertThat(sent.isAnswered()).isFalse();
+    assertThat(sent.hasResponse()).isFalse();
     broker.release();
     assertThat(SimClient.acknowledged(sent).baseOffset()).isEqualTo(1);
     alter("flush.messages", null);
@@ -114,18 +114,18 @@ class AlteredTopicTest {
   }
 
   @Test
-  void whoWaitsForASyncIsToldWhenTheTopicNoLongerSyncsFirst() {
+  void disablingSyncsCompletesWaitingProduceRequests() {
     alter("flush.messages", "1");
     broker.hold(PartitionLeader.SYNCS);
     SimExchange sent = client().send(TOPIC, large());
-    assertThat(sent.isAnswered()).isFalse();
+    assertThat(sent.hasResponse()).isFalse();
     alter("flush.messages", null);
     broker.release();
     assertThat(SimClient.acknowledged(sent).errorCode()).isEqualTo(Errors.NONE.code());
   }
 
   @Test
-  void segmentsRollByTheNewSizeAndTimesAreThoseOfTheLogIfItSaysSo() {
+  void segmentSizeAndTimestampTypeChangesTakeEffect() {
     client().produce(TOPIC, 3);
     assertThat(broker.leader(TOPIC).log().segmentCount()).isEqualTo(1);
     alter("internal.segment.bytes", "300");

@@ -2,8 +2,8 @@ package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
@@ -22,7 +22,10 @@ import org.apache.kafka.common.errors.NetworkException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A broker reports the log directory in which it found a partition until the controller has recorded it. */
+/**
+ * A broker reports the log directory in which it found a partition until the controller has
+ * recorded it.
+ */
 class AssignmentCorrectionsTest {
   private static final Uuid HERE = new Uuid(1, 1);
   private static final Uuid ELSEWHERE = new Uuid(1, 2);
@@ -34,7 +37,7 @@ class AssignmentCorrectionsTest {
   private AssignmentCorrections corrections;
 
   @BeforeEach
-  void withAFolder() throws IOException {
+  void createLogDir() throws IOException {
     folder = LogDirectory.load(new VirtualDisk(1).root(), HERE, "boot");
     LedPartitionCalls calls =
         new LedPartitionCalls() {
@@ -67,7 +70,7 @@ class AssignmentCorrectionsTest {
   private LogId found(String topic) {
     LogId id = new LogId(topic, 0, new Uuid(2, topic.hashCode()));
     folder.added(id);
-    corrections.found(new AssignedLog(id, ELSEWHERE, LogSettings.defaults()), folder);
+    corrections.onFound(new AssignedLog(id, ELSEWHERE, LogConfig.defaults()), folder);
     return id;
   }
 
@@ -76,45 +79,45 @@ class AssignmentCorrectionsTest {
   }
 
   @Test
-  void whatFailedIsAskedAgainAfterAPauseThatGrows() {
+  void aFailedRequestIsRetriedWithAGrowingBackoff() {
     LogId id = found("t");
-    corrections.tell();
-    long pauseMs = AssignmentCorrections.FIRST_PAUSE_MS;
+    corrections.maybeSend();
+    long pauseMs = AssignmentCorrections.INITIAL_BACKOFF_MS;
     for (int attempts = 1; attempts < 20; attempts++) {
       assertThat(asked).hasSize(attempts);
       failLast();
       timers.advanceMs(pauseMs - 1);
       assertThat(asked).hasSize(attempts);
       timers.advanceMs(1);
-      pauseMs = Math.min(2 * pauseMs, AssignmentCorrections.LONGEST_PAUSE_MS);
+      pauseMs = Math.min(2 * pauseMs, AssignmentCorrections.MAX_BACKOFF_MS);
     }
     replies.get(replies.size() - 1).succeed(HERE);
-    timers.advanceMs(10 * AssignmentCorrections.LONGEST_PAUSE_MS);
+    timers.advanceMs(10 * AssignmentCorrections.MAX_BACKOFF_MS);
     assertThat(asked).hasSize(20).containsOnly(id);
   }
 
   @Test
-  void othersHaveTheirTurnAndTheFirstPauseIsShortAgain() {
+  void otherPartitionsGetTheirTurnAndASuccessResetsTheBackoff() {
     LogId first = found("t");
     LogId second = found("u");
-    corrections.tell();
+    corrections.maybeSend();
     failLast();
-    timers.advanceMs(AssignmentCorrections.FIRST_PAUSE_MS);
+    timers.advanceMs(AssignmentCorrections.INITIAL_BACKOFF_MS);
     assertThat(asked).containsExactly(first, second);
     replies.get(1).succeed(HERE);
     assertThat(asked).containsExactly(first, second, first);
     failLast();
-    timers.advanceMs(AssignmentCorrections.FIRST_PAUSE_MS);
+    timers.advanceMs(AssignmentCorrections.INITIAL_BACKOFF_MS);
     assertThat(asked).containsExactly(first, second, first, first);
   }
 
   @Test
-  void afterTheStopNothingIsAsked() {
+  void nothingIsSentAfterShutdown() {
     LogId unused = found("t");
-    corrections.tell();
+    corrections.maybeSend();
     failLast();
     corrections.stop();
-    timers.advanceMs(AssignmentCorrections.LONGEST_PAUSE_MS);
+    timers.advanceMs(AssignmentCorrections.MAX_BACKOFF_MS);
     assertThat(asked).hasSize(1);
   }
 }

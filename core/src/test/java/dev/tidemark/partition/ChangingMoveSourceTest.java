@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log directory move ends with the source's final content, even if the source changes during the move. */
+/**
+ * A log directory move ends with the source's final content, even if the source changes during the
+ * move.
+ */
 class ChangingMoveSourceTest {
   private static final String TOPIC = "moving";
   private static final int RECORDS = 12;
@@ -29,7 +32,7 @@ class ChangingMoveSourceTest {
   private SimBroker broker;
   private SimClient client;
 
-  private void begin() throws Exception {
+  private void startBroker() throws Exception {
     disk = new VirtualDisk(1);
     clock = new VirtualClock(1_000_000);
     broker = SimBroker.formatted(disk, clock, List.of("a", "b"));
@@ -62,10 +65,13 @@ class ChangingMoveSourceTest {
     return all;
   }
 
-  /** Runs this many events of a move. Returns false if the partition has already paused to finish the move. */
+  /**
+   * Runs this many events of a move. Returns false if the partition has already paused to finish
+   * the move.
+   */
   private boolean moveFor(int events) {
     var source = broker.leader(TOPIC);
-    client.beginMove(TOPIC, "/b");
+    client.startMove(TOPIC, "/b");
     for (int i = 0; i < events; i++) {
       boolean unused = broker.runNext();
     }
@@ -74,7 +80,7 @@ class ChangingMoveSourceTest {
 
   private void finishMove() {
     broker.advanceMs(1);
-    assertThat(log().folder().path()).startsWith("/b/");
+    assertThat(log().dir().path()).startsWith("/b/");
   }
 
   @ParameterizedTest
@@ -82,7 +88,7 @@ class ChangingMoveSourceTest {
   void recordsThatTheSourceTruncatesAtAnyMomentDoNotComeBack(int regrown) throws Exception {
     int events = 0;
     for (; ; events++) {
-      begin();
+      startBroker();
       append("old", RECORDS);
       if (!moveFor(events)) {
         break;
@@ -100,7 +106,7 @@ class ChangingMoveSourceTest {
 
   @Test
   void aProducerWhoseRecordsWereDeletedIsStillKnown() throws Exception {
-    begin();
+    startBroker();
     assertThat(client.produce(TOPIC, 0, Batches.of(7, 0, 0, clock.wallMs(), "once")))
         .isEqualTo(Errors.NONE);
     client.deleteRecordsBelow(TOPIC, 1);
@@ -116,7 +122,7 @@ class ChangingMoveSourceTest {
 
   @Test
   void epochsBelowTheLogStartAreStillKnown() throws Exception {
-    begin();
+    startBroker();
     append("a", 2);
     EpochStart first = log().epochStarts().get(0);
     broker = broker.killedAndStarted();
@@ -134,12 +140,12 @@ class ChangingMoveSourceTest {
   /** The CRC does not cover the leader epoch, and the scrubber would repair only the source. */
   @Test
   void aBatchWithADamagedLeaderEpochIsNotCopied() throws Exception {
-    begin();
+    startBroker();
     append("a", 2);
     disk.rot("/a/" + TOPIC + "-0/00000000000000000000.log", 14);
 
     assertThat(client.move(TOPIC, "/b")).isEqualTo(Errors.NONE);
 
-    assertThat(log().folder().path()).startsWith("/a/");
+    assertThat(log().dir().path()).startsWith("/a/");
   }
 }

@@ -64,7 +64,7 @@ class ColdFetchTest {
   }
 
   @Test
-  void itWaitsForTheLoadWhileAFetchOfNewRecordsDoesNot() throws Exception {
+  void aColdFetchWaitsForTheLoadAndAFetchOfNewRecordsDoesNot() throws Exception {
     fetch(0);
     assertThat(responses).isEmpty();
     append();
@@ -93,7 +93,7 @@ class ColdFetchTest {
   }
 
   @Test
-  void loadsThatKeepFailingLeaveItToTheRead() {
+  void afterRepeatedLoadFailuresTheFetchReadsDirectly() {
     local.cache.failsLoads = true;
     fetch(0);
     finishLoading();

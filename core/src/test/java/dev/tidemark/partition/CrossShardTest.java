@@ -12,7 +12,7 @@ import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.shard.ShardPlacement;
@@ -93,9 +93,9 @@ class CrossShardTest {
     assertThat(peer.framesInUse).isEqualTo(2);
     there.shard.runAll();
     assertThat(remote.log().logEndOffset()).isEqualTo(2);
-    assertThat(peer.answered()).isEmpty();
+    assertThat(peer.respondedIds()).isEmpty();
     settle();
-    assertThat(peer.answered()).containsExactly(1, 2);
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
     assertThat(peer.framesInUse).isZero();
   }
 
@@ -109,7 +109,7 @@ class CrossShardTest {
     there.shard.release();
     settle();
     assertThat(remote.log().logEndOffset()).isEqualTo(2);
-    assertThat(peer.answered()).containsExactly(1, 2);
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
   }
 
   @Test
@@ -170,7 +170,7 @@ class CrossShardTest {
             (short) 0,
             sequence,
             new SimpleRecord(here.shard.clock().wallMs(), new byte[1]));
-    InflationBudget budget = InflationBudget.of(NO_LIMIT);
+    DecompressionBudget budget = DecompressionBudget.of(NO_LIMIT);
     ProduceOptions options = new ProduceOptions((short) -1, false, true, budget, budget);
     ProduceBatch batch =
         new ProduceBatch(
@@ -212,8 +212,8 @@ class CrossShardTest {
     fetch(1, 4 * batch, LOCAL, REMOTE);
 
     assertThat(sizes()).containsExactly(trickle, 3 * batch);
-    assertThat(there.partitions.traffic().bytesOut()).isEqualTo(3L * batch);
-    assertThat(there.partitions.traffic().fetchRequests()).isEqualTo(1);
+    assertThat(there.partitions.stats().bytesOut()).isEqualTo(3L * batch);
+    assertThat(there.partitions.stats().fetchRequests()).isEqualTo(1);
   }
 
   @Test
@@ -233,8 +233,8 @@ class CrossShardTest {
     assertThat(fetched).isEmpty();
     int size = append(remote, 100);
     assertThat(sizes()).containsExactly(0, size);
-    assertThat(there.partitions.traffic().bytesOut()).isEqualTo(size);
-    assertThat(here.partitions.traffic().fetchRequests()).isEqualTo(1);
+    assertThat(there.partitions.stats().bytesOut()).isEqualTo(size);
+    assertThat(here.partitions.stats().fetchRequests()).isEqualTo(1);
   }
 
   @Test
@@ -244,7 +244,7 @@ class CrossShardTest {
     assertThat(fetched).isEmpty();
     int second = append(local, 200);
     assertThat(sizes()).containsExactly(second, first);
-    assertThat(there.partitions.traffic().bytesOut()).as("counted once").isEqualTo(first);
+    assertThat(there.partitions.stats().bytesOut()).as("counted once").isEqualTo(first);
   }
 
   @Test
@@ -253,7 +253,7 @@ class CrossShardTest {
     int localSize = append(local, 600);
     fetch(1, 1_000, REMOTE, LOCAL);
     assertThat(sizes()).containsExactly(remoteSize, 0);
-    assertThat(here.partitions.traffic().bytesOut()).isZero();
+    assertThat(here.partitions.stats().bytesOut()).isZero();
     fetched.clear();
     fetch(1, 10, LOCAL, REMOTE);
     assertThat(sizes()).as("only the first batch may exceed it").containsExactly(localSize, 0);

@@ -13,7 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An HTTP client gets decoded records, so the broker has to do the checks that a consumer would. */
+/**
+ * An HTTP client gets decoded records, so the broker has to do the checks that a consumer would.
+ */
 class DamagedReadTest {
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);

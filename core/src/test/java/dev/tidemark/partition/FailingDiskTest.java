@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class FailingDiskTest {
   private static final String TOPIC = "events";
   private static final long SOON_MS = 2_000;
-  private static final long LONGEST_PAUSE_MS = 31_000;
+  private static final long MAX_BACKOFF_MS = 31_000;
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);
@@ -34,17 +34,17 @@ class FailingDiskTest {
   }
 
   @Test
-  void aFullDiskRefusesWritesServesReadsAndTakesWritesAgainOnceItHasRoom() throws Exception {
+  void aFullDiskRejectsWritesServesReadsAndAcceptsWritesOnceSpaceIsFree() throws Exception {
     client().create(TOPIC);
     client().produce(TOPIC, 10);
     disk.faults().capacityBytes(disk.usedBytes() + 30);
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     assertThat(client().latest(TOPIC)).isEqualTo(10);
 
     disk.faults().capacityBytes(Long.MAX_VALUE);
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     assertThat(client().produce(TOPIC, 5)).isEqualTo(Errors.NONE);
     assertThat(client().latest(TOPIC)).isEqualTo(15);
     broker = broker.killedAndStarted();
@@ -71,7 +71,7 @@ class FailingDiskTest {
   }
 
   @Test
-  void aTopicCreatedAgainWhileItsFolderIsBeingOpenedForTheOldOneIsServed() {
+  void aTopicRecreatedWhileTheOldOnesDirectoryIsBeingOpenedIsServed() {
     client().create(TOPIC);
     client().produce(TOPIC, 3);
     disk.faults().failNext(Change.WRITE, 0);
@@ -81,18 +81,18 @@ class FailingDiskTest {
     client().delete(TOPIC);
     SimExchange creation = client().sendCreate(TOPIC, 1);
     broker.release();
-    assertThat(creation.answer(CreateTopicsResponse.class).errorCounts())
+    assertThat(creation.response(CreateTopicsResponse.class).errorCounts())
         .containsOnlyKeys(Errors.NONE);
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);
     assertThat(client().latest(TOPIC)).isEqualTo(2);
   }
 
   @Test
-  void aTopicIsNotCreatedWhereThereIsNoRoomAndCanBeCreatedLater() {
+  void aTopicIsNotCreatedOnAFullDiskAndCanBeCreatedLater() {
     disk.faults().capacityBytes(disk.usedBytes() + 1_000_000);
     assertThat(client().create(TOPIC)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    assertThat(client().whyNotCreated(TOPIC))
+    assertThat(client().createErrorMessage(TOPIC))
         .startsWith("Broker 1 has no space for new partitions, so nothing was created: /")
         .contains(" bytes of free space; free at least ");
     disk.faults().capacityBytes(Long.MAX_VALUE);
@@ -101,7 +101,7 @@ class FailingDiskTest {
   }
 
   @Test
-  void aTopicWhoseFolderCannotBeCreatedIsReportedAndServesLater() {
+  void aTopicWhoseDirectoryCannotBeCreatedIsReportedAndServedLater() {
     disk.faults().failNext(Change.CREATE, 0);
     assertThat(client().create(TOPIC)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -132,12 +132,12 @@ class FailingDiskTest {
       assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);
       assertThat(client().latest(TOPIC)).isEqualTo(2);
       client().delete(TOPIC);
-      broker.advanceMs(LONGEST_PAUSE_MS);
+      broker.advanceMs(MAX_BACKOFF_MS);
     }
   }
 
   @Test
-  void aBrokerWithAFailedPartitionStopsAndTheNextRunHasAllThatWasAcknowledged() {
+  void aBrokerWithAFailedPartitionShutsDownAndKeepsAllAcknowledgedRecords() {
     client().create(TOPIC);
     client().create("others");
     client().produce(TOPIC, 4);

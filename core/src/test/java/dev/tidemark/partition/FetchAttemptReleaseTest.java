@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.CommittedPartition;
@@ -41,9 +41,9 @@ class FetchAttemptReleaseTest {
     PartitionLog log =
         PartitionLog.open(
             ID,
-            disk.root().directory(ID.folderName()),
-            LogSettings.defaults(),
-            LogOpening.unknown(),
+            disk.root().directory(ID.dirName()),
+            LogConfig.defaults(),
+            LogOpenOptions.unknown(),
             clock);
     HostedReplica replica =
         new HostedReplica(
@@ -75,7 +75,7 @@ class FetchAttemptReleaseTest {
   }
 
   @Test
-  void whenTheAbortedTransactionsCannotBeRead() {
+  void theSliceIsReleasedIfTheAbortedTransactionsCannotBeRead() {
     disk.rot(TRANSACTIONS, 0);
     PartitionData data = attempt().parts().get(0).data();
     assertThat(data.errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
@@ -83,7 +83,7 @@ class FetchAttemptReleaseTest {
   }
 
   @Test
-  void whenTheFetchIsToWait() {
+  void theSliceIsReleasedIfTheFetchHasToWait() {
     FetchAttempt attempt = attempt();
     assertThat(FetchResponse.recordsSize(attempt.parts().get(0).data())).isPositive();
     assertThat(disk.slicesInUse()).isEqualTo(1);

@@ -71,7 +71,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void aFirstBatchLargerThanTheBudgetIsGivenAndThenTheBudgetHolds() throws Exception {
+  void anOversizedFirstBatchIsReturnedAndThenTheByteLimitApplies() throws Exception {
     append(leader, 900);
     long second = leader.log().logEndOffset();
     append(leader, 300);
@@ -83,7 +83,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void onlyTheFirstPartitionMayPassTheBudget() throws Exception {
+  void onlyTheFirstPartitionMayExceedTheByteLimit() throws Exception {
     PartitionLeader other = local.open(1, 0);
     append(leader, 900);
     append(other, 900);
@@ -91,23 +91,23 @@ class FetchAttemptTest {
     attempt.readAll(List.of(wanted(0, 0, 500), wanted(1, 0, 500)));
     assertThat(FetchResponse.recordsSize(attempt.parts().get(0).data())).isGreaterThan(500);
     assertThat(FetchResponse.recordsSize(attempt.parts().get(1).data())).isZero();
-    assertThat(attempt.answerNow()).isTrue();
+    assertThat(attempt.respondNow()).isTrue();
   }
 
   @Test
-  void whoLeavesRecordsBehindForWantOfRoomDoesNotWaitForMore() throws Exception {
+  void aFetchThatReachesItsByteLimitDoesNotWaitForMore() throws Exception {
     append(leader, 300);
     append(leader, 300);
     FetchAttempt cut = attempt(1 << 20, false);
     cut.readAll(List.of(wanted(0, 0, 400)));
-    assertThat(cut.answerNow()).isTrue();
+    assertThat(cut.respondNow()).isTrue();
     FetchAttempt whole = attempt(1 << 20, false);
     whole.readAll(List.of(wanted(0, 0, 1 << 20)));
-    assertThat(whole.answerNow()).isFalse();
+    assertThat(whole.respondNow()).isFalse();
   }
 
   @Test
-  void whoKnowsAnotherLeaderEpochIsRefused() {
+  void aFetchWithAnotherLeaderEpochIsRejected() {
     assertThat(fetch(500, wanted(0, 0, 500, 2, -1)).errorCode())
         .isEqualTo(Errors.FENCED_LEADER_EPOCH.code());
     assertThat(fetch(500, wanted(0, 0, 500, 4, -1)).errorCode())
@@ -116,7 +116,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void aFetcherWhoseLogWentAnotherWayIsToldWhereItsEpochEnds() throws Exception {
+  void aDivergedFetcherGetsTheEndOffsetOfItsEpoch() throws Exception {
     append(leader, 100);
     PartitionData data = fetch(500, wanted(0, 5, 500, -1, 3));
     assertThat(FetchResponse.isDivergingEpoch(data)).isTrue();
@@ -134,7 +134,7 @@ class FetchAttemptTest {
     assertThat(attempt.parts().stream().map(part -> Errors.forCode(part.data().errorCode())))
         .containsExactly(
             Errors.OFFSET_OUT_OF_RANGE, Errors.UNKNOWN_TOPIC_ID, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    assertThat(attempt.answerNow()).isTrue();
+    assertThat(attempt.respondNow()).isTrue();
   }
 
   @Test
@@ -148,8 +148,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void anOffsetBelowTheLogStartIsOutOfRangeThoughTheEpochOfTheFetcherIsNotKnownHere()
-      throws Exception {
+  void anOffsetBelowTheLogStartIsOutOfRangeEvenWithAnUnknownLastFetchedEpoch() throws Exception {
     // KAFKA-12996
     PartitionLeader other = local.open(1, 1);
     append(other, 100);
@@ -166,7 +165,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void epochZeroIsAnEpoch() throws Exception {
+  void epochZeroIsAValidEpoch() throws Exception {
     PartitionLeader first = local.open(1, 0);
     append(first, 100);
     assertThat(fetch(500, wanted(1, 0, 500, 0, -1)).errorCode()).isEqualTo(Errors.NONE.code());
@@ -177,7 +176,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void abortedTransactionsAreToldToReadersOfCommittedRecordsOnly() throws Exception {
+  void abortedTransactionsAreReturnedOnlyForReadCommitted() throws Exception {
     leader.append(Batches.transactional(7, 0, 0, 1_000_000, "a"), AppendOrigin.COORDINATOR);
     leader.append(Batches.marker(7, 0, false, 0, 1_000_000), AppendOrigin.COORDINATOR);
     append(leader, 100);
@@ -191,7 +190,7 @@ class FetchAttemptTest {
   }
 
   @Test
-  void anEpochOfTheFetcherThatIsNotKnownHereIsNoDivergence() throws Exception {
+  void anUnknownLastFetchedEpochIsNotADivergence() throws Exception {
     // KAFKA-9840
     append(leader, 100);
     PartitionData data = fetch(500, wanted(0, 1, 500, -1, 9));

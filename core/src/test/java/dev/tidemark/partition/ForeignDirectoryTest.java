@@ -12,7 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** On a case-insensitive file system, a partition's name can resolve to another topic's directory. */
+/**
+ * On a case-insensitive file system, a partition's name can resolve to another topic's directory.
+ */
 class ForeignDirectoryTest {
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);
@@ -44,11 +46,11 @@ class ForeignDirectoryTest {
 
   @Test
   void theErrorNamesTheCollision() {
-    assertThat(client().whyNotCreated("Orders")).contains("orders-0", "ignores case");
+    assertThat(client().createErrorMessage("Orders")).contains("orders-0", "ignores case");
   }
 
   @Test
-  void attemptsToOpenItLeaveTheOtherTopicsFilesAlone() throws Exception {
+  void attemptsToOpenThePartitionLeaveTheOtherTopicsFilesAlone() throws Exception {
     Directory orders = disk.root().directory("a").directory("orders-0");
     orders.writeAtomically("00000000000000000000.log.cleaned", new byte[1]);
 
@@ -59,7 +61,7 @@ class ForeignDirectoryTest {
   }
 
   @Test
-  void itServesOnceTheOtherTopicIsDeleted() {
+  void thePartitionIsServedOnceTheOtherTopicIsDeleted() {
     client().create("Orders");
 
     client().delete("orders");

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 
 /** A broker with three log directories, one of which hangs. */
 class HangingDiskTest {
-  private static final List<String> FOLDERS = List.of("a", "b", "c");
+  private static final List<String> LOG_DIRS = List.of("a", "b", "c");
   private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "t5");
-  private static final long LONGEST_PAUSE_MS = 31_000;
-  private static final long UNTIL_NOTICED_MS = LogDirWork.MAX_MS + 3_000;
+  private static final long MAX_BACKOFF_MS = 31_000;
+  private static final long UNTIL_NOTICED_MS = LogDirWork.IO_TIMEOUT_MS + 3_000;
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);
@@ -31,7 +31,7 @@ class HangingDiskTest {
 
   @BeforeEach
   void startAndWrite() throws IOException {
-    broker = SimBroker.formatted(disk, clock, FOLDERS);
+    broker = SimBroker.formatted(disk, clock, LOG_DIRS);
     for (String topic : TOPICS) {
       assertThat(client().create(topic, "flush.messages", "1")).isEqualTo(Errors.NONE);
       assertThat(client().produce(topic, 3)).isEqualTo(Errors.NONE);
@@ -56,7 +56,7 @@ class HangingDiskTest {
     disk.faults().hangUnder("/" + folder);
   }
 
-  private void answer() {
+  private void endHang() {
     disk.faults().hangUnder(null);
     broker.release();
   }
@@ -78,24 +78,24 @@ class HangingDiskTest {
     for (String topic : lost) {
       assertThat(client().metadata(topic).errorCode())
           .isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
-      assertThat(client().whyRefused(topic)).contains("/b failed", "hangs");
+      assertThat(client().produceErrorMessage(topic)).contains("/b failed", "hangs");
     }
-    assertThat(broker.lastWords()).isEmpty();
+    assertThat(broker.fatalErrors()).isEmpty();
   }
 
   @Test
-  void aSyncThatDoesNotComeBackHoldsUpNoOtherFolderAndTakesItsOwnOffline() throws Exception {
+  void aHangingSyncTakesItsLogDirOfflineAndBlocksNoOther() throws Exception {
     List<String> lost = topicsIn("b");
     hang("b");
     SimExchange waiting = send(lost.get(0));
-    assertThat(waiting.isAnswered()).isFalse();
+    assertThat(waiting.hasResponse()).isFalse();
     assertOthersServe(lost);
     broker.advanceMs(UNTIL_NOTICED_MS);
     assertOffline(lost);
     assertOthersServe(lost);
 
-    answer();
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    endHang();
+    broker.advanceMs(MAX_BACKOFF_MS);
     for (String topic : lost) {
       assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
       assertThat(client().latest(topic)).isBetween(4L, 5L);
@@ -103,7 +103,7 @@ class HangingDiskTest {
   }
 
   @Test
-  void aProbeThatDoesNotComeBackTakesTheFolderOffline() throws Exception {
+  void aHangingProbeTakesTheLogDirOffline() throws Exception {
     List<String> lost = topicsIn("b");
     hang("b");
     disk.faults().failNext(Change.WRITE, 0);
@@ -113,15 +113,15 @@ class HangingDiskTest {
     assertOffline(lost);
     assertOthersServe(lost);
 
-    answer();
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    endHang();
+    broker.advanceMs(MAX_BACKOFF_MS);
     for (String topic : lost) {
       assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
     }
   }
 
   @Test
-  void aFolderThatHangsWhileAPartitionOfItIsOpenedAgainServesAllOfThemAgain() throws Exception {
+  void aLogDirThatHangsWhileReopeningAPartitionServesAllPartitionsAgain() throws Exception {
     List<String> lost = topicsIn("b");
     disk.faults().failNext(Change.WRITE, 0);
     assertThat(client().produce(lost.get(0), 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -134,8 +134,8 @@ class HangingDiskTest {
     assertOffline(lost);
     assertOthersServe(lost);
 
-    answer();
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    endHang();
+    broker.advanceMs(MAX_BACKOFF_MS);
     for (String topic : lost) {
       assertThat(client().produce(topic, 1)).as(topic).isEqualTo(Errors.NONE);
       assertThat(client().latest(topic)).isBetween(4L, 5L);
@@ -143,11 +143,11 @@ class HangingDiskTest {
   }
 
   @Test
-  void theRoomOfTheOthersIsToldAndTopicsAreCreatedThere() throws Exception {
+  void healthyLogDirsReportTheirFreeSpaceAndGetNewTopics() throws Exception {
     hang("b");
     assertThat(client().create("new")).isEqualTo(Errors.NONE);
     SimExchange described = client().describeLogDirs();
-    assertThat(described.isAnswered()).isFalse();
+    assertThat(described.hasResponse()).isFalse();
     broker.advanceMs(11_000);
     for (DescribeLogDirsResult result : SimClient.logDirs(described).values()) {
       boolean hangs = result.logDir().equals("/b");
@@ -158,20 +158,20 @@ class HangingDiskTest {
   }
 
   @Test
-  void theOthersAreStoppedInOrder() throws Exception {
+  void healthyLogDirsAreShutDownCleanly() throws Exception {
     List<String> lost = topicsIn("b");
     hang("b");
     SimExchange unused = send(lost.get(0));
     broker.advanceMs(UNTIL_NOTICED_MS);
     broker.stop();
-    for (String folder : FOLDERS) {
+    for (String folder : LOG_DIRS) {
       assertThat(disk.root().directory(folder).exists(".kafka_cleanshutdown"))
           .as(folder)
           .isEqualTo(!folder.equals("b"));
     }
     disk.processKill();
     disk.faults().hangUnder(null);
-    broker = SimBroker.started(disk, clock, FOLDERS);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
     for (String topic : TOPICS) {
       assertThat(client().latest(topic)).isBetween(3L, 4L);
       assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
@@ -179,11 +179,11 @@ class HangingDiskTest {
   }
 
   @Test
-  void withoutTheFolderOfTheMetadataLogTheBrokerStopsWithOneLineWhy() throws Exception {
+  void aHangingMetadataLogDirStopsTheBrokerWithAOneLineReason() throws Exception {
     hang("a");
     SimExchange unused = send(topicsIn("a").get(0));
     broker.advanceMs(UNTIL_NOTICED_MS);
-    assertThat(broker.lastWords())
+    assertThat(broker.fatalErrors())
         .singleElement()
         .asString()
         .contains("/a", "metadata log", "hangs", "Repair")

@@ -6,7 +6,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
@@ -18,20 +18,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Moves of a partition from log directory b to c, interrupted after each of their steps. Directory a holds the metadata log. */
+/**
+ * Moves of a partition from log directory b to c, interrupted after each of their steps. Directory
+ * a holds the metadata log.
+ */
 class InterruptedMovesTest {
-  private static final List<String> FOLDERS = List.of("a", "b", "c");
+  private static final List<String> LOG_DIRS = List.of("a", "b", "c");
   private static final String TOPIC = "moving";
   private static final String PARTITION = TOPIC + "-0";
   private static final int RECORDS = 12;
-  private static final long LONGEST_PAUSE_MS = 31_000;
+  private static final long MAX_BACKOFF_MS = 31_000;
   private static final long UNTIL_DELETED_MS = 62_000;
 
   private VirtualDisk disk = new VirtualDisk(1);
   private VirtualClock clock = new VirtualClock(1_000_000);
   private SimBroker broker;
 
-  private interface Happening {
+  private interface Action {
     void run() throws IOException;
   }
 
@@ -39,36 +42,35 @@ class InterruptedMovesTest {
     return new SimClient(broker, clock);
   }
 
-  private Directory folder(String name) {
+  private Directory logDir(String name) {
     return disk.root().directory(name);
   }
 
-  private void begin(long seed, String... configs) throws IOException {
+  private void startBroker(long seed, String... configs) throws IOException {
     disk = new VirtualDisk(seed);
     clock = new VirtualClock(1_000_000);
-    broker = SimBroker.formatted(disk, clock, FOLDERS);
+    broker = SimBroker.formatted(disk, clock, LOG_DIRS);
     assertThat(client().create(TOPIC, configs)).isEqualTo(Errors.NONE);
-    if (!folder("b").exists(PARTITION)) {
+    if (!logDir("b").exists(PARTITION)) {
       assertThat(client().move(TOPIC, "/b")).isEqualTo(Errors.NONE);
     }
     assertThat(client().produce(TOPIC, RECORDS)).isEqualTo(Errors.NONE);
     broker.advanceMs(UNTIL_DELETED_MS);
-    assertThat(folder("b").exists(PARTITION)).isTrue();
+    assertThat(logDir("b").exists(PARTITION)).isTrue();
   }
 
   /** Runs {@code what} after zero, one, two and more steps of a move, up to its end. */
-  private void atEachStepOfAMove(Happening what, Happening then) throws IOException {
+  private void atEachStepOfAMove(Action what, Action then) throws IOException {
     atEachStepOfAMove(() -> {}, what, then);
   }
 
-  private void atEachStepOfAMove(Happening first, Happening what, Happening then)
-      throws IOException {
+  private void atEachStepOfAMove(Action first, Action what, Action then) throws IOException {
     boolean ended = false;
     int steps = 0;
     for (; !ended; steps++) {
-      begin(steps);
+      startBroker(steps);
       first.run();
-      client().beginMove(TOPIC, "/c");
+      client().startMove(TOPIC, "/c");
       for (int i = 0; i < steps && !ended; i++) {
         ended = !broker.runNext();
       }
@@ -82,39 +84,42 @@ class InterruptedMovesTest {
     assertThat(steps).isGreaterThan(12);
   }
 
-  private String home() throws IOException {
-    return folder("c").exists(PARTITION) ? "c" : "b";
+  private String currentLogDir() throws IOException {
+    return logDir("c").exists(PARTITION) ? "c" : "b";
   }
 
   private void startWithout(String lost) {
-    List<String> left = new ArrayList<>(FOLDERS);
+    List<String> left = new ArrayList<>(LOG_DIRS);
     left.remove(lost);
     disk.processKill();
     broker = SimBroker.started(disk, clock, left);
   }
 
   /** A start without the partition's log directory must not recreate the partition in another. */
-  private void assertNeverMadeAnew() throws IOException {
-    String home = home();
+  private void assertNeverRecreated() throws IOException {
+    String home = currentLogDir();
     startWithout(home);
-    assertThat(client().whyRefused(TOPIC)).contains("mount that disk");
-    for (String other : FOLDERS) {
-      assertThat(folder(other).exists(PARTITION)).as(other).isEqualTo(other.equals(home));
+    assertThat(client().produceErrorMessage(TOPIC)).contains("mount that disk");
+    for (String other : LOG_DIRS) {
+      assertThat(logDir(other).exists(PARTITION)).as(other).isEqualTo(other.equals(home));
     }
     disk.processKill();
-    broker = SimBroker.started(disk, clock, FOLDERS);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
     assertServes();
   }
 
-  /** Without one log directory, the partition is either complete or offline. With all of them, it is complete. */
+  /**
+   * Without one log directory, the partition is either complete or offline. With all of them, it is
+   * complete.
+   */
   private void assertAllOrNothingWithout(String lost) {
     startWithout(lost);
-    if (client().whyRefused(TOPIC) == null) {
+    if (client().produceErrorMessage(TOPIC) == null) {
       assertThat(client().latest(TOPIC)).isEqualTo(RECORDS + 1);
       return;
     }
     disk.processKill();
-    broker = SimBroker.started(disk, clock, FOLDERS);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
     assertServes();
   }
 
@@ -125,89 +130,89 @@ class InterruptedMovesTest {
   }
 
   @Test
-  void aMoveThatIsCalledOffLeavesNothingBehindInTheMetadata() throws Exception {
+  void aCancelledMoveLeavesNothingInTheMetadata() throws Exception {
     atEachStepOfAMove(
         () -> client().move(TOPIC, "/b"),
         () -> {
           broker.advanceMs(UNTIL_DELETED_MS);
           assertServes();
-          assertThat(folder("b").list()).noneMatch(name -> name.endsWith("-future"));
-          assertThat(folder("c").list()).noneMatch(name -> name.endsWith("-future"));
-          assertNeverMadeAnew();
+          assertThat(logDir("b").list()).noneMatch(name -> name.endsWith("-future"));
+          assertThat(logDir("c").list()).noneMatch(name -> name.endsWith("-future"));
+          assertNeverRecreated();
         });
   }
 
   @Test
-  void aMoveThatAnotherOneReplacesLeavesTheOtherInTheMetadata() throws Exception {
+  void aReplacedMoveLeavesOnlyTheNewOneInTheMetadata() throws Exception {
     atEachStepOfAMove(
         () -> client().move(TOPIC, "/a"),
         () -> {
           broker.advanceMs(UNTIL_DELETED_MS);
           assertServes();
-          boolean inA = folder("a").exists(PARTITION);
+          boolean inA = logDir("a").exists(PARTITION);
           if (inA) {
-            assertThat(folder("c").list()).noneMatch(name -> name.startsWith(TOPIC));
+            assertThat(logDir("c").list()).noneMatch(name -> name.startsWith(TOPIC));
             startWithout("c");
             assertServes();
           } else {
-            assertNeverMadeAnew();
+            assertNeverRecreated();
           }
         });
   }
 
   @Test
-  void aMoveThatIsCalledOffAndBegunAgainEndsInItsFolder() throws Exception {
+  void aMoveThatIsCancelledAndRestartedEndsInItsTarget() throws Exception {
     atEachStepOfAMove(
         () -> {
-          client().beginMove(TOPIC, "/b");
-          client().beginMove(TOPIC, "/c");
+          client().startMove(TOPIC, "/b");
+          client().startMove(TOPIC, "/c");
           client().latest(TOPIC);
         },
         () -> {
           assertServes();
-          assertThat(home()).isEqualTo("c");
-          assertNeverMadeAnew();
+          assertThat(currentLogDir()).isEqualTo("c");
+          assertNeverRecreated();
         });
   }
 
   @Test
-  void afterAStopDuringAMoveThePartitionIsNotMadeAnew() throws Exception {
+  void aShutdownDuringAMoveDoesNotRecreateThePartition() throws Exception {
     for (String lost : List.of("b", "c")) {
       atEachStepOfAMove(() -> broker.stop(), () -> assertAllOrNothingWithout(lost));
     }
   }
 
   @Test
-  void afterAKillDuringAMoveThePartitionIsNotMadeAnew() throws Exception {
+  void aKillDuringAMoveDoesNotRecreateThePartition() throws Exception {
     for (String lost : List.of("b", "c")) {
       atEachStepOfAMove(() -> disk.processKill(), () -> assertAllOrNothingWithout(lost));
     }
   }
 
   @Test
-  void afterAStartThatFoundThePartitionWhereItWasThatFolderIsItsOwn() throws Exception {
+  void aPartitionFoundInItsSourceAfterARestartStaysAssignedThere() throws Exception {
     atEachStepOfAMove(
         () -> disk.processKill(),
         () -> {
-          broker = SimBroker.started(disk, clock, FOLDERS);
+          broker = SimBroker.started(disk, clock, LOG_DIRS);
           assertServes();
           broker.advanceMs(UNTIL_DELETED_MS);
-          assertThat(folder("c").list()).noneMatch(name -> name.endsWith("-future"));
-          assertNeverMadeAnew();
+          assertThat(logDir("c").list()).noneMatch(name -> name.endsWith("-future"));
+          assertNeverRecreated();
         });
   }
 
   @Test
-  void afterAFailureOfAnyChangeOfAMoveThePartitionIsNotMadeAnew() throws Exception {
+  void aFailureAtAnyChangeOfAMoveDoesNotRecreateThePartition() throws Exception {
     for (int change = 0; change < 70; change++) {
-      begin(change);
+      startBroker(change);
       disk.faults().failAt(disk.faults().changes() + change);
       client().move(TOPIC, "/c");
-      broker.advanceMs(LONGEST_PAUSE_MS);
+      broker.advanceMs(MAX_BACKOFF_MS);
       disk.faults().failAt(-1);
       try {
         assertServes();
-        assertNeverMadeAnew();
+        assertNeverRecreated();
       } catch (AssertionError e) {
         throw new AssertionError("failure of change " + change + ": " + e.getMessage(), e);
       }
@@ -215,15 +220,15 @@ class InterruptedMovesTest {
   }
 
   @Test
-  void afterPowerLossAtAnyChangeOfAMoveThePartitionIsNotMadeAnew() throws Exception {
+  void aPowerLossAtAnyChangeOfAMoveDoesNotRecreateThePartition() throws Exception {
     for (String lost : List.of("b", "c")) {
       int crashes = 0;
       for (int change = 0; crashes == change; change++) {
-        begin(change, "flush.messages", "1");
+        startBroker(change, "flush.messages", "1");
         disk.faults().powerOffAt(disk.faults().changes() + change);
         try {
           client().move(TOPIC, "/c");
-        } catch (PowerWentOff e) {
+        } catch (PowerLossError e) {
           crashes++;
         }
         disk.faults().powerOffAt(-1);
@@ -254,7 +259,7 @@ class InterruptedMovesTest {
           disk.processKill();
         },
         () -> {
-          broker = SimBroker.started(disk, clock, FOLDERS);
+          broker = SimBroker.started(disk, clock, LOG_DIRS);
           assertThat(client().earliest(TOPIC)).isEqualTo(RECORDS + 1);
           broker = broker.killedAndStarted();
           assertThat(client().earliest(TOPIC)).isEqualTo(RECORDS + 1);
@@ -262,15 +267,15 @@ class InterruptedMovesTest {
   }
 
   @Test
-  void aSourceThatIsEmptiedDuringItsMoveMovesAllTheSame() throws Exception {
+  void aSourceThatIsEmptiedDuringItsMoveStillMoves() throws Exception {
     atEachStepOfAMove(
         () -> {
-          client().beginProduce(TOPIC);
-          client().beginDeletingRecords(TOPIC);
+          client().startProduce(TOPIC);
+          client().startDeletingRecords(TOPIC);
           client().latest(TOPIC);
         },
         () -> {
-          assertThat(home()).isEqualTo("c");
+          assertThat(currentLogDir()).isEqualTo("c");
           long end = client().latest(TOPIC);
           assertThat(end).isGreaterThanOrEqualTo(RECORDS);
           assertThat(client().earliest(TOPIC)).isIn(0L, end);
@@ -282,13 +287,13 @@ class InterruptedMovesTest {
   }
 
   @Test
-  void aTopicThatIsDeletedDuringAMoveLeavesNoFolder() throws Exception {
+  void aTopicThatIsDeletedDuringAMoveLeavesNoDirectory() throws Exception {
     atEachStepOfAMove(
         () -> client().delete(TOPIC),
         () -> {
           broker.advanceMs(UNTIL_DELETED_MS);
-          for (String name : FOLDERS) {
-            assertThat(folder(name).list()).as(name).noneMatch(one -> one.startsWith(TOPIC));
+          for (String name : LOG_DIRS) {
+            assertThat(logDir(name).list()).as(name).noneMatch(one -> one.startsWith(TOPIC));
           }
           assertThat(disk.openFiles()).isLessThan(12);
           assertThat(client().create(TOPIC, 6)).isEqualTo(Errors.NONE);
@@ -298,14 +303,14 @@ class InterruptedMovesTest {
   }
 
   @Test
-  void aTopicThatIsDeletedDuringAMoveAndMadeAgainIsNotTakenForTheOldOne() throws Exception {
+  void aTopicRecreatedDuringAMoveIsNotConfusedWithTheOldOne() throws Exception {
     atEachStepOfAMove(
         () -> {
-          client().beginDeletion(TOPIC);
+          client().startDeletion(TOPIC);
           client().create(TOPIC, 6);
         },
         () -> {
-          broker.advanceMs(LONGEST_PAUSE_MS);
+          broker.advanceMs(MAX_BACKOFF_MS);
           for (int i = 0; i < 6; i++) {
             assertThat(client().produce(TOPIC, i, Batches.plain(clock.wallMs(), "new")))
                 .isEqualTo(Errors.NONE);
@@ -316,8 +321,8 @@ class InterruptedMovesTest {
             assertThat(client().offset(TOPIC, i, ListOffsetsRequest.LATEST_TIMESTAMP).offset())
                 .isEqualTo(1);
           }
-          for (String name : FOLDERS) {
-            assertThat(folder(name).list())
+          for (String name : LOG_DIRS) {
+            assertThat(logDir(name).list())
                 .as(name)
                 .noneMatch(one -> one.startsWith(TOPIC) && !one.matches(TOPIC + "-\\d"));
           }
@@ -325,21 +330,21 @@ class InterruptedMovesTest {
   }
 
   @Test
-  void aPartitionMovesBackAndForthWithoutRest() throws Exception {
-    begin(1);
+  void aPartitionMovesBackAndForthRepeatedly() throws Exception {
+    startBroker(1);
     for (int i = 0; i < 3; i++) {
       for (String to : List.of("c", "b")) {
         assertThat(client().move(TOPIC, "/" + to)).isEqualTo(Errors.NONE);
         assertServes();
-        for (String name : FOLDERS) {
-          assertThat(folder(name).exists(PARTITION)).as(name).isEqualTo(name.equals(to));
+        for (String name : LOG_DIRS) {
+          assertThat(logDir(name).exists(PARTITION)).as(name).isEqualTo(name.equals(to));
         }
       }
     }
     client().delete(TOPIC);
     broker.advanceMs(UNTIL_DELETED_MS);
-    for (String name : FOLDERS) {
-      assertThat(folder(name).list()).as(name).noneMatch(one -> one.startsWith(TOPIC));
+    for (String name : LOG_DIRS) {
+      assertThat(logDir(name).list()).as(name).noneMatch(one -> one.startsWith(TOPIC));
     }
   }
 
@@ -348,8 +353,8 @@ class InterruptedMovesTest {
     atEachStepOfAMove(
         () -> disk.processKill(),
         () -> {
-          folder(home()).directory(PARTITION).delete("partition.metadata");
-          broker = SimBroker.started(disk, clock, FOLDERS);
+          logDir(currentLogDir()).directory(PARTITION).delete("partition.metadata");
+          broker = SimBroker.started(disk, clock, LOG_DIRS);
           assertServes();
         });
   }

@@ -14,7 +14,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A power loss can leave a partition directory without its topic id, and the topic may then be deleted. */
+/**
+ * A power loss can leave a partition directory without its topic id, and the topic may then be
+ * deleted.
+ */
 class LeftoverDirectoryTest {
   private static final List<String> LOG_DIRS = List.of("a", "b");
   private static final String TOPIC = "events";
@@ -25,7 +28,7 @@ class LeftoverDirectoryTest {
 
   @ParameterizedTest
   @CsvSource({"a,a", "a,b", "b,a", "b,b"})
-  void aNewTopicOfItsNameStartsEmptyAndTheLeftoverIsKept(String leftIn, String home)
+  void aNewTopicWithTheSameNameStartsEmptyAndTheLeftoverIsKept(String leftIn, String home)
       throws Exception {
     SimBroker broker = SimBroker.formatted(disk, clock, LOG_DIRS);
     Directory leftover = disk.root().directory(leftIn).directory(PARTITION);

@@ -1,9 +1,9 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.freshness.ReadGates;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PageCache;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.MetadataView;
@@ -37,9 +37,9 @@ public final class LocalPartitions {
     PartitionLog log =
         PartitionLog.open(
             id,
-            cache.over(new VirtualDisk(1).root().directory(id.folderName())),
-            LogSettings.defaults(),
-            LogOpening.unknown(),
+            cache.over(new VirtualDisk(1).root().directory(id.dirName())),
+            LogConfig.defaults(),
+            LogOpenOptions.unknown(),
             clock);
     HostedReplica opened =
         new HostedReplica(

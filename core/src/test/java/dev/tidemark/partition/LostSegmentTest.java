@@ -22,11 +22,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A standalone node that has lost a segment does not serve a log with a hole, and loses no further records. */
+/**
+ * A standalone node that has lost a segment does not serve a log with a hole, and loses no further
+ * records.
+ */
 class LostSegmentTest {
   private static final String TOPIC = "events";
   private static final int RECORDS = 6;
-  private static final List<String> FOLDERS = List.of("a");
+  private static final List<String> LOG_DIRS = List.of("a");
 
   enum Stop {
     CLEAN,
@@ -53,7 +56,7 @@ class LostSegmentTest {
 
   /** Three segments of two batches, at offsets 0, 2 and 4. */
   private void write(String policy) throws IOException {
-    broker = SimBroker.formatted(disk, clock, FOLDERS);
+    broker = SimBroker.formatted(disk, clock, LOG_DIRS);
     broker.advanceMs(60_000); // the first checkpoint records the boot id
     client()
         .create(
@@ -142,8 +145,8 @@ class LostSegmentTest {
 
   @ParameterizedTest
   @MethodSource("losses")
-  void itStaysOfflineUntilTheFileIsRestored(String policy, Stop stop, Harm harm, int baseOffset)
-      throws Exception {
+  void thePartitionStaysOfflineUntilTheFileIsRestored(
+      String policy, Stop stop, Harm harm, int baseOffset) throws Exception {
     write(policy);
     if (stop == Stop.POWER_LOSS && harm == Harm.REMOVE_LAST_BATCH) {
       restart(Stop.CLEAN); // above the checkpoint's recovery point, a power loss can do the same
@@ -200,7 +203,7 @@ class LostSegmentTest {
   }
 
   @Test
-  void removingAllThatLiesBelowTheLossGivesUpOnlyThat() throws Exception {
+  void removingTheSegmentsBelowTheLossGivesUpOnlyThoseRecords() throws Exception {
     write("delete");
     harm(Harm.REMOVE_ALL_FILES, 2);
     restart(Stop.KILL);

@@ -60,12 +60,12 @@ class ManyPartitionsTest {
     return offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
   }
 
-  private long looks() {
-    return disk.looksInto("/data/" + TOPIC);
+  private long accessCount() {
+    return disk.accessCount("/data/" + TOPIC);
   }
 
   @Test
-  void partitionsThatIdleHoldNoFileOpen() {
+  void idlePartitionsHoldNoOpenFile() {
     int before = disk.openFiles();
     create(PARTITIONS);
     assertThat(disk.openFiles()).as("after the creation").isEqualTo(before);
@@ -90,10 +90,10 @@ class ManyPartitionsTest {
     broker.hold(LogDirWork.NAMES);
     SimExchange creation = client().sendCreate(TOPIC, PARTITIONS);
     assertThat(latest(PARTITIONS - 1)).isZero();
-    assertThat(looks()).isZero();
-    assertThat(creation.isAnswered()).isFalse();
+    assertThat(accessCount()).isZero();
+    assertThat(creation.hasResponse()).isFalse();
     broker.release();
-    assertThat(creation.isAnswered()).isTrue();
+    assertThat(creation.hasResponse()).isTrue();
 
     broker.hold(LogDirWork.NAMES);
     client().delete(TOPIC);
@@ -123,28 +123,28 @@ class ManyPartitionsTest {
     assertThat(produce(0, Batches.plain(clock.wallMs(), "v")))
         .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     broker.release();
-    assertThat(creation.isAnswered()).isTrue();
+    assertThat(creation.hasResponse()).isTrue();
     produceToEach(1);
     assertThat(latest(0)).isEqualTo(1);
   }
 
   @Test
-  void periodicWorkLooksAtNoPartitionThatIdles() {
+  void periodicWorkVisitsNoIdlePartition() {
     create(PARTITIONS);
     produceToEach(PARTITIONS);
     broker.advanceMs(1_200_000); // past the scrubber's daily pass, which reads every partition
     long visits = broker.visits();
-    long looks = looks();
+    long looks = accessCount();
     broker.advanceMs(3_600_000);
     assertThat(broker.visits()).isEqualTo(visits);
-    assertThat(looks()).isEqualTo(looks);
+    assertThat(accessCount()).isEqualTo(looks);
     produceToEach(1);
     broker.advanceMs(3_600_000);
     assertThat(broker.visits()).isBetween(visits + 1, visits + 20);
   }
 
   @Test
-  void retentionFindsThePartitionsThatIdle() {
+  void retentionReachesIdlePartitions() {
     create(3, "retention.ms", "" + DAY_MS);
     produceToEach(2);
     broker.advanceMs(DAY_MS / 2);
@@ -158,13 +158,13 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void aStartAfterACleanStopLooksIntoNoPartitionFolder() {
+  void aStartAfterACleanShutdownAccessesNoPartitionDirectory() {
     create(PARTITIONS);
     produceToEach(PARTITIONS / 2);
     broker = broker.stoppedAndStarted();
-    long looks = looks();
+    long looks = accessCount();
     broker = broker.stoppedAndStarted();
-    assertThat(looks()).isEqualTo(looks);
+    assertThat(accessCount()).isEqualTo(looks);
     assertThat(latest(1)).isEqualTo(1);
     assertThat(produce(1, Batches.plain(clock.wallMs(), "more"))).isEqualTo(Errors.NONE);
     assertThat(latest(1)).isEqualTo(2);
@@ -176,9 +176,9 @@ class ManyPartitionsTest {
     produceToEach(PARTITIONS);
     broker.advanceMs(90_000);
     produceToEach(1);
-    long untouched = disk.looksInto("/data/" + TOPIC + "-299");
+    long untouched = disk.accessCount("/data/" + TOPIC + "-299");
     broker = broker.killedAndStarted();
-    assertThat(disk.looksInto("/data/" + TOPIC + "-299") - untouched)
+    assertThat(disk.accessCount("/data/" + TOPIC + "-299") - untouched)
         .as("its files are compared by name and size")
         .isLessThanOrEqualTo(2);
     assertThat(latest(0)).isEqualTo(2);
@@ -186,49 +186,49 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void aCheckpointOfWhatHasChangedKeepsWhatIsKnownOfTheOthers() throws IOException {
+  void anIncrementalCheckpointKeepsTheEntriesOfUnchangedPartitions() throws IOException {
     create(PARTITIONS);
     client().create("other");
     assertThat(client().produce("other", 1)).isEqualTo(Errors.NONE);
     produceToEach(PARTITIONS);
     broker.advanceMs(90_000);
-    assertThat(known("other-0")).isTrue();
+    assertThat(isCheckpointed("other-0")).isTrue();
     long visits = broker.visits();
     produceToEach(1);
     client().delete("other");
     broker.advanceMs(90_000);
     assertThat(broker.visits() - visits).isLessThan(40);
-    assertThat(known("other-0")).isFalse();
-    long written = disk.looksInto("/data/" + TOPIC + "-0");
-    long untouched = disk.looksInto("/data/" + TOPIC + "-299");
+    assertThat(isCheckpointed("other-0")).isFalse();
+    long written = disk.accessCount("/data/" + TOPIC + "-0");
+    long untouched = disk.accessCount("/data/" + TOPIC + "-299");
     broker = broker.killedAndStarted();
-    assertThat(disk.looksInto("/data/" + TOPIC + "-0") - written).isLessThanOrEqualTo(2);
-    assertThat(disk.looksInto("/data/" + TOPIC + "-299") - untouched).isLessThanOrEqualTo(2);
+    assertThat(disk.accessCount("/data/" + TOPIC + "-0") - written).isLessThanOrEqualTo(2);
+    assertThat(disk.accessCount("/data/" + TOPIC + "-299") - untouched).isLessThanOrEqualTo(2);
     assertThat(latest(0)).isEqualTo(2);
     assertThat(latest(299)).isEqualTo(1);
   }
 
-  private boolean known(String folder) throws IOException {
-    return LogDirCheckpoint.read(disk.root().directory("data")).hasFolder(folder);
+  private boolean isCheckpointed(String folder) throws IOException {
+    return LogDirCheckpoint.read(disk.root().directory("data")).hasPartitionDir(folder);
   }
 
   @Test
-  void aCheckpointThatIsDamagedMeanwhileIsMadeAnew() throws IOException {
+  void aCheckpointThatIsDamagedWhileTheBrokerRunsIsRewritten() throws IOException {
     create(PARTITIONS);
     produceToEach(PARTITIONS);
     broker.advanceMs(90_000);
     disk.rot("data/" + LogDirCheckpoint.FILE, 20);
     produceToEach(1);
     broker.advanceMs(180_000);
-    assertThat(known(TOPIC + "-0")).isTrue();
-    assertThat(known(TOPIC + "-299")).isTrue();
+    assertThat(isCheckpointed(TOPIC + "-0")).isTrue();
+    assertThat(isCheckpointed(TOPIC + "-299")).isTrue();
     broker = broker.killedAndStarted();
     assertThat(latest(0)).isEqualTo(2);
     assertThat(latest(299)).isEqualTo(1);
   }
 
   @Test
-  void producersAreKnownAfterAKillAlsoWithoutALookAtTheLog() {
+  void producersAreKnownAfterAKillWithoutScanningTheLog() {
     create(1);
     ByteBuffer first = Batches.of(7, 0, 0, clock.wallMs(), "a");
     assertThat(produce(0, first.duplicate())).isEqualTo(Errors.NONE);
@@ -242,7 +242,7 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void powerLossSparesNoLookAtTheFiles() {
+  void afterAPowerLossLogsAreRecoveredFromTheirFiles() {
     create(3, "flush.messages", "1");
     produceToEach(3);
     broker.advanceMs(90_000);
@@ -253,7 +253,7 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void aTopicIsDeletedAndMadeAgainThoughNotAllOfItWasEverThere() {
+  void aTopicWithUnwrittenPartitionsCanBeDeletedAndRecreated() {
     create(PARTITIONS);
     produceToEach(1);
     client().delete(TOPIC);
@@ -263,7 +263,7 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void whatAStopSyncedAtOnceSurvivesPowerLoss() {
+  void logsSyncedTogetherAtShutdownSurviveAPowerLoss() {
     create(PARTITIONS);
     produceToEach(PARTITIONS);
     broker.stop();
@@ -275,19 +275,19 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void aStopOfManyLogsIsOneSync() {
+  void shutdownSyncsManyLogsWithOneCall() {
     create(PARTITIONS);
     produceToEach(PARTITIONS);
     broker.advanceMs(30_000);
     long syncs = disk.faults().syncs();
-    int unused = disk.takeMostOpenFiles();
+    int unused = disk.takePeakOpenFiles();
     broker.stop();
     assertThat(disk.faults().syncs() - syncs).isLessThan(40);
-    assertThat(disk.takeMostOpenFiles()).as("files open at once").isLessThan(40);
+    assertThat(disk.takePeakOpenFiles()).as("files open at once").isLessThan(40);
   }
 
   @Test
-  void aLeaderThatStoppedInOrderGoesOnInItsEpochAndOneThatWasKilledBeginsAnother() {
+  void aLeaderKeepsItsEpochAfterACleanShutdownAndBumpsItAfterAKill() {
     create(1);
     produceToEach(1);
     int epoch = client().leaderEpoch(TOPIC);

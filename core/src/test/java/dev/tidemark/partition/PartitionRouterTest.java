@@ -124,7 +124,7 @@ class PartitionRouterTest {
   void aLocalAppendIsADirectCall() {
     produce(1, zeros(1));
     assertThat(leader.highWatermark()).isEqualTo(1);
-    assertThat(peer.answered()).containsExactly(1);
+    assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(shard.runNext()).isFalse();
   }
 
@@ -135,7 +135,7 @@ class PartitionRouterTest {
     assertThat(leader.log().logEndOffset()).isZero();
     shard.runAll();
     assertThat(leader.log().logEndOffset()).isEqualTo(2);
-    assertThat(peer.answered()).containsExactly(1, 2);
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
     assertThat(peer.framesInUse).isZero();
   }
 
@@ -153,14 +153,14 @@ class PartitionRouterTest {
   void completingAResponseDoesNotStartTheNextRequestInsideTheLeader() throws Exception {
     connection.onFrame(peer, peer.frame(SimFetch.of("events", 0).waitFor(1, 1000).request(), 1));
     produce(2, zeros(1));
-    assertThat(peer.answered()).isEmpty();
+    assertThat(peer.respondedIds()).isEmpty();
 
     leader.append(zeros(1).buffer(), AppendOrigin.CLIENT);
     assertThat(leader.log().logEndOffset()).as("records after one append").isEqualTo(1);
-    assertThat(peer.answered()).containsExactly(1);
+    assertThat(peer.respondedIds()).containsExactly(1);
 
     shard.runAll();
     assertThat(leader.log().logEndOffset()).isEqualTo(2);
-    assertThat(peer.answered()).containsExactly(1, 2);
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
   }
 }

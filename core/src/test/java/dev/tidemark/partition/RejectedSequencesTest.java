@@ -10,31 +10,31 @@ class RejectedSequencesTest {
   private final RejectedSequences refused = new RejectedSequences();
 
   @Test
-  void whatIsKeptIsBoundedAndGoesWhenItsBatchCame() {
+  void entriesAreBoundedAndRemovedWhenTheirBatchIsAppended() {
     for (int id = 0; id < 3 * RejectedSequences.CAPACITY; id++) {
       ByteBuffer batch = Batches.of(id, 0, 0, 1, "v");
-      refused.refused("t", 0, batch, batch.position());
+      refused.onRejected("t", 0, batch, batch.position());
     }
     assertThat(refused.size()).isEqualTo(RejectedSequences.CAPACITY);
     ByteBuffer newest = Batches.of(3 * RejectedSequences.CAPACITY - 1, 0, 0, 1, "v");
-    refused.appended("t", 0, newest, newest.position());
+    refused.onAppended("t", 0, newest, newest.position());
     assertThat(refused.size()).isEqualTo(RejectedSequences.CAPACITY - 1);
   }
 
   @Test
-  void whatCanBeNoTopicIsNotKept() {
+  void invalidTopicNamesAreNotKept() {
     ByteBuffer batch = Batches.of(1, 0, 0, 1, "v");
-    refused.refused("t".repeat(30_000), 0, batch, batch.position());
+    refused.onRejected("t".repeat(30_000), 0, batch, batch.position());
     assertThat(refused.size()).isZero();
   }
 
   @Test
-  void whatIsNoBatchOfAProducerIsNotKept() {
-    refused.refused("t", 0, null, 0);
-    refused.refused("t", 0, ByteBuffer.allocate(10), 0);
-    refused.refused("t", 0, ByteBuffer.allocate(100), 0);
+  void malformedBatchesAndBatchesWithoutAProducerAreNotKept() {
+    refused.onRejected("t", 0, null, 0);
+    refused.onRejected("t", 0, ByteBuffer.allocate(10), 0);
+    refused.onRejected("t", 0, ByteBuffer.allocate(100), 0);
     ByteBuffer plain = Batches.plain(1, "v");
-    refused.refused("t", 0, plain, plain.position());
+    refused.onRejected("t", 0, plain, plain.position());
     assertThat(refused.size()).isZero();
   }
 }

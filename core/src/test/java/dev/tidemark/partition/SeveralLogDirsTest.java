@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /** A broker with three log directories, one of which fails, is missing or is replaced. */
 class SeveralLogDirsTest {
-  private static final List<String> FOLDERS = List.of("a", "b", "c");
+  private static final List<String> LOG_DIRS = List.of("a", "b", "c");
   private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "t5");
-  private static final long LONGEST_PAUSE_MS = 31_000;
+  private static final long MAX_BACKOFF_MS = 31_000;
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);
@@ -32,7 +32,7 @@ class SeveralLogDirsTest {
 
   @BeforeEach
   void startAndWrite() throws IOException {
-    broker = SimBroker.formatted(disk, clock, FOLDERS);
+    broker = SimBroker.formatted(disk, clock, LOG_DIRS);
     for (String topic : TOPICS) {
       assertThat(client().create(topic)).isEqualTo(Errors.NONE);
       assertThat(client().produce(topic, 3)).isEqualTo(Errors.NONE);
@@ -43,14 +43,14 @@ class SeveralLogDirsTest {
     return new SimClient(broker, clock);
   }
 
-  private Directory folder(String name) {
+  private Directory logDir(String name) {
     return disk.root().directory(name);
   }
 
   private List<String> topicsIn(String folder) throws IOException {
     List<String> found = new ArrayList<>();
     for (String topic : TOPICS) {
-      if (folder(folder).exists(topic + "-0")) {
+      if (logDir(folder).exists(topic + "-0")) {
         found.add(topic);
       }
     }
@@ -62,21 +62,21 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void aNewPartitionGoesWhereTheFewestAre() throws Exception {
-    for (String folder : FOLDERS) {
+  void aNewPartitionGoesToTheLogDirWithTheFewestPartitions() throws Exception {
+    for (String folder : LOG_DIRS) {
       assertThat(topicsIn(folder)).hasSize(2);
     }
     List<String> gone = topicsIn("b");
     gone.forEach(client()::delete);
     assertThat(client().create("new1")).isEqualTo(Errors.NONE);
     assertThat(client().create("new2")).isEqualTo(Errors.NONE);
-    assertThat(folder("b").list()).contains("new1-0", "new2-0");
+    assertThat(logDir("b").list()).contains("new1-0", "new2-0");
     broker = broker.killedAndStarted();
     assertThat(client().create("new3")).isEqualTo(Errors.NONE);
     assertThat(client().create("new4")).isEqualTo(Errors.NONE);
     assertThat(client().create("new5")).isEqualTo(Errors.NONE);
-    for (String folder : FOLDERS) {
-      assertThat(folder(folder).list())
+    for (String folder : LOG_DIRS) {
+      assertThat(logDir(folder).list())
           .as(folder)
           .filteredOn(name -> name.matches("new[345]-0"))
           .hasSize(1);
@@ -84,16 +84,16 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void partitionsThatAreAddedGoWhereTheFewestAre() throws Exception {
+  void addedPartitionsGoToTheLogDirWithTheFewestPartitions() throws Exception {
     assertThat(client().partitions("t0", 5)).isEqualTo(Errors.NONE);
     for (int partition = 0; partition < 5; partition++) {
       ByteBuffer batch = Batches.plain(clock.wallMs(), "v");
       assertThat(client().produce("t0", partition, batch)).isEqualTo(Errors.NONE);
     }
     List<Integer> counts = new ArrayList<>();
-    for (String folder : FOLDERS) {
+    for (String folder : LOG_DIRS) {
       counts.add(
-          (int) folder(folder).list().stream().filter(SeveralLogDirsTest::isPartition).count());
+          (int) logDir(folder).list().stream().filter(SeveralLogDirsTest::isPartition).count());
     }
     assertThat(counts).containsExactlyInAnyOrder(3, 3, 4);
     broker = broker.killedAndStarted();
@@ -108,11 +108,11 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void aFolderThatFailsGoesOfflineAloneAndItsPartitionsServeAgainWhenItAnswers() throws Exception {
+  void onlyTheFailedLogDirGoesOfflineAndItServesAgainWhenItRecovers() throws Exception {
     List<String> lost = topicsIn("b");
     disk.faults().failUnder("/b");
     assertThat(client().produce(lost.get(0), 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     for (String topic : TOPICS) {
       boolean offline = lost.contains(topic);
       Errors error = Errors.forCode(client().metadata(topic).errorCode());
@@ -121,10 +121,10 @@ class SeveralLogDirsTest {
       assertThat(client().produce(topic, 1))
           .isEqualTo(offline ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
     }
-    assertThat(broker.lastWords()).isEmpty();
+    assertThat(broker.fatalErrors()).isEmpty();
 
     disk.faults().failUnder(null);
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     for (String topic : TOPICS) {
       assertThat(client().metadata(topic).errorCode()).isEqualTo(Errors.NONE.code());
       assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
@@ -133,11 +133,11 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void theFoldersAreDescribedWithTheirPartitionsAndAFailedOneWithItsError() throws Exception {
+  void logDirsAreDescribedWithTheirPartitionsOrTheirError() throws Exception {
     for (short version = 1; version <= 5; version++) {
       Map<String, DescribeLogDirsResult> all = client().logDirs(version);
       assertThat(all.keySet()).containsExactly("/a", "/b", "/c");
-      for (String folder : FOLDERS) {
+      for (String folder : LOG_DIRS) {
         DescribeLogDirsResult dir = all.get("/" + folder);
         assertThat(dir.errorCode()).isEqualTo(Errors.NONE.code());
         assertThat(dir.topics()).extracting(topic -> topic.name()).isEqualTo(topicsIn(folder));
@@ -148,14 +148,14 @@ class SeveralLogDirsTest {
     String lost = topicsIn("b").get(0);
     disk.faults().failUnder("/b");
     client().produce(lost, 1);
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     DescribeLogDirsResult failed = client().logDirs((short) 4).get("/b");
     assertThat(failed.errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
     assertThat(failed.topics()).isEmpty();
   }
 
   @Test
-  void aReadThatFailsFindsAFailedFolderToo() throws Exception {
+  void aFailedReadDetectsAFailedLogDirToo() throws Exception {
     List<String> lost = topicsIn("c");
     broker.advanceMs(600_000); // idle files are closed
     disk.faults().failUnder("/c");
@@ -166,11 +166,11 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void withoutTheFolderOfTheMetadataLogTheBrokerStopsWithOneLineWhy() {
+  void aFailedMetadataLogDirStopsTheBrokerWithAOneLineReason() {
     disk.faults().failUnder("/a");
     assertThat(client().create("more")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    broker.advanceMs(LONGEST_PAUSE_MS);
-    assertThat(broker.lastWords())
+    broker.advanceMs(MAX_BACKOFF_MS);
+    assertThat(broker.fatalErrors())
         .singleElement()
         .asString()
         .contains("/a", "metadata log", "the disk is gone", "Repair")
@@ -178,10 +178,10 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void aDiskThatIsUnmountedUnderTheBrokerIsNotTakenForAnEmptyFolder() throws Exception {
+  void aDiskUnmountedWhileTheBrokerRunsIsNotTreatedAsAnEmptyLogDir() throws Exception {
     List<String> lost = topicsIn("b");
     rename("b", "unmounted");
-    folder("b").create();
+    logDir("b").create();
     List<Errors> created = new ArrayList<>();
     for (String topic : List.of("new1", "new2", "new3")) {
       created.add(client().create(topic)); // one in each log directory
@@ -190,28 +190,28 @@ class SeveralLogDirsTest {
         .containsExactlyInAnyOrder(Errors.NONE, Errors.NONE, Errors.KAFKA_STORAGE_ERROR);
     broker.advanceMs(600_000); // idle files are closed
     client().produce(lost.get(0), 1);
-    broker.advanceMs(LONGEST_PAUSE_MS);
-    assertThat(folder("b").list()).noneMatch(name -> name.matches(".*-\\d+"));
+    broker.advanceMs(MAX_BACKOFF_MS);
+    assertThat(logDir("b").list()).noneMatch(name -> name.matches(".*-\\d+"));
     assertThat(client().produce(lost.get(0), 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
 
     disk.root().delete("b");
     rename("unmounted", "b");
-    broker.advanceMs(LONGEST_PAUSE_MS);
+    broker.advanceMs(MAX_BACKOFF_MS);
     assertThat(client().produce(lost.get(0), 1)).isEqualTo(Errors.NONE);
     assertThat(client().latest(lost.get(0))).isEqualTo(4);
   }
 
   @Test
-  void aStartWithAnEmptyFolderIsRefusedAndSaysThatADiskMayBeMissing() throws Exception {
+  void aStartWithAnEmptyLogDirFailsAndSaysThatADiskMayBeMissing() throws Exception {
     rename("b", "unmounted");
-    folder("b").create();
+    logDir("b").create();
     assertThatThrownBy(() -> broker.killedAndStarted())
         .hasMessageContaining("/b is not formatted")
         .hasMessageContaining("mount it");
   }
 
   @Test
-  void foldersThatChangedPlacesAreTheSameFolders() throws Exception {
+  void logDirsThatSwapPathsKeepTheirIdentities() throws Exception {
     rename("b", "x");
     rename("c", "b");
     rename("x", "c");
@@ -222,7 +222,7 @@ class SeveralLogDirsTest {
   }
 
   @Test
-  void thePartitionsOfALostFolderStayOfflineAndAreNotCreatedElsewhere() throws Exception {
+  void thePartitionsOfALostLogDirStayOfflineAndAreNotCreatedElsewhere() throws Exception {
     List<String> lost = topicsIn("b");
     broker.advanceMs(61_000);
     rename("b", "lost");
@@ -230,7 +230,8 @@ class SeveralLogDirsTest {
     disk.processKill();
     broker = SimBroker.started(disk, clock, left);
     assertThat(client().produce(lost.get(0), 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    assertThat(client().whyRefused(lost.get(0))).contains("directory.id", "mount that disk");
+    assertThat(client().produceErrorMessage(lost.get(0)))
+        .contains("directory.id", "mount that disk");
     assertThat(topicsIn("a")).hasSize(2);
     assertThat(topicsIn("c")).hasSize(2);
 
@@ -240,70 +241,70 @@ class SeveralLogDirsTest {
 
     rename("lost", "b");
     disk.processKill();
-    broker = SimBroker.started(disk, clock, FOLDERS);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
     assertThat(client().latest(lost.get(0))).isEqualTo(1);
     assertThat(client().latest(lost.get(1))).isEqualTo(3);
     broker.advanceMs(61_000);
-    assertThat(folder("b").list())
+    assertThat(logDir("b").list())
         .as("its deletion is on record and is finished now")
         .noneMatch(name -> name.startsWith(lost.get(0) + "-"));
   }
 
   @Test
-  void aPartitionWhoseFolderIsGoneIsNotServedAsIfItWereNew() throws Exception {
+  void aPartitionWhoseDirectoryIsMissingIsNotServedAsNew() throws Exception {
     String topic = topicsIn("c").get(0);
     broker.advanceMs(61_000);
-    folder("c").delete(topic + "-0");
+    logDir("c").delete(topic + "-0");
     broker = broker.killedAndStarted();
-    assertThat(client().whyRefused(topic)).contains(topic + "-0 is missing", "restore it");
-    assertThat(folder("c").exists(topic + "-0")).isFalse();
+    assertThat(client().produceErrorMessage(topic)).contains(topic + "-0 is missing", "restore it");
+    assertThat(logDir("c").exists(topic + "-0")).isFalse();
   }
 
   @Test
-  void aPartitionMovedByHandIsServedFromWhereItIs() throws Exception {
+  void aManuallyMovedPartitionIsServedFromItsNewLogDir() throws Exception {
     String topic = topicsIn("c").get(0);
     broker = broker.stoppedAndStarted();
     copy(topic + "-0", "c", "b");
-    folder("c").delete(topic + "-0");
+    logDir("c").delete(topic + "-0");
     broker = broker.killedAndStarted();
     assertThat(client().latest(topic)).isEqualTo(3);
     assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void aPartitionMovedByHandIsNotMadeAnewWhereItWasWhenItsNewFolderIsMissing() throws Exception {
+  void aManuallyMovedPartitionIsNotRecreatedWhenItsNewLogDirIsMissing() throws Exception {
     String topic = topicsIn("c").get(0);
     broker = broker.stoppedAndStarted();
     copy(topic + "-0", "c", "b");
-    folder("c").delete(topic + "-0");
+    logDir("c").delete(topic + "-0");
     broker = broker.killedAndStarted();
     broker.advanceMs(61_000);
     disk.processKill();
     broker = SimBroker.started(disk, clock, List.of("a", "c"));
-    assertThat(client().whyRefused(topic)).contains("directory.id", "mount that disk");
-    assertThat(folder("c").exists(topic + "-0")).isFalse();
+    assertThat(client().produceErrorMessage(topic)).contains("directory.id", "mount that disk");
+    assertThat(logDir("c").exists(topic + "-0")).isFalse();
 
     disk.processKill();
-    broker = SimBroker.started(disk, clock, FOLDERS);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
     assertThat(client().latest(topic)).isEqualTo(3);
-    assertThat(folder("b").exists(topic + "-0")).isTrue();
+    assertThat(logDir("b").exists(topic + "-0")).isTrue();
   }
 
   @Test
-  void aCopyInAnotherFolderIsSetAside() throws Exception {
+  void aCopyInAnotherLogDirIsSetAside() throws Exception {
     String topic = topicsIn("c").get(0);
     copy(topic + "-0", "c", "b");
     assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
     broker = broker.killedAndStarted();
     assertThat(client().latest(topic)).isEqualTo(4);
-    assertThat(folder("b").list()).anyMatch(name -> name.endsWith("-stray"));
+    assertThat(logDir("b").list()).anyMatch(name -> name.endsWith("-stray"));
   }
 
   private void copy(String partition, String from, String to) throws IOException {
-    Directory target = folder(to).directory(partition);
+    Directory target = logDir(to).directory(partition);
     target.create();
-    for (String name : folder(from).directory(partition).list()) {
-      target.writeAtomically(name, folder(from).directory(partition).readAll(name));
+    for (String name : logDir(from).directory(partition).list()) {
+      target.writeAtomically(name, logDir(from).directory(partition).readAll(name));
     }
   }
 }

@@ -92,7 +92,7 @@ class BatchValidatorTest {
     return batch;
   }
 
-  private BatchViolation refused(ByteBuffer batch, BatchRules rules, Errors error) {
+  private BatchViolation assertRejected(ByteBuffer batch, BatchRules rules, Errors error) {
     BatchViolation violation = validator.check(batch, rules, NOW);
     assertThat(violation).as("violation").isNotNull();
     assertThat(Objects.requireNonNull(violation).error()).as(violation.message()).isEqualTo(error);
@@ -101,7 +101,7 @@ class BatchValidatorTest {
 
   @ParameterizedTest
   @MethodSource("codecs")
-  void whatKafkasClientBuildsIsAccepted(Compression codec) {
+  void batchesFromKafkasClientAreAccepted(Compression codec) {
     ByteBuffer batch = batch(codec);
     ByteBuffer before = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
     assertThat(validator.check(batch, RULES, NOW)).isNull();
@@ -110,7 +110,7 @@ class BatchValidatorTest {
 
   @ParameterizedTest
   @MethodSource("codecs")
-  void anyChangedByteIsRefused(Compression codec) {
+  void anyChangedByteIsRejected(Compression codec) {
     ByteBuffer batch = batch(codec);
     Random random = new Random(1);
     for (int i = 0; i < 400; i++) {
@@ -127,7 +127,7 @@ class BatchValidatorTest {
 
   @ParameterizedTest
   @MethodSource("codecs")
-  void changedBytesUnderAValidCrcNeverDoMoreThanAViolation(Compression codec) {
+  void changedBytesWithAValidCrcCauseAtMostAViolation(Compression codec) {
     Random random = new Random(2);
     int accepted = 0;
     for (int i = 0; i < 2000; i++) {
@@ -146,7 +146,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void aSnappyBlockThatClaimsToBeHugeIsRefusedBeforeAnyoneAllocatesIt() {
+  void aSnappyBlockThatClaimsAHugeSizeIsRejectedBeforeAllocation() {
     for (boolean framed : new boolean[] {true, false}) {
       ByteBuffer batch = batch(Compression.snappy().build());
       int block = BatchHeader.SIZE + (framed ? 20 : 0);
@@ -157,7 +157,7 @@ class BatchValidatorTest {
         batch.put(block + i, (byte) 0xff);
       }
       batch.put(block + 4, (byte) 0x07);
-      assertThat(refused(sealed(batch), RULES, Errors.INVALID_RECORD).message())
+      assertThat(assertRejected(sealed(batch), RULES, Errors.INVALID_RECORD).message())
           .contains("impossible size");
     }
   }
@@ -173,7 +173,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void theFastLookAndTheThoroughWalkAgree() {
+  void theFastPathAndTheFullValidationAgree() {
     Random random = new Random(3);
     PlainRecords plain = new PlainRecords();
     for (int i = 0; i < 20_000; i++) {
@@ -193,7 +193,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void theFastLookTakesRecordsOfAllSizesAndTimes() {
+  void theFastPathAcceptsRecordsOfAllSizesAndTimestamps() {
     Random random = new Random(4);
     int[] sizes = {0, 1, 5, 60, 64, 120, 8_100, 8_180, 9_000};
     long[] deltasMs = {0, 1, 63, 64, 8_191, 8_192, 3_000_000, -1, -70, -9_000};
@@ -218,7 +218,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void aKeyIsMissingHoweverManyBytesSayItsNull() {
+  void aNullKeyIsDetectedInAnyVarintEncoding() {
     MemoryRecordsBuilder builder = builder(Compression.NONE);
     builder.append(new SimpleRecord(NOW, null, bytes("v")));
     ByteBuffer plain = direct(builder);
@@ -229,9 +229,9 @@ class BatchValidatorTest {
     longer.putInt(8, plain.getInt(8) + 1);
     longer.put(BatchHeader.SIZE, (byte) (plain.get(BatchHeader.SIZE) + 2));
     BatchRules compacted = new BatchRules("t-0", true, 1 << 20, false, 10_000, 5_000, -1, -1, 9, 3);
-    assertThat(refused(sealed(longer), compacted, Errors.INVALID_RECORD).message())
+    assertThat(assertRejected(sealed(longer), compacted, Errors.INVALID_RECORD).message())
         .contains("without a key");
-    refused(plain, compacted, Errors.INVALID_RECORD);
+    assertRejected(plain, compacted, Errors.INVALID_RECORD);
   }
 
   @Test
@@ -239,16 +239,16 @@ class BatchValidatorTest {
     ByteBuffer one = batch(Compression.NONE);
     ByteBuffer two = ByteBuffer.allocate(2 * one.remaining());
     two.put(one.duplicate()).put(one.duplicate()).flip();
-    assertThat(refused(two, RULES, Errors.INVALID_RECORD).message())
+    assertThat(assertRejected(two, RULES, Errors.INVALID_RECORD).message())
         .contains("exactly one record batch");
-    refused(ByteBuffer.allocate(0), RULES, Errors.INVALID_RECORD);
-    refused(one.duplicate().limit(100), RULES, Errors.INVALID_RECORD);
+    assertRejected(ByteBuffer.allocate(0), RULES, Errors.INVALID_RECORD);
+    assertRejected(one.duplicate().limit(100), RULES, Errors.INVALID_RECORD);
   }
 
   @Test
-  void oldFormatsAreRefused() {
-    refused(batch(Compression.NONE).put(16, (byte) 1), RULES, Errors.INVALID_RECORD);
-    refused(batch(Compression.NONE).put(16, (byte) 7), RULES, Errors.CORRUPT_MESSAGE);
+  void oldFormatsAreRejected() {
+    assertRejected(batch(Compression.NONE).put(16, (byte) 1), RULES, Errors.INVALID_RECORD);
+    assertRejected(batch(Compression.NONE).put(16, (byte) 7), RULES, Errors.CORRUPT_MESSAGE);
   }
 
   @Test
@@ -256,21 +256,21 @@ class BatchValidatorTest {
     ByteBuffer batch = batch(Compression.NONE);
     BatchRules small =
         new BatchRules("t-0", false, batch.remaining() - 1, false, 10_000, 5_000, -1, -1, 9, 3);
-    assertThat(refused(batch, small, Errors.MESSAGE_TOO_LARGE).message())
+    assertThat(assertRejected(batch, small, Errors.MESSAGE_TOO_LARGE).message())
         .contains("max.message.bytes = " + (batch.remaining() - 1));
   }
 
   @Test
   void offsetsAndCountsMustAgree() {
-    refused(batch(Compression.NONE).putLong(0, 5), RULES, Errors.INVALID_RECORD);
-    refused(sealed(batch(Compression.NONE).putInt(57, 49)), RULES, Errors.INVALID_RECORD);
-    refused(sealed(batch(Compression.NONE).putInt(57, 0)), RULES, Errors.INVALID_RECORD);
-    refused(sealed(batch(Compression.NONE).putInt(23, 60)), RULES, Errors.INVALID_RECORD);
-    refused(
+    assertRejected(batch(Compression.NONE).putLong(0, 5), RULES, Errors.INVALID_RECORD);
+    assertRejected(sealed(batch(Compression.NONE).putInt(57, 49)), RULES, Errors.INVALID_RECORD);
+    assertRejected(sealed(batch(Compression.NONE).putInt(57, 0)), RULES, Errors.INVALID_RECORD);
+    assertRejected(sealed(batch(Compression.NONE).putInt(23, 60)), RULES, Errors.INVALID_RECORD);
+    assertRejected(
         sealed(batch(Compression.NONE).putInt(57, 51).putInt(23, 50)),
         RULES,
         Errors.INVALID_RECORD);
-    refused(
+    assertRejected(
         sealed(batch(Compression.NONE).putInt(57, 49).putInt(23, 48)),
         RULES,
         Errors.INVALID_RECORD);
@@ -278,24 +278,24 @@ class BatchValidatorTest {
 
   @Test
   void clientsMayNotWriteControlBatches() {
-    refused(
+    assertRejected(
         sealed(batch(Compression.NONE).putShort(21, (short) 0x20)), RULES, Errors.INVALID_RECORD);
   }
 
   @Test
   void anUnknownCodecIsNotSupported() {
-    refused(
+    assertRejected(
         sealed(batch(Compression.NONE).putShort(21, (short) 5)),
         RULES,
         Errors.UNSUPPORTED_COMPRESSION_TYPE);
   }
 
   @Test
-  void aProducerNeedsASequenceAndATransactionAProducer() {
-    refused(sealed(batch(Compression.NONE).putLong(43, 7)), RULES, Errors.INVALID_RECORD);
-    refused(
+  void aProducerIdRequiresASequenceAndATransactionRequiresAProducerId() {
+    assertRejected(sealed(batch(Compression.NONE).putLong(43, 7)), RULES, Errors.INVALID_RECORD);
+    assertRejected(
         sealed(batch(Compression.NONE).putLong(43, 7).putInt(53, 0)), RULES, Errors.INVALID_RECORD);
-    refused(
+    assertRejected(
         sealed(batch(Compression.NONE).putShort(21, (short) 0x10)), RULES, Errors.INVALID_RECORD);
   }
 
@@ -310,21 +310,21 @@ class BatchValidatorTest {
     ByteBuffer batch = direct(builder);
     assertThat(validator.check(batch, RULES, NOW)).isNull();
     BatchRules compacted = new BatchRules("t-0", true, 1_000, false, 10_000, 5_000, -1, -1, 9, 3);
-    assertThat(refused(batch, compacted, Errors.INVALID_RECORD).records())
-        .extracting(BatchViolation.AtRecord::index)
+    assertThat(assertRejected(batch, compacted, Errors.INVALID_RECORD).records())
+        .extracting(BatchViolation.RecordError::index)
         .isEqualTo(List.of(1, 3));
   }
 
   @ParameterizedTest
   @MethodSource("codecs")
-  void timestampsMustLieWithinTheBounds(Compression codec) {
+  void timestampsMustBeWithinTheBounds(Compression codec) {
     MemoryRecordsBuilder builder = builder(codec);
     for (long ms : new long[] {NOW - 10_000, NOW - 10_001, NOW + 5_000, NOW + 5_001}) {
       builder.append(new SimpleRecord(ms, bytes("k"), bytes("v")));
     }
     ByteBuffer batch = direct(builder);
-    assertThat(refused(batch, RULES, Errors.INVALID_TIMESTAMP).records())
-        .extracting(BatchViolation.AtRecord::index)
+    assertThat(assertRejected(batch, RULES, Errors.INVALID_TIMESTAMP).records())
+        .extracting(BatchViolation.RecordError::index)
         .isEqualTo(List.of(1, 3));
     BatchRules appendTime = new BatchRules("t-0", false, 1_000, true, 10_000, 5_000, -1, -1, 9, 3);
     assertThat(validator.check(batch, appendTime, NOW)).isNull();
@@ -388,9 +388,9 @@ class BatchValidatorTest {
     for (var codec : codecs().toList()) {
       ByteBuffer batch = batch(codec);
       assertThat(BatchRecords.firstAtOrAfter(batch, 0, NOW - 20, 0))
-          .isEqualTo(new BatchRecords.Found(NOW - 20, 30));
+          .isEqualTo(new BatchRecords.TimestampAndOffset(NOW - 20, 30));
       assertThat(BatchRecords.firstAtOrAfter(batch, 0, 0, 49))
-          .isEqualTo(new BatchRecords.Found(NOW - 1, 49));
+          .isEqualTo(new BatchRecords.TimestampAndOffset(NOW - 1, 49));
       assertThat(BatchRecords.firstAtOrAfter(batch, 0, NOW, 0)).isNull();
     }
   }

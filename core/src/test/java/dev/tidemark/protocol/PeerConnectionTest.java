@@ -83,11 +83,11 @@ class PeerConnectionTest {
     network.listen(far.newShard("control"), PORT, "CONTROLLER", server::accept);
   }
 
-  private void ask(String key) {
-    ask(peer, key);
+  private void sendRequest(String key) {
+    sendRequest(peer, key);
   }
 
-  private void ask(PeerConnection connection, String key) {
+  private void sendRequest(PeerConnection connection, String key) {
     shard.execute(
         () ->
             connection.send(
@@ -95,7 +95,7 @@ class PeerConnectionTest {
                 VERSION,
                 new FindCoordinatorRequestData().setKey(key),
                 1_000,
-                new PeerConnection.Answer() {
+                new PeerConnection.ResponseHandler() {
                   @Override
                   public void onResponse(ApiMessage response) {
                     ends.add(((FindCoordinatorResponseData) response).host());
@@ -109,24 +109,24 @@ class PeerConnectionTest {
   }
 
   @Test
-  void requestsAreAnsweredOverOneConnectionInTheirOrder() {
+  void responsesArriveInOrderOverOneConnection() {
     listen();
     for (int i = 0; i < 20; i++) {
-      ask("k" + i);
+      sendRequest("k" + i);
     }
     scheduler.runForMs(100);
     assertThat(ends).hasSize(20).isEqualTo(server.asked).startsWith("k0", "k1");
     assertThat(server.connections).isEqualTo(1);
-    assertThat(peer.unanswered()).isZero();
+    assertThat(peer.inFlight()).isZero();
   }
 
   @Test
-  void aRefusedCallFailsAtOnceAndTheNextRequestCallsAgain() {
-    ask("a");
+  void aRefusedConnectionFailsAtOnceAndTheNextRequestReconnects() {
+    sendRequest("a");
     scheduler.runForMs(100);
     assertThat(ends).containsExactly("a REFUSED");
     listen();
-    ask("b");
+    sendRequest("b");
     scheduler.runForMs(100);
     assertThat(ends).endsWith("b");
   }
@@ -134,56 +134,56 @@ class PeerConnectionTest {
   @Test
   void aHostWithoutPowerIsUnreachable() {
     far.powerLoss();
-    ask("a");
+    sendRequest("a");
     scheduler.runForMs(2_000);
     assertThat(ends).hasSize(1);
     assertThat(ends.get(0)).isIn("a UNREACHABLE", "a TIMED_OUT");
     listen();
-    ask("b");
+    sendRequest("b");
     scheduler.runForMs(100);
     assertThat(ends).endsWith("b");
   }
 
   @Test
-  void aLateAnswerEndsTheConnectionAndFailsAllBehindIt() {
+  void aTimeoutClosesTheConnectionAndFailsAllLaterRequests() {
     listen();
     server.answersToSkip = 1;
-    ask("a");
+    sendRequest("a");
     scheduler.runForMs(500);
-    ask("b");
+    sendRequest("b");
     scheduler.runForMs(300);
     assertThat(ends).as("answers come in order, and b's is no answer to a").hasSizeLessThan(3);
     scheduler.runForMs(2_000);
     assertThat(ends).allMatch(end -> end.startsWith("a ") || end.startsWith("b "));
     assertThat(ends).hasSize(2);
-    ask("c");
+    sendRequest("c");
     scheduler.runForMs(100);
     assertThat(ends).endsWith("c");
     assertThat(server.connections).isEqualTo(2);
   }
 
   @Test
-  void aCutLinkTimesOutAndWhatComesLateIsIgnored() {
+  void aBrokenLinkTimesOutAndLateResponsesAreIgnored() {
     listen();
-    ask("a");
+    sendRequest("a");
     scheduler.runForMs(100);
     network.cut("near", "far");
-    ask("b");
+    sendRequest("b");
     scheduler.runForMs(2_000);
     assertThat(ends).containsExactly("a", "b TIMED_OUT");
     network.heal();
     scheduler.runForMs(100);
-    ask("c");
+    sendRequest("c");
     scheduler.runForMs(100);
     assertThat(ends).containsExactly("a", "b TIMED_OUT", "c");
   }
 
   @Test
-  void whatIsUnderWayFailsWhenThePeerDies() {
+  void requestsInFlightFailWhenThePeerDies() {
     listen();
     server.answersToSkip = 2;
-    ask("a");
-    ask("b");
+    sendRequest("a");
+    sendRequest("b");
     scheduler.runForMs(100);
     far.kill();
     scheduler.runForMs(100);
@@ -191,22 +191,22 @@ class PeerConnectionTest {
   }
 
   @Test
-  void whatIsNoAnswerEndsTheConnection() {
+  void aMalformedResponseClosesTheConnection() {
     listen();
     server.garbled = true;
-    ask("a");
+    sendRequest("a");
     scheduler.runForMs(100);
     assertThat(ends).containsExactly("a UNREADABLE");
     server.garbled = false;
-    ask("b");
+    sendRequest("b");
     scheduler.runForMs(100);
     assertThat(ends).endsWith("b");
   }
 
   @Test
-  void afterACloseNothingIsHeard() {
+  void noCallbackRunsAfterAClose() {
     listen();
-    ask("a");
+    sendRequest("a");
     shard.execute(peer::close);
     scheduler.runForMs(5_000);
     assertThat(ends).isEmpty();
@@ -220,14 +220,14 @@ class PeerConnectionTest {
     FakeShard timers = new FakeShard();
     PeerConnection connection =
         new PeerConnection(new VirtualDialer(shard), timers.timers(), "node-1", "far", PORT);
-    ask(connection, "x".repeat(40_000));
+    sendRequest(connection, "x".repeat(40_000));
     scheduler.runForMs(10);
     try {
       timers.advance(1);
     } catch (ContainedException e) {
       reported.add(e);
     }
-    ask(connection, "next");
+    sendRequest(connection, "next");
     scheduler.runForMs(100);
 
     assertThat(ends).map(end -> end.replaceAll("^x+", "")).containsExactly(" UNREADABLE", "next");

@@ -34,7 +34,10 @@ class RepeatedKeysTest {
     return ReceivedRequest.parse(frame).body().data();
   }
 
-  /** Renames the topics after adding them, because adding equal keys is the slow operation under test. */
+  /**
+   * Renames the topics after adding them, because adding equal keys is the slow operation under
+   * test.
+   */
   private static ProduceRequestData produce(int topics, IntFunction<String> name) {
     List<TopicProduceData> entries =
         IntStream.range(0, topics)

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
@@ -24,19 +24,19 @@ import org.junit.jupiter.api.Test;
 /** The metadata log with snapshots must yield the same topics after any failure. */
 class MetadataSnapshotTest {
   private static final Uuid DIRECTORY = new Uuid(4, 4);
-  private static final SnapshotSettings SMALL = new SnapshotSettings(600, 0);
+  private static final SnapshotConfig SMALL = new SnapshotConfig(600, 0);
 
   private final VirtualClock clock = new VirtualClock(1_700_000_000_000L);
   private VirtualDisk disk = new VirtualDisk(1);
 
   /** A minimal state machine: the list of topics in commit order. */
-  private final class Life implements MetadataLog.Completion {
+  private final class Incarnation implements MetadataLog.Completion {
     private final List<String> topics = new ArrayList<>();
     private final List<String> committed = new ArrayList<>();
     private final SingleVoterLog log;
     private int snapshots;
 
-    Life(SnapshotSettings settings) throws IOException {
+    Incarnation(SnapshotConfig settings) throws IOException {
       log = new SingleVoterLog(disk.root(), 1, DIRECTORY, clock, settings);
       log.start(this::onCommit);
       committed.addAll(topics);
@@ -87,16 +87,16 @@ class MetadataSnapshotTest {
         new TopicRecord().setName(topic).setTopicId(new Uuid(0, topic.hashCode())), (short) 0);
   }
 
-  private Directory folder() {
+  private Directory dir() {
     return disk.root().directory("__cluster_metadata-0");
   }
 
   private List<String> filesWith(String suffix) throws IOException {
-    return folder().list().stream().filter(name -> name.endsWith(suffix)).toList();
+    return dir().list().stream().filter(name -> name.endsWith(suffix)).toList();
   }
 
-  private Life withTopics(int count) throws IOException {
-    Life life = new Life(SMALL);
+  private Incarnation withTopics(int count) throws IOException {
+    Incarnation life = new Incarnation(SMALL);
     for (int i = 0; i < count; i++) {
       life.add("topic-" + i);
     }
@@ -104,26 +104,26 @@ class MetadataSnapshotTest {
   }
 
   @Test
-  void what_a_snapshot_stands_for_goes_and_a_start_reads_the_snapshot_and_the_rest()
+  void a_snapshot_replaces_its_log_prefix_and_startup_reads_the_snapshot_and_the_rest()
       throws Exception {
-    Life life = withTopics(40);
+    Incarnation life = withTopics(40);
     assertThat(life.snapshots).isGreaterThan(3);
     assertThat(filesWith(".checkpoint")).hasSize(2);
     assertThat(filesWith(".log")).hasSize(2).doesNotContain("00000000000000000000.log");
     life.add("last");
     life.log.close();
 
-    assertThat(new Life(SMALL).topics).isEqualTo(life.topics).hasSize(41);
+    assertThat(new Incarnation(SMALL).topics).isEqualTo(life.topics).hasSize(41);
   }
 
   @Test
-  void a_snapshot_is_a_krafts_header_records_and_footer() throws Exception {
-    Life life = withTopics(40);
+  void a_snapshot_has_krafts_header_records_and_footer() throws Exception {
+    Incarnation life = withTopics(40);
     String newest = filesWith(".checkpoint").get(1);
     assertThat(newest).matches("\\d{20}-\\d{10}\\.checkpoint");
     List<String> kinds = new ArrayList<>();
     int records = 0;
-    byte[] file = folder().readAll(newest);
+    byte[] file = dir().readAll(newest);
     for (MutableRecordBatch batch :
         MemoryRecords.readableRecords(ByteBuffer.wrap(file)).batches()) {
       batch.ensureValid();
@@ -141,7 +141,7 @@ class MetadataSnapshotTest {
   }
 
   @Test
-  void after_power_loss_at_any_change_all_that_was_committed_is_there() throws Exception {
+  void committed_records_survive_a_power_loss_at_any_change() throws Exception {
     disk = new VirtualDisk(3);
     withTopics(25).log.close();
     long changes = disk.faults().changes();
@@ -150,34 +150,34 @@ class MetadataSnapshotTest {
       disk = new VirtualDisk(3);
       List<String> committed = new ArrayList<>();
       disk.faults().powerOffAt(change);
-      Life life = null;
+      Incarnation life = null;
       try {
-        life = new Life(SMALL);
+        life = new Incarnation(SMALL);
         for (int i = 0; i < 25; i++) {
           life.add("topic-" + i);
         }
         life.log.close();
-      } catch (PowerWentOff e) {
+      } catch (PowerLossError e) {
         disk.powerLoss(change);
       }
       if (life != null) {
         committed.addAll(life.committed);
       }
-      Life after = new Life(SMALL);
+      Incarnation after = new Incarnation(SMALL);
       assertThat(after.topics).as("power off at change %s", change).startsWith(array(committed));
       assertThat(after.topics.size()).isLessThanOrEqualTo(committed.size() + 1);
       after.add("more");
       after.log.close();
-      assertThat(new Life(SMALL).topics).as("change %s", change).isEqualTo(after.topics);
+      assertThat(new Incarnation(SMALL).topics).as("change %s", change).isEqualTo(after.topics);
     }
   }
 
   @Test
-  void after_a_failure_of_any_change_of_a_snapshot_the_log_takes_writes_again() throws Exception {
+  void after_a_failure_at_any_change_of_a_snapshot_the_log_accepts_writes_again() throws Exception {
     int failedSnapshots = 0;
     for (long after = 0; after == 0 || failedSnapshots == after; after++) {
       disk = new VirtualDisk(7);
-      Life life = withTopics(20);
+      Incarnation life = withTopics(20);
       while (!life.log.isSnapshotDue()) {
         life.append("more-" + life.topics.size());
       }
@@ -195,7 +195,7 @@ class MetadataSnapshotTest {
       assertThat(life.topics).as(when).endsWith("first", "second");
       life.takeSnapshot();
       life.log.close();
-      assertThat(new Life(SMALL).topics).as(when).isEqualTo(life.topics);
+      assertThat(new Incarnation(SMALL).topics).as(when).isEqualTo(life.topics);
     }
     assertThat(failedSnapshots).isGreaterThan(10);
   }
@@ -205,30 +205,30 @@ class MetadataSnapshotTest {
   }
 
   @Test
-  void a_snapshot_that_rotted_is_passed_over_for_the_one_before_and_the_log() throws Exception {
-    Life life = withTopics(40);
+  void a_corrupt_snapshot_is_skipped_in_favor_of_the_previous_one_and_the_log() throws Exception {
+    Incarnation life = withTopics(40);
     life.log.close();
     disk.rot("__cluster_metadata-0/" + filesWith(".checkpoint").get(1), 200);
-    assertThat(new Life(SMALL).topics).isEqualTo(life.topics);
+    assertThat(new Incarnation(SMALL).topics).isEqualTo(life.topics);
   }
 
   @Test
-  void without_any_whole_snapshot_a_shortened_log_does_not_start() throws Exception {
-    Life life = withTopics(40);
+  void a_trimmed_log_does_not_start_without_an_intact_snapshot() throws Exception {
+    Incarnation life = withTopics(40);
     life.log.close();
     for (String name : filesWith(".checkpoint")) {
       disk.rot("__cluster_metadata-0/" + name, 200);
     }
-    assertThatThrownBy(() -> new Life(SMALL))
-        .isInstanceOf(CorruptLog.class)
+    assertThatThrownBy(() -> new Incarnation(SMALL))
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("no snapshot covers the earlier records")
         .hasMessageContaining("restore");
   }
 
   @Test
-  void time_makes_a_snapshot_due_as_well_as_bytes_if_anything_was_committed() throws Exception {
-    SnapshotSettings hourly = new SnapshotSettings(1 << 20, 3_600_000);
-    Life life = new Life(hourly);
+  void elapsed_time_also_triggers_a_snapshot_if_anything_was_committed() throws Exception {
+    SnapshotConfig hourly = new SnapshotConfig(1 << 20, 3_600_000);
+    Incarnation life = new Incarnation(hourly);
     life.add("a");
     assertThat(life.snapshots).isZero();
     clock.advanceMs(3_600_000);
@@ -241,17 +241,17 @@ class MetadataSnapshotTest {
   @Test
   void an_interrupted_first_start_leaves_no_log_without_its_voter() throws Exception {
     disk = new VirtualDisk(5);
-    new Life(SMALL).log.close();
+    new Incarnation(SMALL).log.close();
     long changes = disk.faults().changes();
     for (long change = 0; change < changes; change++) {
       disk = new VirtualDisk(5);
       disk.faults().powerOffAt(change);
       try {
-        new Life(SMALL).log.close();
-      } catch (PowerWentOff e) {
+        new Incarnation(SMALL).log.close();
+      } catch (PowerLossError e) {
         disk.powerLoss(change);
       }
-      new Life(SMALL).log.close();
+      new Incarnation(SMALL).log.close();
       assertThat(controlRecords())
           .as("change %s", change)
           .contains("KRAFT_VOTERS", "KRAFT_VERSION");
@@ -262,7 +262,7 @@ class MetadataSnapshotTest {
     List<String> kinds = new ArrayList<>();
     for (String name : filesWith(".log")) {
       for (MutableRecordBatch batch :
-          MemoryRecords.readableRecords(ByteBuffer.wrap(folder().readAll(name))).batches()) {
+          MemoryRecords.readableRecords(ByteBuffer.wrap(dir().readAll(name))).batches()) {
         for (Record record : batch) {
           kinds.add(ControlRecordType.parse(record.key()).name());
         }

@@ -23,19 +23,19 @@ final class QuorumCluster {
   private final List<QuorumVoter> voters = new ArrayList<>();
 
   QuorumCluster(long seed, int voterCount, int observerCount) throws IOException {
-    this(seed, voterCount, observerCount, SnapshotSettings.DEFAULTS, null);
+    this(seed, voterCount, observerCount, SnapshotConfig.DEFAULTS, null);
   }
 
   /**
- * Formats the machines without starting them. Voter ids start at 1, and observer ids follow.
- *
- * @param reader receives a line for each event; null to compute only the hash
- */
+   * Formats the machines without starting them. Voter ids start at 1, and observer ids follow.
+   *
+   * @param reader receives a line for each event; null to compute only the hash
+   */
   QuorumCluster(
       long seed,
       int voterCount,
       int observerCount,
-      SnapshotSettings snapshots,
+      SnapshotConfig snapshots,
       @Nullable Consumer<String> reader)
       throws IOException {
     this(seed, voterCount, observerCount, snapshots, reader, QuorumTimeouts.DEFAULTS);
@@ -45,7 +45,7 @@ final class QuorumCluster {
       long seed,
       int voterCount,
       int observerCount,
-      SnapshotSettings snapshots,
+      SnapshotConfig snapshots,
       @Nullable Consumer<String> reader,
       QuorumTimeouts timeouts)
       throws IOException {
@@ -61,8 +61,8 @@ final class QuorumCluster {
       boolean votes = id <= voterCount;
       int driftPpm = 100 * (id % 3 - 1);
       SimNode machine = new SimNode("n" + id, network, seed, WALL_MS, driftPpm);
-      QuorumSettings settings =
-          new QuorumSettings(
+      QuorumNodeConfig settings =
+          new QuorumNodeConfig(
               id,
               QuorumMember.directoryId(id),
               CLUSTER,
@@ -75,9 +75,9 @@ final class QuorumCluster {
               List.of(),
               Map.of());
       QuorumMember member = new QuorumMember(machine, network, settings, truth);
-      member.folder().create();
+      member.dir().create();
       if (votes) {
-        QuorumBootstrap.write(member.folder(), voters, QuorumMember.LISTENER, WALL_MS);
+        QuorumBootstrap.write(member.dir(), voters, QuorumMember.LISTENER, WALL_MS);
       }
       members.add(member);
     }
@@ -97,7 +97,7 @@ final class QuorumCluster {
     int newestEpoch = -1;
     for (QuorumMember member : members) {
       if (member.isActive()) {
-        int epoch = member.heard().get(member.heard().size() - 1).epoch();
+        int epoch = member.leaderChanges().get(member.leaderChanges().size() - 1).epoch();
         if (epoch > newestEpoch) {
           newest = member;
           newestEpoch = epoch;
@@ -128,7 +128,9 @@ final class QuorumCluster {
     return active;
   }
 
-  /** Appends on a member and advances time until the append completes. Returns true if it committed. */
+  /**
+   * Appends on a member and advances time until the append completes. Returns true if it committed.
+   */
   boolean append(QuorumMember on, String topic, long limitMs) {
     Boolean[] committed = {null};
     on.append(

@@ -19,7 +19,7 @@ class QuorumFaultsTest {
   private static final long HISTORY_MS = 8_000;
 
   @Test
-  void nothingThatWasCommittedIsLostOrChangedAndAllAgreeInTheEnd() {
+  void committedRecordsAreNeverLostOrChangedAndAllMembersConverge() {
     Map<String, Integer> faults = new TreeMap<>();
     int acknowledged = 0;
     int snapshots = 0;
@@ -29,7 +29,7 @@ class QuorumFaultsTest {
         history.run(HISTORY_MS);
         history.faults.forEach((fault, count) -> faults.merge(fault, count, Integer::sum));
         acknowledged += history.acknowledged.size();
-        snapshots += history.cluster.members.stream().mapToInt(QuorumMember::snapshotsHeard).sum();
+        snapshots += history.cluster.members.stream().mapToInt(QuorumMember::snapshotsLoaded).sum();
       } catch (IOException | RuntimeException | AssertionError e) {
         throw new AssertionError("seed " + seed, e);
       }
@@ -49,7 +49,7 @@ class QuorumFaultsTest {
   }
 
   @Test
-  void theSameSeedGivesTheSameRunAndAnotherOneAnother() throws IOException {
+  void theSameSeedGivesTheSameRunAndAnotherSeedADifferentOne() throws IOException {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
     long hash = hash(1, first);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.DiskFaults.Change;
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,25 +15,29 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A seeded history of three voters and two observers. Topics are added throughout while nodes die, lose power, freeze and are partitioned. Then the faults are healed, and all members must agree. */
+/**
+ * A seeded history of three voters and two observers. Topics are added throughout while nodes die,
+ * lose power, freeze and are partitioned. Then the faults are healed, and all members must agree.
+ */
 final class QuorumHistory {
   private static final int VOTERS = 3;
   private static final int OBSERVERS = 2;
-  private static final int MOST_BETWEEN_FAULTS_MS = 1_000;
-  private static final int MOST_DOWN_MS = 2_000;
-  private static final int BETWEEN_APPENDS_MS = 20;
+  private static final int MAX_FAULT_INTERVAL_MS = 1_000;
+  private static final int MAX_DOWN_MS = 2_000;
+  private static final int APPEND_INTERVAL_MS = 20;
 
   final QuorumCluster cluster;
   final Map<String, Integer> faults = new TreeMap<>();
   final List<String> acknowledged = new ArrayList<>();
-  private final Map<String, Integer> acknowledgedBefore = new TreeMap<>(); // per topic: the number acknowledged before its append
+  private final Map<String, Integer> acknowledgedBefore =
+      new TreeMap<>(); // per topic: the number acknowledged before its append
   private final SeededRandomness random;
   private @Nullable QuorumMember losingPower;
   private boolean calm;
   private int nextTopic;
 
   QuorumHistory(long seed, @Nullable Consumer<String> reader) throws IOException {
-    cluster = new QuorumCluster(seed, VOTERS, OBSERVERS, new SnapshotSettings(2_000, 0), reader);
+    cluster = new QuorumCluster(seed, VOTERS, OBSERVERS, new SnapshotConfig(2_000, 0), reader);
     random = new SeededRandomness(seed).fork("faults");
     cluster.members.forEach(one -> one.machine().disk().faults().failedSyncsDrop(true));
   }
@@ -41,7 +45,7 @@ final class QuorumHistory {
   /** Runs with faults for this long, then heals and checks. */
   void run(long ms) {
     cluster.startAll();
-    later(BETWEEN_APPENDS_MS, this::appendNext);
+    later(APPEND_INTERVAL_MS, this::appendNext);
     later(2_000, this::nextFault);
     runFor(ms);
     calm = true;
@@ -56,7 +60,7 @@ final class QuorumHistory {
     while (cluster.scheduler.nowNs() < endNs) {
       try {
         cluster.scheduler.runForMs((endNs - cluster.scheduler.nowNs() + 999_999) / 1_000_000);
-      } catch (PowerWentOff e) {
+      } catch (PowerLossError e) {
         QuorumMember victim = requireNonNull(losingPower);
         losingPower = null;
         stop(victim, "power loss in a change", 500, victim::powerLoss);
@@ -92,7 +96,7 @@ final class QuorumHistory {
             }
           });
     }
-    later(BETWEEN_APPENDS_MS, this::appendNext);
+    later(APPEND_INTERVAL_MS, this::appendNext);
   }
 
   // --- faults ---
@@ -106,21 +110,21 @@ final class QuorumHistory {
     if (active != null && random.chance(40)) {
       victim = active;
     }
-    strike(victim);
+    injectFault(victim);
     cluster.members.stream()
         .filter(QuorumMember::couldNotStart)
         .forEach(member -> later(100, () -> startIfDown(member)));
-    later(1L + random.nextInt(MOST_BETWEEN_FAULTS_MS), this::nextFault);
+    later(1L + random.nextInt(MAX_FAULT_INTERVAL_MS), this::nextFault);
   }
 
-  private void strike(QuorumMember victim) {
-    long downMs = 1L + random.nextInt(MOST_DOWN_MS);
+  private void injectFault(QuorumMember victim) {
+    long downMs = 1L + random.nextInt(MAX_DOWN_MS);
     switch (random.nextInt(9)) {
       case 0 -> stop(victim, "kill", downMs, victim::kill);
       case 1 -> stop(victim, "power loss", downMs, victim::powerLoss);
       case 2 -> {
         count("cut");
-        cluster.members.forEach(other -> cutUnlessSame(victim, other));
+        cluster.members.forEach(other -> disconnectUnlessSame(victim, other));
         later(downMs, cluster.network::heal);
       }
       case 3 -> {
@@ -159,7 +163,7 @@ final class QuorumHistory {
     }
   }
 
-  private void cutUnlessSame(QuorumMember one, QuorumMember other) {
+  private void disconnectUnlessSame(QuorumMember one, QuorumMember other) {
     if (one.id() != other.id()) {
       cluster.network.cut(one.host(), other.host());
     }
@@ -206,11 +210,16 @@ final class QuorumHistory {
     assertThat(leading).as("active members").isEqualTo(1);
   }
 
-  /** Checks that a topic follows every topic that was acknowledged before its append started. Acknowledgment order proves no more: a frozen leader learns late that its last append committed, and acknowledges it after its successor has acknowledged later appends. */
+  /**
+   * Checks that a topic follows every topic that was acknowledged before its append started.
+   * Acknowledgment order proves no more: a frozen leader learns late that its last append
+   * committed, and acknowledges it after its successor has acknowledged later appends.
+   */
   private void checkOrder(List<String> all) {
     Map<String, Integer> places = new TreeMap<>();
     all.forEach(topic -> places.put(topic, places.size()));
-    List<Integer> highestOfFirst = new ArrayList<>(List.of(-1)); // indexed by the number acknowledged
+    List<Integer> highestOfFirst =
+        new ArrayList<>(List.of(-1)); // indexed by the number acknowledged
     for (String topic : acknowledged) {
       int place = requireNonNull(places.get(topic));
       highestOfFirst.add(Math.max(highestOfFirst.get(highestOfFirst.size() - 1), place));

@@ -24,7 +24,10 @@ public final class QuorumListener {
         ApiKeys.API_VERSIONS,
         AccessRule.OPEN,
         new ApiVersionsHandler(
-            registry, new AdvertisedFeatures(() -> MetadataImage.EMPTY)::make, clusterId, nodeId));
+            registry,
+            new AdvertisedFeatures(() -> MetadataImage.EMPTY)::newResponse,
+            clusterId,
+            nodeId));
     RaftMetadataLog.handled()
         .forEach(api -> registry.add(api, AccessRule.OPEN, new QuorumHandler(log)));
     RequestMetrics metrics = new RequestMetrics(shard.clock());

@@ -13,14 +13,17 @@ import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** A quorum node on a simulated machine. Its state machine is the list of topic names in commit order. */
+/**
+ * A quorum node on a simulated machine. Its state machine is the list of topic names in commit
+ * order.
+ */
 final class QuorumMember implements MetadataLog.Listener {
   static final int PORT = 9093;
   static final String LISTENER = "CONTROLLER";
 
   private final SimNode machine;
   private final VirtualNetwork network;
-  private final QuorumSettings settings;
+  private final QuorumNodeConfig settings;
   private final QuorumTruth truth;
   private final List<String> topics = new ArrayList<>();
   private final List<Leadership> heard = new ArrayList<>();
@@ -32,7 +35,7 @@ final class QuorumMember implements MetadataLog.Listener {
   private int snapshotsHeard;
 
   QuorumMember(
-      SimNode machine, VirtualNetwork network, QuorumSettings settings, QuorumTruth truth) {
+      SimNode machine, VirtualNetwork network, QuorumNodeConfig settings, QuorumTruth truth) {
     this.truth = truth;
     this.machine = machine;
     this.network = network;
@@ -55,7 +58,7 @@ final class QuorumMember implements MetadataLog.Listener {
     return machine.host();
   }
 
-  Directory folder() {
+  Directory dir() {
     return machine.disk().root().directory("data");
   }
 
@@ -76,7 +79,7 @@ final class QuorumMember implements MetadataLog.Listener {
   }
 
   /** The leader changes received in this incarnation. */
-  List<Leadership> heard() {
+  List<Leadership> leaderChanges() {
     return heard;
   }
 
@@ -97,7 +100,7 @@ final class QuorumMember implements MetadataLog.Listener {
     return snapshotsFailed;
   }
 
-  int snapshotsHeard() {
+  int snapshotsLoaded() {
     return snapshotsHeard;
   }
 
@@ -108,7 +111,7 @@ final class QuorumMember implements MetadataLog.Listener {
     couldNotStart = false;
     SimShard control = machine.newShard("control");
     RaftMetadataLog started =
-        new RaftMetadataLog(folder(), settings, control, new VirtualDialer(control));
+        new RaftMetadataLog(dir(), settings, control, new VirtualDialer(control));
     shard = control;
     log = started;
     control.execute(

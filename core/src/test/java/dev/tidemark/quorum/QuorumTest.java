@@ -31,7 +31,7 @@ class QuorumTest {
   }
 
   @Test
-  void threeVotersElectOneOfThemAndAllAreToldWhatItAppends() throws IOException {
+  void threeVotersElectALeaderAndAllReceiveItsAppends() throws IOException {
     QuorumCluster cluster = new QuorumCluster(1, 3, 0);
     cluster.startAll();
     QuorumMember leader = cluster.awaitActive();
@@ -39,7 +39,7 @@ class QuorumTest {
     assertThat(cluster.awaitTopics(topics)).isTrue();
     assertThat(cluster.members.stream().filter(QuorumMember::isActive)).containsExactly(leader);
     for (QuorumMember member : cluster.members) {
-      Leadership last = member.heard().get(member.heard().size() - 1);
+      Leadership last = member.leaderChanges().get(member.leaderChanges().size() - 1);
       assertThat(last.leaderId()).isEqualTo(leader.id());
       assertThat(last.isActive()).isEqualTo(member.id() == leader.id());
       assertThat(member.log().state().leaderId()).isEqualTo(leader.id());
@@ -47,18 +47,18 @@ class QuorumTest {
   }
 
   @Test
-  void observersAreToldTooAndDoNotLead() throws IOException {
+  void observersReceiveAppendsAndDoNotLead() throws IOException {
     QuorumCluster cluster = new QuorumCluster(2, 3, 2);
     cluster.startAll();
     QuorumMember leader = cluster.awaitActive();
     assertThat(leader.id()).isBetween(1, 3);
     appendSome(cluster, leader, 10);
     assertThat(cluster.awaitTopics(topics)).isTrue();
-    assertThat(cluster.member(4).heard()).last().returns(leader.id(), Leadership::leaderId);
+    assertThat(cluster.member(4).leaderChanges()).last().returns(leader.id(), Leadership::leaderId);
   }
 
   @Test
-  void whoIsNotActiveRefusesAnAppend() throws IOException {
+  void anInactiveMemberRejectsAnAppend() throws IOException {
     QuorumCluster cluster = new QuorumCluster(3, 3, 0);
     cluster.startAll();
     QuorumMember leader = cluster.awaitActive();
@@ -100,7 +100,7 @@ class QuorumTest {
   }
 
   @Test
-  void afterALossOfPowerOfTheLeaderAnotherTakesOverWithinAFewSeconds() throws IOException {
+  void anotherVoterTakesOverWithinSecondsAfterTheLeaderLosesPower() throws IOException {
     QuorumCluster cluster = new QuorumCluster(5, 3, 0);
     cluster.startAll();
     QuorumMember first = cluster.awaitActive();
@@ -115,7 +115,7 @@ class QuorumTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffCommitsNothingAndLearnsOfTheOtherOneWhenItIsBack() throws IOException {
+  void aPartitionedLeaderCommitsNothingAndFindsItsSuccessorWhenItReconnects() throws IOException {
     QuorumCluster cluster = new QuorumCluster(6, 3, 0);
     cluster.startAll();
     QuorumMember first = cluster.awaitActive();
@@ -137,7 +137,7 @@ class QuorumTest {
   }
 
   @Test
-  void aLeaderThatResignsIsFollowedWithoutAWait() throws IOException {
+  void aLeaderThatResignsIsReplacedWithoutDelay() throws IOException {
     QuorumCluster cluster = new QuorumCluster(7, 3, 0);
     cluster.startAll();
     QuorumMember first = cluster.awaitActive();
@@ -151,7 +151,7 @@ class QuorumTest {
   }
 
   @Test
-  void allVotersComeBackAfterALossOfPowerOfAll() throws IOException {
+  void theQuorumRecoversAfterAllVotersLosePower() throws IOException {
     QuorumCluster cluster = new QuorumCluster(8, 3, 1);
     cluster.startAll();
     appendSome(cluster, cluster.awaitActive(), 10);
@@ -162,8 +162,8 @@ class QuorumTest {
   }
 
   @Test
-  void aNodeThatWasAwayForLongCatchesUpByASnapshot() throws IOException {
-    QuorumCluster cluster = new QuorumCluster(9, 3, 1, new SnapshotSettings(2_000, 0), null);
+  void aNodeThatWasDownForLongCatchesUpFromASnapshot() throws IOException {
+    QuorumCluster cluster = new QuorumCluster(9, 3, 1, new SnapshotConfig(2_000, 0), null);
     cluster.startAll();
     QuorumMember leader = cluster.awaitActive();
     appendSome(cluster, leader, 5);
@@ -176,12 +176,12 @@ class QuorumTest {
       cluster.scheduler.runForMs(11_000);
     }
     assertThat(leader.snapshotsTaken()).isGreaterThan(2);
-    int heardBefore = follower.snapshotsHeard();
+    int heardBefore = follower.snapshotsLoaded();
     follower.start();
     observer.start();
     assertThat(cluster.awaitTopics(topics)).isTrue();
-    assertThat(follower.snapshotsHeard()).isGreaterThan(heardBefore);
-    assertThat(observer.snapshotsHeard()).isPositive();
+    assertThat(follower.snapshotsLoaded()).isGreaterThan(heardBefore);
+    assertThat(observer.snapshotsLoaded()).isPositive();
     follower.kill();
     follower.start();
     assertThat(cluster.awaitTopics(topics)).isTrue();
@@ -191,7 +191,7 @@ class QuorumTest {
   }
 
   @Test
-  void nodesWithoutALeaderAskForOneNowAndThenOnly() throws IOException {
+  void nodesWithoutALeaderBackOffBetweenRequests() throws IOException {
     QuorumCluster cluster = new QuorumCluster(10, 3, 2);
     cluster.member(1).start();
     cluster.member(4).start();
@@ -204,7 +204,7 @@ class QuorumTest {
   }
 
   @Test
-  void observersFollowALoneVoter() throws IOException {
+  void observersFollowASingleVoter() throws IOException {
     QuorumCluster cluster = new QuorumCluster(11, 1, 2);
     cluster.startAll();
     QuorumMember leader = cluster.awaitActive();
@@ -218,7 +218,7 @@ class QuorumTest {
   }
 
   @Test
-  void fiveVotersGoOnWithoutTwo() throws IOException {
+  void fiveVotersTolerateTwoFailures() throws IOException {
     QuorumCluster cluster = new QuorumCluster(12, 5, 0);
     cluster.startAll();
     QuorumMember first = cluster.awaitActive();
@@ -235,7 +235,8 @@ class QuorumTest {
   }
 
   /** Sends a request and returns the error code of its response. */
-  private static short ask(QuorumCluster cluster, QuorumMember whom, int version, ApiMessage what) {
+  private static short sendRequest(
+      QuorumCluster cluster, QuorumMember whom, int version, ApiMessage what) {
     Short[] error = {null};
     whom.run(
         () ->
@@ -271,7 +272,7 @@ class QuorumTest {
   }
 
   @Test
-  void anObserverIsMadeAVoterAndAVoterIsTakenOut() throws IOException {
+  void anObserverIsAddedAsAVoterAndAVoterIsRemoved() throws IOException {
     QuorumCluster cluster = new QuorumCluster(13, 1, 2);
     cluster.startAll();
     QuorumMember first = cluster.awaitActive();
@@ -279,7 +280,7 @@ class QuorumTest {
     assertThat(cluster.awaitTopics(topics)).isTrue();
     for (int id : new int[] {2, 3}) {
       cluster.scheduler.runForMs(1_000); // a lagging observer is rejected
-      assertThat(ask(cluster, first, 1, addition(cluster.member(id)))).isZero();
+      assertThat(sendRequest(cluster, first, 1, addition(cluster.member(id)))).isZero();
     }
     appendSome(cluster, first, 5);
     first.kill();
@@ -291,7 +292,7 @@ class QuorumTest {
             .setClusterId("cluster")
             .setVoterId(first.id())
             .setVoterDirectoryId(QuorumMember.directoryId(first.id()));
-    assertThat(ask(cluster, second, 0, removal)).isZero();
+    assertThat(sendRequest(cluster, second, 0, removal)).isZero();
     first.start();
     assertThat(cluster.awaitTopics(topics)).isTrue();
     second.powerLoss();
@@ -300,7 +301,7 @@ class QuorumTest {
     second.start();
     appendSome(cluster, cluster.awaitActive(), 5);
     assertThat(cluster.awaitTopics(topics)).isTrue();
-    assertThat(first.heard()).noneMatch(Leadership::isActive);
+    assertThat(first.leaderChanges()).noneMatch(Leadership::isActive);
   }
 
   private static VoteRequestData candidacy(int candidateId, int epoch, QuorumMember voter) {
@@ -345,7 +346,7 @@ class QuorumTest {
   }
 
   @Test
-  void aVoteIsRememberedAfterALossOfPower() throws IOException {
+  void aVoteSurvivesAPowerLoss() throws IOException {
     QuorumCluster cluster = new QuorumCluster(14, 3, 0);
     QuorumMember voter = cluster.member(1);
     voter.start();
@@ -368,11 +369,11 @@ class QuorumTest {
             .setClusterId("cluster")
             .setVoterId(loser.id())
             .setVoterDirectoryId(QuorumMember.directoryId(loser.id()));
-    assertThat(ask(cluster, active, 0, removal)).isZero();
+    assertThat(sendRequest(cluster, active, 0, removal)).isZero();
     appendSome(cluster, active, 5);
     assertThat(cluster.awaitTopics(topics)).isTrue();
     loser.kill();
-    Directory folder = loser.folder().directory("__cluster_metadata-0");
+    Directory folder = loser.dir().directory("__cluster_metadata-0");
     QuorumStateFile.Content state = QuorumStateFile.read(folder).orElseThrow();
     QuorumStateFile.write(
         folder,
@@ -391,7 +392,7 @@ class QuorumTest {
   void aLeaderThatHasRemovedItselfResignsAlsoAfterTheRequestHasTimedOut() throws IOException {
     QuorumTimeouts longFetchTimeout = new QuorumTimeouts(300, 1_000, 5_000, 1_000, 20, 300);
     QuorumCluster cluster =
-        new QuorumCluster(16, 3, 0, SnapshotSettings.DEFAULTS, null, longFetchTimeout);
+        new QuorumCluster(16, 3, 0, SnapshotConfig.DEFAULTS, null, longFetchTimeout);
     cluster.startAll();
     QuorumMember active = cluster.awaitActive();
     appendSome(cluster, active, 5);
@@ -403,7 +404,7 @@ class QuorumTest {
             .setVoterId(active.id())
             .setVoterDirectoryId(QuorumMember.directoryId(active.id()));
 
-    assertThat(Errors.forCode(ask(cluster, active, 0, removal)))
+    assertThat(Errors.forCode(sendRequest(cluster, active, 0, removal)))
         .isEqualTo(Errors.REQUEST_TIMED_OUT);
     cluster.network.heal();
 

@@ -7,20 +7,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Records every commit and leader that any member has seen, and checks that no member contradicts them. */
+/**
+ * Records every commit and leader that any member has seen, and checks that no member contradicts
+ * them.
+ */
 final class QuorumTruth {
-  private record Told(long baseOffset, int epoch, List<String> topics) {}
+  private record CommittedBatch(long baseOffset, int epoch, List<String> topics) {}
 
-  private final TreeMap<Long, Told> batches = new TreeMap<>(); // by last offset
+  private final TreeMap<Long, CommittedBatch> batches = new TreeMap<>(); // by last offset
   private final Map<Integer, Integer> leaders = new TreeMap<>(); // by epoch
 
   void onCommit(int nodeId, MetadataBatch batch, List<String> topics) {
-    Told told = new Told(batch.baseOffset(), batch.epoch(), topics);
-    Told before = batches.putIfAbsent(batch.lastOffset(), told);
+    CommittedBatch told = new CommittedBatch(batch.baseOffset(), batch.epoch(), topics);
+    CommittedBatch before = batches.putIfAbsent(batch.lastOffset(), told);
     assertThat(told)
         .as("node %s at offset %s", nodeId, batch.lastOffset())
         .isEqualTo(before == null ? told : before);
-    Map.Entry<Long, Told> next = batches.higherEntry(batch.lastOffset());
+    Map.Entry<Long, CommittedBatch> next = batches.higherEntry(batch.lastOffset());
     if (next != null) {
       assertThat(next.getValue().baseOffset())
           .as("node %s: what follows offset %s", nodeId, batch.lastOffset())

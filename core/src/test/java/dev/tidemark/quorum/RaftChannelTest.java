@@ -39,7 +39,7 @@ class RaftChannelTest {
           shard.timers(),
           outbox,
           () -> LeaderAndEpoch.UNKNOWN,
-          new QuorumSettings(
+          new QuorumNodeConfig(
               1,
               QuorumMember.directoryId(1),
               "cluster",
@@ -48,7 +48,7 @@ class RaftChannelTest {
               List.of(),
               true,
               QuorumTimeouts.DEFAULTS,
-              SnapshotSettings.DEFAULTS,
+              SnapshotConfig.DEFAULTS,
               List.of(),
               Map.of()));
 
@@ -96,7 +96,7 @@ class RaftChannelTest {
   }
 
   @Test
-  void aRequestThatWasGivenUpDoesNotHoldUpTheNext() {
+  void anAbandonedRequestDoesNotBlockTheNext() {
     network.listen(
         far.newShard("control"), QuorumMember.PORT, "CONTROLLER", connection -> new Server());
     send(new FetchRequestData());
@@ -107,7 +107,7 @@ class RaftChannelTest {
   }
 
   @Test
-  void nothingLeavesBeforeTheOutboxIsReleased() {
+  void nothingIsSentBeforeTheOutboxIsReleased() {
     network.listen(
         far.newShard("control"), QuorumMember.PORT, "CONTROLLER", connection -> new Server());
     shard.execute(
@@ -122,7 +122,7 @@ class RaftChannelTest {
   }
 
   @Test
-  void aPeerThatIsNotThereIsToldAsSuch() {
+  void anUnreachablePeerIsReported() {
     send(new VoteRequestData());
     scheduler.runForMs(100);
     assertThat(heard).containsExactly("VOTE");

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.virtual.DiskFaults.Change;
-import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
@@ -44,7 +44,7 @@ class SingleVoterLogTest {
   }
 
   /** Records the calls to a listener and a completion. */
-  private static final class Heard implements MetadataLog.Completion {
+  private static final class Recorder implements MetadataLog.Completion {
     final List<String> names = new ArrayList<>();
     final List<MetadataBatch> batches = new ArrayList<>();
     long committed = -1;
@@ -69,8 +69,8 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void what_is_appended_is_heard_at_once_and_again_after_a_restart() throws Exception {
-    Heard first = new Heard();
+  void appended_records_are_delivered_at_once_and_again_after_a_restart() throws Exception {
+    Recorder first = new Recorder();
     try (SingleVoterLog log = open()) {
       log.start(first::onCommit);
       log.append(topics("a", "b"), first);
@@ -79,7 +79,7 @@ class SingleVoterLogTest {
       log.append(topics("c"), first);
       assertThat(log.state().highWatermark()).isEqualTo(first.committed + 1);
     }
-    Heard second = new Heard();
+    Recorder second = new Recorder();
     try (SingleVoterLog log = open()) {
       log.start(second::onCommit);
       assertThat(second.names).containsExactly("a", "b", "c");
@@ -103,13 +103,13 @@ class SingleVoterLogTest {
 
   @Test
   void a_process_kill_loses_nothing_that_was_committed() throws Exception {
-    Heard heard = new Heard();
+    Recorder heard = new Recorder();
     SingleVoterLog log = open();
     log.start(heard::onCommit);
     log.append(topics("a"), heard);
     disk.processKill();
 
-    Heard again = new Heard();
+    Recorder again = new Recorder();
     try (SingleVoterLog restarted = open()) {
       restarted.start(again::onCommit);
     }
@@ -117,22 +117,21 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void after_power_loss_at_any_change_all_that_was_committed_is_there_and_nothing_is_invented()
-      throws Exception {
+  void a_power_loss_at_any_change_keeps_all_committed_records_and_invents_none() throws Exception {
     disk = new VirtualDisk(9);
-    runLife(disk, new Heard());
+    runWorkload(disk, new Recorder());
     long changes = disk.faults().changes();
     assertThat(changes).isGreaterThan(10);
     for (long change = 0; change < changes; change++) {
       disk = new VirtualDisk(9);
-      Heard before = new Heard();
+      Recorder before = new Recorder();
       disk.faults().powerOffAt(change);
       try {
-        runLife(disk, before);
-      } catch (PowerWentOff e) {
+        runWorkload(disk, before);
+      } catch (PowerLossError e) {
         disk.powerLoss(change);
       }
-      Heard after = new Heard();
+      Recorder after = new Recorder();
       try (SingleVoterLog log = open()) {
         log.start(after::onCommit);
       }
@@ -147,7 +146,7 @@ class SingleVoterLogTest {
     assertThat(whole.subList(0, prefix.size())).as(when).isEqualTo(prefix);
   }
 
-  private void runLife(VirtualDisk on, Heard heard) throws IOException {
+  private void runWorkload(VirtualDisk on, Recorder heard) throws IOException {
     disk = on;
     try (SingleVoterLog log = open()) {
       log.start(heard::onCommit);
@@ -162,19 +161,19 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void after_a_failed_sync_and_another_failure_the_log_holds_exactly_what_was_committed()
+  void after_a_failed_sync_and_another_failure_the_log_holds_exactly_the_committed_records()
       throws Exception {
     for (int change = 0; change < 40; change++) {
       disk = new VirtualDisk(change);
       disk.faults().failedSyncsDrop(true);
-      Heard heard = new Heard();
+      Recorder heard = new Recorder();
       List<String> committed = new ArrayList<>();
       SingleVoterLog log = open();
       log.start(heard::onCommit);
       disk.faults().failNext(Change.SYNC, 1);
       disk.faults().failAt(disk.faults().changes() + 4 + change);
       for (int i = 0; i < 6; i++) {
-        Heard one = new Heard();
+        Recorder one = new Recorder();
         log.append(topics("t" + i), one);
         if (one.failure == null) {
           committed.add("t" + i);
@@ -186,7 +185,7 @@ class SingleVoterLogTest {
 
       disk.faults().failAt(-1);
       disk.powerLoss(change);
-      Heard again = new Heard();
+      Recorder again = new Recorder();
       try (SingleVoterLog restarted = open()) {
         restarted.start(again::onCommit);
       }
@@ -195,24 +194,24 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void what_a_process_could_not_sync_before_it_was_killed_is_synced_by_the_next() throws Exception {
+  void the_next_process_syncs_the_records_that_a_killed_one_failed_to_sync() throws Exception {
     for (int seed = 0; seed < 20; seed++) {
       disk = new VirtualDisk(seed);
       disk.faults().failedSyncsDrop(true);
       SingleVoterLog log = open();
       log.start(batch -> {});
       disk.faults().failNext(Change.SYNC, 0);
-      log.append(topics("a"), new Heard());
+      log.append(topics("a"), new Recorder());
       disk.processKill();
 
-      Heard heard = new Heard();
+      Recorder heard = new Recorder();
       SingleVoterLog next = open();
       next.start(heard::onCommit);
       next.append(topics("b"), heard);
       assertThat(heard.names).containsExactly("a", "b");
       disk.powerLoss(seed);
 
-      Heard again = new Heard();
+      Recorder again = new Recorder();
       try (SingleVoterLog last = open()) {
         last.start(again::onCommit);
       }
@@ -221,8 +220,8 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void a_failed_sync_fails_the_append_and_those_of_the_next_moment() throws Exception {
-    Heard heard = new Heard();
+  void a_failed_sync_fails_its_append_and_those_right_after_it() throws Exception {
+    Recorder heard = new Recorder();
     SingleVoterLog log = open();
     log.start(heard::onCommit);
     disk.faults().failNext(Change.SYNC, 0);
@@ -230,14 +229,14 @@ class SingleVoterLogTest {
     assertThat(heard.failure).isInstanceOf(IOException.class);
     assertThat(heard.names).isEmpty();
 
-    Heard next = new Heard();
+    Recorder next = new Recorder();
     log.append(topics("b"), next);
     assertThat(next.failure).hasMessageContaining("offline after a failure");
     assertThat(next.names).isEmpty();
   }
 
   @Test
-  void a_damaged_quorum_state_is_named_and_not_guessed() throws Exception {
+  void a_damaged_quorum_state_is_reported_and_not_guessed() throws Exception {
     Directory folder = disk.root().directory("__cluster_metadata-0");
     folder.create();
     folder.writeAtomically("quorum-state", "{}".getBytes(StandardCharsets.UTF_8));
@@ -247,46 +246,48 @@ class SingleVoterLogTest {
         .hasMessageContaining("quorum-state");
   }
 
-  private Directory folder() {
+  private Directory dir() {
     return disk.root().directory("__cluster_metadata-0");
   }
 
-  /** Leaves the log as after an unclean shutdown, and returns the file position after each of three appends. */
+  /**
+   * Leaves the log as after an unclean shutdown, and returns the file position after each of three
+   * appends.
+   */
   private List<Long> endsOfThreeAppends() throws IOException {
     List<Long> ends = new ArrayList<>();
     SingleVoterLog log = open();
     log.start(batch -> {});
     for (String name : List.of("a", "b", "c")) {
-      log.append(topics(name), new Heard());
-      ends.add(folder().size("00000000000000000000.log"));
+      log.append(topics(name), new Recorder());
+      ends.add(dir().size("00000000000000000000.log"));
     }
     disk.processKill();
     return ends;
   }
 
   @Test
-  void a_damaged_byte_before_the_last_append_stops_the_start_and_changes_nothing()
-      throws Exception {
+  void a_damaged_byte_before_the_last_append_fails_startup_and_changes_nothing() throws Exception {
     int lastBegin = Math.toIntExact(endsOfThreeAppends().get(1));
     for (int position = 0; position < lastBegin; position++) {
       disk = new VirtualDisk(1);
       endsOfThreeAppends();
       disk.rot(FILE, position);
-      byte[] before = folder().readAll("00000000000000000000.log");
-      List<String> names = folder().list();
+      byte[] before = dir().readAll("00000000000000000000.log");
+      List<String> names = dir().list();
       long changes = disk.faults().changes();
       if (isPartOfALeaderEpoch(before, position)) {
         continue; // no checksum covers it
       }
       assertThatThrownBy(() -> open().start(batch -> {}))
           .as("byte %s", position)
-          .isInstanceOf(CorruptLog.class)
+          .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining(FILE)
           .hasMessageContaining("is damaged at position")
           .hasMessageContaining("Restore");
       assertThat(disk.faults().changes()).isEqualTo(changes);
-      assertThat(folder().readAll("00000000000000000000.log")).isEqualTo(before);
-      assertThat(folder().list()).isEqualTo(names);
+      assertThat(dir().readAll("00000000000000000000.log")).isEqualTo(before);
+      assertThat(dir().list()).isEqualTo(names);
       assertThat(disk.openFiles()).isZero();
     }
   }
@@ -307,15 +308,15 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void a_torn_last_append_is_cut_and_the_log_starts_with_what_is_before_it() throws Exception {
+  void a_torn_last_append_is_truncated_and_the_log_starts_with_the_earlier_ones() throws Exception {
     List<Long> ends = endsOfThreeAppends();
     for (long end = ends.get(1); end < ends.get(2); end++) {
       disk = new VirtualDisk(1);
       endsOfThreeAppends();
-      try (LogFile file = folder().open("00000000000000000000.log", OpenMode.READ_WRITE)) {
+      try (LogFile file = dir().open("00000000000000000000.log", OpenMode.READ_WRITE)) {
         file.truncate(end);
       }
-      Heard heard = new Heard();
+      Recorder heard = new Recorder();
       try (SingleVoterLog log = open()) {
         log.start(heard::onCommit);
         log.append(topics("d"), heard);
@@ -325,48 +326,47 @@ class SingleVoterLogTest {
   }
 
   @Test
-  void a_log_that_was_cut_after_it_was_closed_in_order_is_refused_and_left_as_it_is()
-      throws Exception {
+  void a_log_truncated_after_a_clean_shutdown_is_rejected_and_left_unchanged() throws Exception {
     List<Long> ends = endsOfThreeAppends();
     for (long end = 0; end < ends.get(2); end++) {
       disk = new VirtualDisk(1);
       closedAfterThreeAppends();
-      try (LogFile file = folder().open("00000000000000000000.log", OpenMode.READ_WRITE)) {
+      try (LogFile file = dir().open("00000000000000000000.log", OpenMode.READ_WRITE)) {
         file.truncate(end);
       }
-      List<String> names = folder().list();
+      List<String> names = dir().list();
       long changes = disk.faults().changes();
       for (int start = 0; start < 2; start++) {
         try (SingleVoterLog log = open()) {
           assertThatThrownBy(() -> log.start(batch -> {}))
               .as("cut at %s, start %s", end, start)
-              .isInstanceOf(CorruptLog.class)
+              .isInstanceOf(CorruptLogException.class)
               .hasMessageContaining("ended at 6 at the last clean shutdown")
               .hasMessageContaining("Restore the directory from a backup");
         }
       }
       assertThat(disk.faults().changes()).isEqualTo(changes);
-      assertThat(folder().list()).isEqualTo(names);
+      assertThat(dir().list()).isEqualTo(names);
       assertThat(disk.openFiles()).isZero();
     }
   }
 
   @Test
-  void what_a_clean_stop_notes_does_not_outlive_the_next_start() throws Exception {
+  void the_clean_shutdown_marker_does_not_outlive_the_next_start() throws Exception {
     closedAfterThreeAppends();
-    assertThat(folder().list()).contains(CleanStopNote.FILE);
-    Heard heard = new Heard();
+    assertThat(dir().list()).contains(CleanShutdownMarker.FILE);
+    Recorder heard = new Recorder();
     open().start(heard::onCommit);
     disk.processKill();
     assertThat(heard.names).containsExactly("a", "b", "c");
-    assertThat(folder().list()).doesNotContain(CleanStopNote.FILE);
+    assertThat(dir().list()).doesNotContain(CleanShutdownMarker.FILE);
   }
 
   private void closedAfterThreeAppends() throws IOException {
     try (SingleVoterLog log = open()) {
       log.start(batch -> {});
       for (String name : List.of("a", "b", "c")) {
-        log.append(topics(name), new Heard());
+        log.append(topics(name), new Recorder());
       }
     }
   }

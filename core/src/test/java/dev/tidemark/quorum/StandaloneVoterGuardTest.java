@@ -72,11 +72,11 @@ class StandaloneVoterGuardTest {
     "end, 2147483647",
     "vote, 2147483647"
   })
-  void aClaimNeitherStopsNorDeposesIt(String claim, int epoch) throws IOException {
+  void aClaimNeitherStopsNorDeposesTheVoter(String claim, int epoch) throws IOException {
     QuorumCluster cluster = new QuorumCluster(1, 1, 1);
     cluster.startAll();
     QuorumMember voter = cluster.awaitActive();
-    List<Leadership> before = List.copyOf(voter.heard());
+    List<Leadership> before = List.copyOf(voter.leaderChanges());
     ApiMessage request =
         switch (claim) {
           case "another directory" -> begin(new Uuid(9, 9), epoch);
@@ -90,7 +90,7 @@ class StandaloneVoterGuardTest {
     cluster.scheduler.runForMs(10_000);
 
     assertThat(cluster.append(voter, "later", 5_000)).isTrue();
-    assertThat(voter.heard()).isEqualTo(before);
+    assertThat(voter.leaderChanges()).isEqualTo(before);
     assertThat(responses).hasSize(1);
   }
 }

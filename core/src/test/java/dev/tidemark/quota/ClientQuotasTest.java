@@ -34,7 +34,7 @@ class ClientQuotasTest {
   }
 
   @Test
-  void theMostSpecificEntityAppliesAndSaysWhoSharesTheQuota() {
+  void theMostSpecificEntityAppliesAndDeterminesWhoSharesTheQuota() {
     List<String> order = List.of("u/c", "u/*", "u/", "*/c", "*/*", "*/", "/c", "/*");
     order.forEach(path -> set(path, QuotaType.PRODUCE, order.indexOf(path) + 1));
 
@@ -53,7 +53,7 @@ class ClientQuotasTest {
   }
 
   @Test
-  void anIdleClientSavesUpOneWindowOnly() {
+  void anIdleClientSavesUpAtMostOneWindow() {
     set("u/", QuotaType.PRODUCE, 1000);
     Quota quota = quotas.find(QuotaType.PRODUCE, "u", "c");
     assertThat(quotas.charge(quota, 1000)).isZero();

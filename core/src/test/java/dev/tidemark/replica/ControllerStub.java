@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A controller for one partition. It commits the test's changes and handles ISR proposals in order. */
+/**
+ * A controller for one partition. It commits the test's changes and handles ISR proposals in order.
+ */
 final class ControllerStub implements IsrProposals {
   /** A broker's state in the metadata. */
   record BrokerState(long epoch, boolean fenced) {}
@@ -15,10 +17,10 @@ final class ControllerStub implements IsrProposals {
   /** The committed metadata at one moment. */
   record Metadata(CommittedPartition partition, Map<Integer, BrokerState> brokers) {}
 
-  private record Asked(IsrProposal proposal, Reply reply) {}
+  private record PendingProposal(IsrProposal proposal, Reply reply) {}
 
   private final Map<Integer, BrokerState> brokers = new TreeMap<>();
-  private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+  private final ArrayDeque<PendingProposal> asked = new ArrayDeque<>();
   private long nextBrokerEpoch = 100;
 
   CommittedPartition partition;
@@ -84,9 +86,9 @@ final class ControllerStub implements IsrProposals {
   @Override
   public void propose(IsrProposal proposal, Reply reply) {
     proposals++;
-    asked.add(new Asked(proposal, reply));
+    asked.add(new PendingProposal(proposal, reply));
     if (!holdsProposals) {
-      answerNext();
+      respondToNext();
     }
   }
 
@@ -99,21 +101,21 @@ final class ControllerStub implements IsrProposals {
   }
 
   /** Decides the oldest proposal and responds. */
-  void answerNext() {
-    Asked next = asked.removeFirst();
+  void respondToNext() {
+    PendingProposal next = asked.removeFirst();
     Errors error = decide(next.proposal());
     next.reply().onReply(error, error == Errors.NONE ? committed() : null);
   }
 
   /** Decides the oldest proposal but responds with this error, as when the response is lost. */
-  void decideAndAnswer(Errors instead) {
-    Asked next = asked.removeFirst();
+  void decideAndRespond(Errors instead) {
+    PendingProposal next = asked.removeFirst();
     decide(next.proposal());
     next.reply().onReply(instead, null);
   }
 
   /** Rejects the oldest proposal without deciding it. */
-  void refuseNext(Errors error) {
+  void rejectNext(Errors error) {
     asked.removeFirst().reply().onReply(error, null);
   }
 

@@ -3,7 +3,7 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
 import java.util.List;
@@ -27,9 +27,9 @@ class DamagedBaseOffsetTest {
         int rejected = 0;
         for (int fetch = 0; fetch < BATCHES; fetch++) {
           try {
-            FollowerStep step = cluster.hear(cluster.ask(2, batchesPerFetch * batchBytes));
+            FollowerStep step = cluster.deliver(cluster.sendFetch(2, batchesPerFetch * batchBytes));
             rejected += step == FollowerStep.BACK_OFF ? 1 : 0;
-          } catch (CorruptLog e) {
+          } catch (CorruptLogException e) {
             rejected++;
           }
         }
@@ -61,10 +61,10 @@ class DamagedBaseOffsetTest {
       cluster.leader(1).deleteRecordsBelow(1);
     }
     cluster.node(2).log.truncateFullyAndStartAt(1);
-    String segment = "%s/%020d.log".formatted(log.folder().path(), 0);
+    String segment = "%s/%020d.log".formatted(log.dir().path(), 0);
     cluster.node(1).disk.rot(segment, position + Long.BYTES - 1, 1);
 
-    assertThatThrownBy(() -> cluster.fetch(2)).isInstanceOf(CorruptLog.class);
+    assertThatThrownBy(() -> cluster.fetch(2)).isInstanceOf(CorruptLogException.class);
     assertThat(cluster.end(2)).isOne();
   }
 
@@ -82,7 +82,7 @@ class DamagedBaseOffsetTest {
       cluster.produce(1, false, value);
     }
     int batchBytes = (int) log.sizeInBytes() / BATCHES;
-    String segment = "%s/%020d.log".formatted(log.folder().path(), damaged - damaged % PER_SEGMENT);
+    String segment = "%s/%020d.log".formatted(log.dir().path(), damaged - damaged % PER_SEGMENT);
     cluster.node(1).disk.rot(segment, damaged % PER_SEGMENT * batchBytes + Long.BYTES - 1, mask);
     return cluster;
   }

@@ -27,11 +27,14 @@ class DamagedTruncationTest {
     cluster.produce(2, false, "new");
     PartitionLog log = cluster.node(1).log;
     int position = damaged * (int) (log.sizeInBytes() / BATCHES) + field;
-    cluster.node(1).disk.rot("%s/%020d.log".formatted(log.folder().path(), 0), position, mask);
+    cluster.node(1).disk.rot("%s/%020d.log".formatted(log.dir().path(), 0), position, mask);
     return log;
   }
 
-  /** The truncation would remove committed records along with the damage, and the follower would fetch from above them. */
+  /**
+   * The truncation would remove committed records along with the damage, and the follower would
+   * fetch from above them.
+   */
   @ParameterizedTest
   @CsvSource({"1, 7, 64", "3, 7, 4", "0, 2, 1"})
   void aRaisedBaseOffsetDoesNotMoveTheTruncationDown(int damaged, int field, int mask)

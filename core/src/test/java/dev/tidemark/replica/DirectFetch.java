@@ -6,9 +6,9 @@ import java.io.IOException;
 public final class DirectFetch {
   private DirectFetch() {}
 
-  public static FollowerAnswer from(PartitionLeader leader, FollowerFetch fetch)
+  public static ReplicaFetchResponse from(PartitionLeader leader, FollowerFetch fetch)
       throws IOException {
-    leader.note(fetch);
+    leader.recordFetch(fetch);
     return leader.read(fetch);
   }
 }

@@ -21,7 +21,7 @@ class ElectionLossTest {
   }
 
   @Test
-  void ofALeaderThatWasNeverHeardNothingIsKnown() {
+  void theLossIsUnknownIfTheOldLeaderWasNeverSeen() {
     LostTailEntry entry = loss(-1).entry(ReplicaCluster.ID);
     assertThat(entry.state()).isEqualTo(State.UNCONFIRMED);
     assertThat(entry.startOffset()).isEqualTo(5);
@@ -31,7 +31,7 @@ class ElectionLossTest {
   }
 
   @Test
-  void itIsExactOnceTheOldLeaderHasCutItsLog() {
+  void theLossIsExactOnceTheOldLeaderHasTruncated() {
     ElectionLoss loss = loss(7);
     assertThat(loss.offsets()).isEqualTo(2);
     loss.onFetch(2, 9, DIVERGES); // another follower
@@ -51,14 +51,14 @@ class ElectionLossTest {
 
   /** Records that the old leader never synced are lost as well. */
   @Test
-  void anOldLeaderThatComesBackWithLessThanWasSeenLostWhatWasSeen() {
+  void ifTheOldLeaderReturnsWithAShorterLogTheSeenRecordsCountAsLost() {
     ElectionLoss loss = loss(7);
     loss.onFetch(OLD, 6, DIVERGES);
     assertThat(loss.endOffset()).isEqualTo(7);
   }
 
   @Test
-  void onlyTheFirstQuestionTellsWhereTheOldLogEnded() {
+  void onlyTheFirstFetchShowsWhereTheOldLogEnded() {
     ElectionLoss loss = loss(7);
     loss.onFetch(OLD, 8, DIVERGES);
     loss.onFetch(OLD, 9, DIVERGES);
@@ -66,7 +66,7 @@ class ElectionLossTest {
   }
 
   @Test
-  void itTellsHowLongBeforeTheElectionTheEndWasSeen() {
+  void theEntryShowsHowLongBeforeTheElectionTheEndWasSeen() {
     SeenLeader before = new SeenLeader(OLD, 3, 7, clock.monotonicMs() - 250, false);
     LostTailEntry entry = new ElectionLoss(before, 4, ELECTED_END, clock).entry(ReplicaCluster.ID);
     assertThat(entry.seenBeforeMs()).isEqualTo(250);
@@ -74,7 +74,7 @@ class ElectionLossTest {
   }
 
   @Test
-  void anOldLeaderThatHadNoMoreCostsNothing() {
+  void nothingIsLostIfTheOldLeaderHadNoMoreRecords() {
     ElectionLoss loss = loss(5);
     loss.onFetch(OLD, 5, null);
     assertThat(loss.certainty()).isEqualTo(State.EXACT);
@@ -83,7 +83,7 @@ class ElectionLossTest {
 
   /** As after a disk replacement: an empty log does not diverge. */
   @Test
-  void anOldLeaderThatComesBackWithoutItsLogLeavesNobodyWhoKnows() {
+  void theLossCannotBeConfirmedIfTheOldLeaderReturnsWithoutItsLog() {
     ElectionLoss loss = loss(7);
     loss.onFetch(OLD, 0, null);
     assertThat(loss.certainty()).isEqualTo(State.GONE);

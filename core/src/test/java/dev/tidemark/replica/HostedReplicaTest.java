@@ -3,8 +3,8 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -31,9 +31,9 @@ class HostedReplicaTest {
     PartitionLog log =
         PartitionLog.open(
             ReplicaCluster.ID,
-            new VirtualDisk(1).root().directory(ReplicaCluster.ID.folderName()),
-            LogSettings.defaults(),
-            LogOpening.unknown(),
+            new VirtualDisk(1).root().directory(ReplicaCluster.ID.dirName()),
+            LogConfig.defaults(),
+            LogOpenOptions.unknown(),
             clock);
     replica =
         new HostedReplica(
@@ -78,20 +78,20 @@ class HostedReplicaTest {
   }
 
   @Test
-  void nobodyBeginsToLeadInAnEpochInWhichAnotherLed() {
+  void aReplicaDoesNotLeadInAnotherLeadersEpoch() {
     PartitionReplica follower = apply(OTHER, 5);
     assertThat(apply(SELF, 5)).isSameAs(follower);
   }
 
   @Test
-  void aLeaderThatHearsOfAnotherInItsEpochServesNoMore() {
+  void aLeaderStopsServingIfItsEpochNamesAnotherLeader() {
     PartitionReplica leader = apply(SELF, 5);
     assertThat(apply(OTHER, 5)).isInstanceOf(PartitionFollower.class);
     assertThat(leader.isStopped()).isTrue();
   }
 
   @Test
-  void theHighWatermarkGoesFromRoleToRole() {
+  void theHighWatermarkCarriesOverBetweenRoles() {
     apply(SELF, 1);
     replica.stop();
     assertThat(replica.role()).isNull();

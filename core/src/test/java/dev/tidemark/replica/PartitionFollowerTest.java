@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.EpochStart;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,12 +24,12 @@ class PartitionFollowerTest {
     return cluster;
   }
 
-  private static LeaderAnswer records(long highWatermark, ByteBuffer records) {
-    return new LeaderAnswer(Errors.NONE, highWatermark, 0, 100, null, records);
+  private static LeaderResponse records(long highWatermark, ByteBuffer records) {
+    return new LeaderResponse(Errors.NONE, highWatermark, 0, 100, null, records);
   }
 
-  private static LeaderAnswer diverging(int epoch, long endOffset) {
-    return new LeaderAnswer(Errors.NONE, 0, 0, 100, new EpochEnd(epoch, endOffset), null);
+  private static LeaderResponse diverging(int epoch, long endOffset) {
+    return new LeaderResponse(Errors.NONE, 0, 0, 100, new EpochEnd(epoch, endOffset), null);
   }
 
   private static ByteBuffer batch(long baseOffset, int epoch, String... values) {
@@ -37,66 +37,67 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void anEmptyAnswerKeepsTheLastFetchedEpoch() throws Exception {
+  void anEmptyResponseKeepsTheLastFetchedEpoch() throws Exception {
     // KAFKA-15510
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     FetchPosition before = follower.position();
     assertThat(before.lastFetchedEpoch()).isZero();
-    assertThat(follower.onAnswer(before, records(1, null))).isEqualTo(FollowerStep.FETCH);
+    assertThat(follower.onFetchResponse(before, records(1, null))).isEqualTo(FollowerStep.FETCH);
     assertThat(follower.position()).isEqualTo(before);
   }
 
   @Test
-  void anAnswerFromAnOlderEpochIsIgnored() throws Exception {
+  void aResponseFromAnOlderEpochIsIgnored() throws Exception {
     // KAFKA-7786
     ReplicaCluster cluster = withOneRecordEverywhere();
     FetchPosition asked = cluster.follower(2).position();
     cluster.follower(2).onLeader(1, 3);
-    FollowerStep step = cluster.follower(2).onAnswer(asked, diverging(0, 0));
+    FollowerStep step = cluster.follower(2).onFetchResponse(asked, diverging(0, 0));
     assertThat(step).isEqualTo(FollowerStep.FETCH);
     assertThat(cluster.end(2)).isEqualTo(1);
-    cluster.follower(2).onAnswer(asked, records(1, batch(1, 0, "old")));
+    cluster.follower(2).onFetchResponse(asked, records(1, batch(1, 0, "old")));
     assertThat(cluster.end(2)).isEqualTo(1);
   }
 
   @Test
-  void anAnswerAfterTheRoleHasEndedIsIgnored() throws Exception {
+  void aResponseAfterTheRoleHasEndedIsIgnored() throws Exception {
     // KAFKA-13207
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     FetchPosition asked = follower.position();
     cluster.elect(2);
-    assertThat(follower.onAnswer(asked, diverging(0, 0))).isEqualTo(FollowerStep.NONE);
+    assertThat(follower.onFetchResponse(asked, diverging(0, 0))).isEqualTo(FollowerStep.NONE);
     assertThat(cluster.end(2)).isEqualTo(1);
   }
 
   @Test
-  void anAnswerThatComesTwiceCountsOnce() throws Exception {
+  void aDuplicateResponseCountsOnce() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     cluster.produce(1, LEADER, "b");
-    ReplicaCluster.OnItsWay answer = cluster.ask(2);
-    cluster.hear(answer);
-    assertThat(cluster.hear(answer)).isEqualTo(FollowerStep.FETCH);
+    ReplicaCluster.InFlightResponse answer = cluster.sendFetch(2);
+    cluster.deliver(answer);
+    assertThat(cluster.deliver(answer)).isEqualTo(FollowerStep.FETCH);
     assertThat(cluster.log(2)).isEqualTo("[(0,a), (0,b)]");
   }
 
   @Test
-  void aBatchBelowTheEndIsRefused() throws Exception {
+  void aBatchBelowTheLogEndIsRejected() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    FollowerStep step = follower.onAnswer(follower.position(), records(1, batch(0, 0, "other")));
+    FollowerStep step =
+        follower.onFetchResponse(follower.position(), records(1, batch(0, 0, "other")));
     assertThat(step).isEqualTo(FollowerStep.BACK_OFF);
     assertThat(cluster.log(2)).isEqualTo("[(0,a)]");
   }
 
   @Test
-  void aDamagedBatchIsRefusedAndAskedForAgain() throws Exception {
+  void aDamagedBatchIsRejectedAndFetchedAgain() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     ByteBuffer damaged = batch(1, 0, "b");
     damaged.put(damaged.limit() - 2, (byte) 77);
-    assertThat(follower.onAnswer(follower.position(), records(1, damaged)))
+    assertThat(follower.onFetchResponse(follower.position(), records(1, damaged)))
         .isEqualTo(FollowerStep.BACK_OFF);
     assertThat(cluster.end(2)).isEqualTo(1);
   }
@@ -105,27 +106,27 @@ class PartitionFollowerTest {
   void gapsOfTheLeadersLogAreKept() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    follower.onAnswer(follower.position(), records(1, batch(7, 0, "h")));
+    follower.onFetchResponse(follower.position(), records(1, batch(7, 0, "h")));
     assertThat(cluster.end(2)).isEqualTo(8);
     assertThat(follower.position().fetchOffset()).isEqualTo(8);
   }
 
   @Test
-  void theHighWatermarkIsNeverBeyondTheOwnEnd() throws Exception {
+  void theHighWatermarkNeverExceedsTheLogEndOffset() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    follower.onAnswer(follower.position(), records(50, null));
+    follower.onFetchResponse(follower.position(), records(50, null));
     assertThat(follower.highWatermark()).isEqualTo(1);
-    follower.onAnswer(follower.position(), records(50, batch(1, 0, "b", "c")));
+    follower.onFetchResponse(follower.position(), records(50, batch(1, 0, "b", "c")));
     assertThat(follower.highWatermark()).isEqualTo(3);
   }
 
   @Test
-  void aNewLeaderWhoseHighWatermarkIsBehindTakesNothingBackFromReaders() throws Exception {
+  void aNewLeadersLowerHighWatermarkDoesNotLowerTheFollowers() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     follower.onLeader(1, 1);
-    follower.onAnswer(follower.position(), records(0, null));
+    follower.onFetchResponse(follower.position(), records(0, null));
     assertThat(follower.highWatermark()).isEqualTo(1);
   }
 
@@ -141,7 +142,7 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aFollowerThatEndsBeforeTheLeadersStartBeginsAnewThere() throws Exception {
+  void aFollowerThatEndsBelowTheLeadersLogStartRestartsThere() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
@@ -151,7 +152,7 @@ class PartitionFollowerTest {
     }
     cluster.leader(1).log().advanceLogStartOffset(3, 5);
 
-    assertThat(cluster.fetch(2)).isEqualTo(FollowerStep.ASK_OFFSETS);
+    assertThat(cluster.fetch(2)).isEqualTo(FollowerStep.LIST_OFFSETS);
     assertThat(cluster.end(2)).isEqualTo(1);
     assertThat(cluster.fetch(2)).isEqualTo(FollowerStep.FETCH);
     assertThat(cluster.node(2).log.logStartOffset()).isEqualTo(3);
@@ -162,7 +163,7 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aNewReplicaTakesTheBatchThatHoldsTheLogStart() throws Exception {
+  void aNewReplicaAcceptsTheBatchThatContainsTheLogStart() throws Exception {
     // KAFKA-6975
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.fence(2);
@@ -177,30 +178,35 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aReplicaThatEndsWhereTheLeadersLogStartsInsideABatchBeginsAnew() throws Exception {
+  void aReplicaThatEndsAtALeadersLogStartInsideABatchRestartsItsLog() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     cluster.elect(1);
     PartitionFollower follower = cluster.follower(2);
-    LeaderAnswer fromInside =
-        new LeaderAnswer(Errors.NONE, 3, 1, 3, null, batch(0, 1, "x", "y", "z"));
-    assertThat(cluster.node(2).afterCut(follower.onAnswer(follower.position(), fromInside)))
+    LeaderResponse fromInside =
+        new LeaderResponse(Errors.NONE, 3, 1, 3, null, batch(0, 1, "x", "y", "z"));
+    assertThat(
+            cluster
+                .node(2)
+                .afterTruncation(follower.onFetchResponse(follower.position(), fromInside)))
         .isEqualTo(FollowerStep.FETCH);
-    assertThat(follower.onAnswer(follower.position(), fromInside)).isEqualTo(FollowerStep.FETCH);
+    assertThat(follower.onFetchResponse(follower.position(), fromInside))
+        .isEqualTo(FollowerStep.FETCH);
     assertThat(follower.log().logStartOffset()).isEqualTo(1);
     assertThat(cluster.end(2)).isEqualTo(3);
     assertThat(cluster.readable(2)).containsExactly("x", "y", "z");
   }
 
   @Test
-  void aFollowerWithoutEpochsThatIsAheadIsCutToTheLeadersEnd() throws Exception {
+  void aFollowerWithoutEpochsThatIsAheadTruncatesToTheLeadersEnd() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    follower.onAnswer(follower.position(), LeaderAnswer.failed(Errors.OFFSET_OUT_OF_RANGE));
-    assertThat(follower.step()).isEqualTo(FollowerStep.ASK_OFFSETS);
+    follower.onFetchResponse(
+        follower.position(), LeaderResponse.failed(Errors.OFFSET_OUT_OF_RANGE));
+    assertThat(follower.step()).isEqualTo(FollowerStep.LIST_OFFSETS);
     FollowerStep step = follower.onLeaderOffsets(follower.position(), 0, 0);
-    assertThat(step).isEqualTo(FollowerStep.AWAIT_CUT);
+    assertThat(step).isEqualTo(FollowerStep.AWAIT_TRUNCATION);
     assertThat(cluster.end(2)).as("before its records are kept").isEqualTo(1);
-    assertThat(cluster.node(2).afterCut(step)).isEqualTo(FollowerStep.FETCH);
+    assertThat(cluster.node(2).afterTruncation(step)).isEqualTo(FollowerStep.FETCH);
     assertThat(cluster.end(2)).isZero();
     assertThat(cluster.node(2).lostTails()).hasSize(1);
     assertThat(cluster.node(2).lostTails().get(0).removed().recordsBelowHighWatermark())
@@ -208,10 +214,11 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aFollowerWhoseOffsetIsWithinTheLeadersLogAfterAllAsksAgainLater() throws Exception {
+  void aFollowerWhoseOffsetTurnsOutToBeInRangeRetriesLater() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    follower.onAnswer(follower.position(), LeaderAnswer.failed(Errors.OFFSET_OUT_OF_RANGE));
+    follower.onFetchResponse(
+        follower.position(), LeaderResponse.failed(Errors.OFFSET_OUT_OF_RANGE));
     assertThat(follower.onLeaderOffsets(follower.position(), 0, 5))
         .isEqualTo(FollowerStep.BACK_OFF);
     assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);
@@ -219,55 +226,56 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void anUndefinedEpochIsNoDivergence() throws Exception {
+  void anUndefinedEpochIsNotADivergence() throws Exception {
     // KAFKA-9840
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    assertThat(follower.onAnswer(follower.position(), diverging(-1, -1)))
+    assertThat(follower.onFetchResponse(follower.position(), diverging(-1, -1)))
         .isEqualTo(FollowerStep.BACK_OFF);
     assertThat(cluster.end(2)).isEqualTo(1);
   }
 
   @Test
-  void aDivergenceThatChangesNothingIsNotAskedForInALoop() throws Exception {
+  void aDivergenceThatTruncatesNothingDoesNotCauseAFetchLoop() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
-    assertThat(follower.onAnswer(follower.position(), diverging(0, 1)))
+    assertThat(follower.onFetchResponse(follower.position(), diverging(0, 1)))
         .isEqualTo(FollowerStep.BACK_OFF);
     assertThat(cluster.end(2)).isEqualTo(1);
   }
 
   @Test
-  void whatTheLeadersEpochDoesNotCoverIsCutAtTheOwnEpochBelow() throws Exception {
+  void aFollowerWithoutTheLeadersEpochTruncatesToTheEndOfItsNextLowerEpoch() throws Exception {
     // KIP-279: own epochs 0 and 2, the leader's 0, 1 and 3
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     PartitionFollower follower = cluster.follower(2);
     follower.onLeader(1, 3);
-    follower.onAnswer(follower.position(), records(0, batch(0, 0, "a", "b")));
-    follower.onAnswer(follower.position(), records(0, batch(2, 2, "c")));
+    follower.onFetchResponse(follower.position(), records(0, batch(0, 0, "a", "b")));
+    follower.onFetchResponse(follower.position(), records(0, batch(2, 2, "c")));
     assertThat(follower.position().lastFetchedEpoch()).isEqualTo(2);
-    cluster.node(2).afterCut(follower.onAnswer(follower.position(), diverging(1, 5)));
+    cluster.node(2).afterTruncation(follower.onFetchResponse(follower.position(), diverging(1, 5)));
     assertThat(cluster.end(2)).isEqualTo(2);
     assertThat(follower.log().epochStarts()).containsExactly(new EpochStart(0, 0));
   }
 
   @Test
-  void whatIsBeingKeptIsNeitherCutNorListedWhenSomebodyElseLeadsMeanwhile() throws Exception {
+  void aLeaderChangeWhileATailIsBeingSavedCancelsTheTruncation() throws Exception {
     for (int works = 0; works < 3; works++) {
       ReplicaCluster cluster = withOneRecordEverywhere();
       PartitionFollower follower = cluster.follower(2);
       FetchPosition asked = follower.position();
-      assertThat(follower.onAnswer(asked, diverging(0, 0))).isEqualTo(FollowerStep.AWAIT_CUT);
+      assertThat(follower.onFetchResponse(asked, diverging(0, 0)))
+          .isEqualTo(FollowerStep.AWAIT_TRUNCATION);
       for (int i = 0; i < works; i++) {
         cluster.node(2).background.runNext();
       }
-      if (follower.step() == FollowerStep.AWAIT_CUT) {
+      if (follower.step() == FollowerStep.AWAIT_TRUNCATION) {
         follower.onLeader(1, 1);
         cluster.node(2).work();
         assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);
         assertThat(cluster.end(2)).as("after %d works", works).isEqualTo(1);
         assertThat(cluster.node(2).lostTails()).isEmpty();
-        assertThat(follower.log().folder().list()).noneMatch(name -> name.contains("losttail"));
+        assertThat(follower.log().dir().list()).noneMatch(name -> name.contains("losttail"));
       }
     }
   }
@@ -277,11 +285,11 @@ class PartitionFollowerTest {
     ReplicaCluster cluster = withOneRecordEverywhere();
     ReplicaNode node = cluster.node(2);
     PartitionFollower follower = cluster.follower(2);
-    follower.onAnswer(follower.position(), diverging(0, 0));
+    follower.onFetchResponse(follower.position(), diverging(0, 0));
     while (cluster.end(2) > 0) {
       node.background.runNext();
     }
-    assertThat(follower.step()).isEqualTo(FollowerStep.AWAIT_CUT);
+    assertThat(follower.step()).isEqualTo(FollowerStep.AWAIT_TRUNCATION);
 
     cluster.elect(2);
     assertThat(node.replica.leader()).isNull();
@@ -294,22 +302,22 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aTailThatCannotBeKeptIsNotCutAndTriedAgain() throws Exception {
+  void aTruncationIsRetriedIfItsTailCannotBeSaved() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     cluster.node(2).disk.faults().failNext(DiskFaults.Change.WRITE, 0);
-    FollowerStep step = follower.onAnswer(follower.position(), diverging(0, 0));
-    assertThat(cluster.node(2).afterCut(step)).isEqualTo(FollowerStep.AWAIT_CUT);
+    FollowerStep step = follower.onFetchResponse(follower.position(), diverging(0, 0));
+    assertThat(cluster.node(2).afterTruncation(step)).isEqualTo(FollowerStep.AWAIT_TRUNCATION);
     assertThat(cluster.end(2)).isEqualTo(1);
     cluster.timers.advanceMs(1_000);
     assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);
-    cluster.node(2).afterCut(follower.onAnswer(follower.position(), diverging(0, 0)));
+    cluster.node(2).afterTruncation(follower.onFetchResponse(follower.position(), diverging(0, 0)));
     assertThat(cluster.end(2)).isZero();
     assertThat(cluster.node(2).lostTails()).hasSize(1);
   }
 
   @Test
-  void errorsThatPassAreFollowedByABackOff() throws Exception {
+  void transientErrorsAreFollowedByABackoff() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     for (Errors error :
@@ -320,18 +328,19 @@ class PartitionFollowerTest {
           Errors.KAFKA_STORAGE_ERROR,
           Errors.NETWORK_EXCEPTION
         }) {
-      assertThat(follower.onAnswer(follower.position(), LeaderAnswer.failed(error)))
+      assertThat(follower.onFetchResponse(follower.position(), LeaderResponse.failed(error)))
           .isEqualTo(FollowerStep.BACK_OFF);
       assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);
     }
   }
 
   @Test
-  void afterFencingItWaitsForNewerMetadata() throws Exception {
+  void aFencedFollowerWaitsForNewerMetadata() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     assertThat(
-            follower.onAnswer(follower.position(), LeaderAnswer.failed(Errors.FENCED_LEADER_EPOCH)))
+            follower.onFetchResponse(
+                follower.position(), LeaderResponse.failed(Errors.FENCED_LEADER_EPOCH)))
         .isEqualTo(FollowerStep.AWAIT_METADATA);
     follower.onLeader(1, 0);
     assertThat(follower.step()).isEqualTo(FollowerStep.AWAIT_METADATA);
@@ -340,20 +349,20 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aDiskThatFailsEndsTheFollowing() throws Exception {
+  void aDiskFailureStopsTheFollower() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     PartitionFollower follower = cluster.follower(2);
     cluster.node(2).disk.faults().failNext(DiskFaults.Change.WRITE, 0);
     FetchPosition asked = follower.position();
-    assertThatThrownBy(() -> follower.onAnswer(asked, records(1, batch(1, 0, "b"))))
+    assertThatThrownBy(() -> follower.onFetchResponse(asked, records(1, batch(1, 0, "b"))))
         .isInstanceOf(IOException.class);
     assertThat(follower.step()).isEqualTo(FollowerStep.NONE);
   }
 
   @Test
-  void aNewRoleOnASyncingTopicHearsOfTheSyncOfTheOneBefore() throws Exception {
+  void aNewRoleOnASyncingTopicSeesTheSyncThatThePreviousRoleStarted() throws Exception {
     ReplicaCluster cluster =
-        new ReplicaCluster(2, 1).settings(LogSettings.defaults().withFlushMessages(1)).start();
+        new ReplicaCluster(2, 1).logConfig(LogConfig.defaults().withFlushMessages(1)).start();
     cluster.produce(1, LEADER, "a");
     cluster.elect(2);
     assertThat(cluster.follower(1).step()).isEqualTo(FollowerStep.AWAIT_SYNC);
@@ -362,7 +371,7 @@ class PartitionFollowerTest {
   }
 
   @Test
-  void aConsumerBeyondTheFollowersEndIsToldToAskAgain() throws Exception {
+  void aConsumerBeyondTheFollowersEndGetsARetriableError() throws Exception {
     // KIP-392
     ReplicaCluster cluster = withOneRecordEverywhere();
     cluster.produce(1, LEADER, "b");
@@ -403,9 +412,9 @@ class PartitionFollowerTest {
     follower.onLeader(1, 5);
     for (int epoch : List.of(3, 5)) {
       List<EpochStart> announced = List.of(new EpochStart(0, 0), new EpochStart(5, 1));
-      follower.onAnswer(
+      follower.onFetchResponse(
           follower.position(),
-          new LeaderAnswer(
+          new LeaderResponse(
               Errors.NONE,
               1,
               0,
@@ -418,7 +427,7 @@ class PartitionFollowerTest {
               null));
       assertThat(cluster.end(2)).isEqualTo(epoch == 5 ? 2 : 1);
     }
-    assertThat(follower.onAnswer(follower.position(), records(1, batch(2, 3, "c"))))
+    assertThat(follower.onFetchResponse(follower.position(), records(1, batch(2, 3, "c"))))
         .isEqualTo(FollowerStep.BACK_OFF);
   }
 }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -32,12 +32,12 @@ class PartitionLeaderTest {
   private final HeldBackground background = new HeldBackground();
   private final List<Errors> acknowledged = new ArrayList<>();
 
-  private PartitionLog openLog(LogSettings settings) throws IOException {
-    Directory folder = disk.root().directory(ID.folderName());
-    return PartitionLog.open(ID, folder, settings, LogOpening.unknown(), clock);
+  private PartitionLog openLog(LogConfig settings) throws IOException {
+    Directory folder = disk.root().directory(ID.dirName());
+    return PartitionLog.open(ID, folder, settings, LogOpenOptions.unknown(), clock);
   }
 
-  private PartitionLeader leader(LogSettings settings) throws IOException {
+  private PartitionLeader leader(LogConfig settings) throws IOException {
     return leader(openLog(settings), 0);
   }
 
@@ -54,7 +54,7 @@ class PartitionLeaderTest {
 
   @Test
   void withOneReplicaAnAppendIsCommittedAtOnce() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults());
+    PartitionLeader leader = leader(LogConfig.defaults());
     produce(leader, "a", "b");
     assertThat(leader.highWatermark()).isEqualTo(2);
     assertThat(acknowledged).containsExactly(Errors.NONE);
@@ -63,7 +63,7 @@ class PartitionLeaderTest {
 
   @Test
   void aReplicaThatIsBeingAddedDoesNotMakeThePartitionUnderReplicated() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults());
+    PartitionLeader leader = leader(LogConfig.defaults());
     leader.onCommitted(new CommittedPartition(1, 0, 1, List.of(1, 2, 3), List.of(1, 2), 2));
     assertThat(leader.isUnderReplicated()).isFalse();
     assertThat(leader.status().replicationFactor()).isEqualTo(2);
@@ -73,8 +73,8 @@ class PartitionLeaderTest {
   }
 
   @Test
-  void aTopicThatSyncsAcknowledgesOnlyWhatIsSynced() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
+  void aSyncingTopicAcknowledgesOnlySyncedRecords() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
     produce(leader, "a");
     assertThat(leader.highWatermark()).isZero();
     assertThat(acknowledged).isEmpty();
@@ -85,8 +85,8 @@ class PartitionLeaderTest {
   }
 
   @Test
-  void whatIsAppendedDuringASyncSharesTheNextOne() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
+  void appendsDuringASyncShareTheNextSync() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
     produce(leader, "first");
     for (int i = 0; i < 64; i++) {
       produce(leader, "v" + i);
@@ -100,21 +100,21 @@ class PartitionLeaderTest {
   }
 
   @Test
-  void whatWasAcknowledgedOnASyncingTopicSurvivesALossOfPower() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
+  void acknowledgedRecordsOfASyncingTopicSurviveAPowerLoss() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
     produce(leader, "kept");
     background.runNext();
     produce(leader, "maybe lost");
     assertThat(acknowledged).hasSize(1);
 
     disk.powerLoss(7);
-    PartitionLeader after = leader(LogSettings.defaults().withFlushMessages(1));
+    PartitionLeader after = leader(LogConfig.defaults().withFlushMessages(1));
     assertThat(after.log().logEndOffset()).isBetween(1L, 2L);
   }
 
   @Test
-  void aFailedSyncFailsThoseWhoWaitAndClosesTheLogToAppends() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
+  void aFailedSyncFailsWaitingRequestsAndTheLogRejectsAppends() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
     produce(leader, "a");
     disk.faults().failNext(DiskFaults.Change.SYNC, 0);
     background.runNext();
@@ -122,13 +122,13 @@ class PartitionLeaderTest {
     assertThat(leader.highWatermark()).isZero();
     assertThatThrownBy(() -> produce(leader, "b"))
         .isInstanceOfSatisfying(
-            RefusedAppend.class,
+            AppendRejectedException.class,
             refused -> assertThat(refused.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR));
   }
 
   @Test
-  void flushMsSyncsOnceTheTimeIsOver() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults().withFlushMs(500));
+  void flushMsTriggersASyncWhenItElapses() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults().withFlushMs(500));
     produce(leader, "a");
     assertThat(acknowledged).hasSize(1);
     timers.advanceMs(499);
@@ -139,16 +139,16 @@ class PartitionLeaderTest {
   }
 
   @Test
-  void aLeaderEpochWithoutARecordEndsWhereTheLogEndsAndEndsTheOneBefore() throws Exception {
+  void anEmptyLeaderEpochEndsAtTheLogEndAndEndsThePreviousEpoch() throws Exception {
     // KAFKA-7415
-    PartitionLeader leader = leader(LogSettings.defaults());
+    PartitionLeader leader = leader(LogConfig.defaults());
     produce(leader, "a", "b");
     leader.onCommitted(new CommittedPartition(1, 4, 4, List.of(1), List.of(1)));
     assertThat(leader.log().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 2));
     produce(leader, "c");
     leader.close();
 
-    PartitionLog log = openLog(LogSettings.defaults());
+    PartitionLog log = openLog(LogConfig.defaults());
     PartitionLeader next = leader(log, 5);
     assertThat(next.log().endOffsetForEpoch(5)).isEqualTo(new EpochEnd(5, 3));
     assertThat(next.log().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 3));
@@ -160,8 +160,8 @@ class PartitionLeaderTest {
   }
 
   @Test
-  void aListenerIsToldUntilItHasHeardEnough() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults());
+  void aListenerIsNotifiedUntilItIsDone() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults());
     List<Long> heard = new ArrayList<>();
     leader.addListener(
         moved -> {
@@ -177,7 +177,7 @@ class PartitionLeaderTest {
   @Test
   void aSyncThatOutlivesThePartitionLeavesNoFileOpen() throws Exception {
     for (boolean syncFails : new boolean[] {false, true}) {
-      PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
+      PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
       produce(leader, "a");
       assertThat(background.size()).isEqualTo(1);
       leader.close();
@@ -190,8 +190,8 @@ class PartitionLeaderTest {
   }
 
   @Test
-  void whoWaitsWhenTheRoleEndsIsTold() throws Exception {
-    PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
+  void waitingRequestsAreCompletedWhenTheRoleEnds() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
     produce(leader, "a");
     leader.stop();
     assertThat(acknowledged).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);

@@ -29,7 +29,7 @@ final class Produced implements WaitingAcknowledgement {
   }
 
   /** The result, which must have been reported exactly once. */
-  Errors answer() {
+  Errors result() {
     if (answers.size() != 1) {
       throw new AssertionError(values + " got " + answers.size() + " answers: " + answers);
     }

@@ -1,13 +1,13 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.ClientBatch;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RefusedAppend;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The replicas of one partition on brokers 1 to n, each with its own disk, and a controller. The test drives every step. Initially broker 1 leads and all replicas are in sync. */
+/**
+ * The replicas of one partition on brokers 1 to n, each with its own disk, and a controller. The
+ * test drives every step. Initially broker 1 leads and all replicas are in sync.
+ */
 final class ReplicaCluster {
   static final LogId ID = new LogId("events", 0, new Uuid(7, 8));
   private static final int MAX_BYTES = 1 << 20;
@@ -29,7 +32,7 @@ final class ReplicaCluster {
   private final TreeMap<Integer, ReplicaNode> nodes = new TreeMap<>();
   private final int replicas;
   private int minInSync;
-  private LogSettings settings = LogSettings.defaults();
+  private LogConfig settings = LogConfig.defaults();
   private LagRule lag = LagRule.defaults();
 
   ReplicaCluster(int replicas, int minInSync) {
@@ -38,7 +41,7 @@ final class ReplicaCluster {
     this.controller = new ControllerStub(1, IntStream.rangeClosed(1, replicas).boxed().toList());
   }
 
-  ReplicaCluster settings(LogSettings newSettings) {
+  ReplicaCluster logConfig(LogConfig newSettings) {
     settings = newSettings;
     return this;
   }
@@ -110,11 +113,13 @@ final class ReplicaCluster {
     try {
       ClientBatch batch = leader.log().clientBatch(records);
       boolean checked =
-          leader.log().checkIfSmall(batch, InflationBudget.of(InflationBudget.MAX_OF_BATCH));
+          leader
+              .log()
+              .validateIfSmall(batch, DecompressionBudget.of(DecompressionBudget.MAX_BATCH_BYTES));
       if (!checked) {
         throw new AssertionError("the batch is too large for a test");
       }
-      AppendResult result = forAll ? leader.appendForAll(batch) : leader.append(batch);
+      AppendResult result = forAll ? leader.appendWithAcksAll(batch) : leader.append(batch);
       produced.baseOffset = result.baseOffset();
       produced.lastOffset = result.lastOffset();
       if (forAll) {
@@ -122,7 +127,7 @@ final class ReplicaCluster {
       } else {
         produced.onAcknowledged(Errors.NONE);
       }
-    } catch (RefusedAppend e) {
+    } catch (AppendRejectedException e) {
       produced.onAcknowledged(e.error());
     }
     return produced;
@@ -131,105 +136,107 @@ final class ReplicaCluster {
   // --- replication ---
 
   /** A leader's response to a follower's fetch that has not been delivered yet. */
-  record OnItsWay(int follower, int life, FetchPosition asked, LeaderAnswer answer) {}
+  record InFlightResponse(
+      int follower, int incarnation, FetchPosition position, LeaderResponse response) {}
 
   /** Runs one round trip: the follower sends its next request and handles the response. */
   FollowerStep fetch(int id) throws IOException {
     ReplicaNode node = node(id);
     FollowerStep step = node.follower().step();
     return switch (step) {
-      case FETCH -> hear(ask(id));
-      case ASK_OFFSETS -> askOffsets(node);
+      case FETCH -> deliver(sendFetch(id));
+      case LIST_OFFSETS -> listOffsets(node);
       default -> step;
     };
   }
 
-  private FollowerStep askOffsets(ReplicaNode node) throws IOException {
-    FetchPosition asked = node.follower().position();
-    ReplicaNode leader = nodes.get(asked.leaderId());
+  private FollowerStep listOffsets(ReplicaNode node) throws IOException {
+    FetchPosition position = node.follower().position();
+    ReplicaNode leader = nodes.get(position.leaderId());
     if (leader != null
         && leader.role instanceof PartitionLeader role
-        && role.checkEpoch(asked.leaderEpoch()) == Errors.NONE) {
+        && role.checkEpoch(position.leaderEpoch()) == Errors.NONE) {
       PartitionLog log = role.log();
-      return node.afterCut(
-          node.follower().onLeaderOffsets(asked, log.logStartOffset(), log.logEndOffset()));
+      return node.afterTruncation(
+          node.follower().onLeaderOffsets(position, log.logStartOffset(), log.logEndOffset()));
     }
-    node.follower().onNoLeaderOffsets(asked);
+    node.follower().onListOffsetsFailed(position);
     return FollowerStep.BACK_OFF;
   }
 
   /** Sends a follower's fetch to its leader, and returns the response without delivering it. */
-  OnItsWay ask(int id) throws IOException {
-    return ask(id, MAX_BYTES);
+  InFlightResponse sendFetch(int id) throws IOException {
+    return sendFetch(id, MAX_BYTES);
   }
 
-  OnItsWay ask(int id, int maxBytes) throws IOException {
+  InFlightResponse sendFetch(int id, int maxBytes) throws IOException {
     ReplicaNode node = node(id);
-    FetchPosition asked = node.follower().position();
-    return new OnItsWay(id, node.life, asked, answer(node, asked, maxBytes));
+    FetchPosition position = node.follower().position();
+    return new InFlightResponse(id, node.incarnation, position, response(node, position, maxBytes));
   }
 
   /** Sends a fetch whose response has no space for records. */
-  OnItsWay askForNothing(int id) throws IOException {
-    OnItsWay full = ask(id);
-    LeaderAnswer answer = full.answer();
-    return new OnItsWay(
+  InFlightResponse sendFetchWithoutRecords(int id) throws IOException {
+    InFlightResponse full = sendFetch(id);
+    LeaderResponse response = full.response();
+    return new InFlightResponse(
         id,
-        full.life(),
-        full.asked(),
-        new LeaderAnswer(
-            answer.error(),
-            answer.highWatermark(),
-            answer.logStartOffset(),
-            answer.logEndOffset(),
-            answer.diverging(),
+        full.incarnation(),
+        full.position(),
+        new LeaderResponse(
+            response.error(),
+            response.highWatermark(),
+            response.logStartOffset(),
+            response.logEndOffset(),
+            response.diverging(),
             null));
   }
 
-  private LeaderAnswer answer(ReplicaNode from, FetchPosition asked, int maxBytes)
+  private LeaderResponse response(ReplicaNode from, FetchPosition position, int maxBytes)
       throws IOException {
-    ReplicaNode to = nodes.get(asked.leaderId());
+    ReplicaNode to = nodes.get(position.leaderId());
     if (to == null || !to.isUp()) {
-      return LeaderAnswer.failed(Errors.NETWORK_EXCEPTION);
+      return LeaderResponse.failed(Errors.NETWORK_EXCEPTION);
     }
     if (!(to.role instanceof PartitionLeader leader)) {
-      return LeaderAnswer.failed(Errors.NOT_LEADER_OR_FOLLOWER);
+      return LeaderResponse.failed(Errors.NOT_LEADER_OR_FOLLOWER);
     }
-    FollowerAnswer answer =
+    ReplicaFetchResponse response =
         DirectFetch.from(
             leader,
             new FollowerFetch(
                 from.id,
                 from.ownEpoch,
-                asked.leaderEpoch(),
-                asked.fetchOffset(),
-                asked.lastFetchedEpoch(),
-                asked.logStartOffset(),
-                asked.highWatermark(),
+                position.leaderEpoch(),
+                position.fetchOffset(),
+                position.lastFetchedEpoch(),
+                position.logStartOffset(),
+                position.highWatermark(),
                 maxBytes,
                 true));
-    return new LeaderAnswer(
-        answer.error(),
-        answer.highWatermark(),
-        answer.logStartOffset(),
-        answer.logEndOffset(),
-        answer.diverging(),
-        answer.read() == null || answer.read().slice() == null
+    return new LeaderResponse(
+        response.error(),
+        response.highWatermark(),
+        response.logStartOffset(),
+        response.logEndOffset(),
+        response.diverging(),
+        response.read() == null || response.read().slice() == null
             ? null
-            : StoredRecord.bytes(answer.read().slice()),
+            : StoredRecord.bytes(response.read().slice()),
         false,
         false,
-        answer.range(),
+        response.range(),
         null);
   }
 
   /** Delivers a response to its follower. */
-  FollowerStep hear(OnItsWay answer) throws IOException {
-    ReplicaNode node = node(answer.follower());
-    if (node.life != answer.life() || !(node.role instanceof PartitionFollower follower)) {
+  FollowerStep deliver(InFlightResponse response) throws IOException {
+    ReplicaNode node = node(response.follower());
+    if (node.incarnation != response.incarnation()
+        || !(node.role instanceof PartitionFollower follower)) {
       return FollowerStep.NONE;
     }
-    return node.afterCut(follower.onAnswer(answer.asked(), answer.answer()));
+    return node.afterTruncation(follower.onFetchResponse(response.position(), response.response()));
   }
 
   /** Lets all running followers fetch until nothing changes. */
@@ -246,17 +253,17 @@ final class ReplicaCluster {
 
   // --- control ---
 
-  /** If false, brokers apply committed metadata only on {@link #tell}. */
-  boolean tellsAtOnce = true;
+  /** If false, brokers apply committed metadata only on {@link #publishTo}. */
+  boolean publishesAtOnce = true;
 
   /** Applies the committed metadata on all running brokers. */
-  void tellAll() {
+  void publishToAll() {
     for (ReplicaNode node : nodes.values()) {
-      tell(node.id);
+      publishTo(node.id);
     }
   }
 
-  void tell(int id) {
+  void publishTo(int id) {
     if (node(id).isUp()) {
       node(id).apply(controller.metadata());
     }
@@ -264,7 +271,7 @@ final class ReplicaCluster {
 
   void elect(int id) {
     controller.elect(id);
-    tellAllAtOnce();
+    publishIfAtOnce();
   }
 
   /** Kills the process; its writes survive in the page cache. The controller notices. */
@@ -274,7 +281,9 @@ final class ReplicaCluster {
     fence(id);
   }
 
-  /** Powers off the broker; the seed decides which unsynced writes survive. The controller notices. */
+  /**
+   * Powers off the broker; the seed decides which unsynced writes survive. The controller notices.
+   */
   void losePower(int id, long seed) {
     stop(id);
     node(id).disk.powerLoss(seed);
@@ -283,27 +292,33 @@ final class ReplicaCluster {
 
   private void stop(int id) {
     ReplicaNode node = node(id);
-    node.noteRecoveryPoint();
+    node.checkpointRecoveryPoint();
     node.down();
   }
 
-  /** Expires the broker's session. If it is a live leader, the partition has no leader until the next election. */
+  /**
+   * Expires the broker's session. If it is a live leader, the partition has no leader until the
+   * next election.
+   */
   void fence(int id) {
     controller.setFenced(id, true);
     controller.removeFromIsr(id);
     if (node(id).isUp() && controller.partition.leaderId() == id) {
       controller.removeLeader();
     }
-    tellAllAtOnce();
+    publishIfAtOnce();
   }
 
-  private void tellAllAtOnce() {
-    if (tellsAtOnce) {
-      tellAll();
+  private void publishIfAtOnce() {
+    if (publishesAtOnce) {
+      publishToAll();
     }
   }
 
-  /** Restarts the broker from its disk under a new registration. It loses any leadership: its in-memory state is gone, so it needs a new epoch (KAFKA-10527). */
+  /**
+   * Restarts the broker from its disk under a new registration. It loses any leadership: its
+   * in-memory state is gone, so it needs a new epoch (KAFKA-10527).
+   */
   void restart(int id) throws IOException {
     ReplicaNode node = node(id);
     node.ownEpoch = controller.register(id);
@@ -312,6 +327,6 @@ final class ReplicaCluster {
     }
     node.open();
     node.apply(controller.metadata());
-    tellAllAtOnce();
+    publishIfAtOnce();
   }
 }

@@ -1,8 +1,8 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -24,7 +24,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   private final IsrProposals proposals;
   private final LagRule lag;
   private final FollowerContacts contacts = new FollowerContacts();
-  LogSettings settings;
+  LogConfig settings;
   int minInSync;
 
   ControllerStub.Metadata view;
@@ -36,7 +36,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   private long recoveryPoint;
 
   /** Counts restarts. A fetch from an earlier incarnation never gets its response. */
-  int life;
+  int incarnation;
 
   ReplicaNode(
       int id,
@@ -44,7 +44,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
       VirtualTimers timers,
       IsrProposals proposals,
       LagRule lag,
-      LogSettings settings) {
+      LogConfig settings) {
     this.id = id;
     this.disk = new VirtualDisk(id);
     this.clock = clock;
@@ -72,10 +72,14 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   }
 
   void open() throws IOException {
-    Directory folder = disk.root().directory(ReplicaCluster.ID.folderName());
+    Directory folder = disk.root().directory(ReplicaCluster.ID.dirName());
     log =
         PartitionLog.open(
-            ReplicaCluster.ID, folder, settings, new LogOpening(false, recoveryPoint, 0), clock);
+            ReplicaCluster.ID,
+            folder,
+            settings,
+            new LogOpenOptions(false, recoveryPoint, 0),
+            clock);
     replica = new HostedReplica(log, checkpointedHighWatermark, context(), RoleListener.NONE);
   }
 
@@ -88,7 +92,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   /** Drops the in-memory state, as when the process dies. */
   void down() {
     role = null;
-    life++;
+    incarnation++;
     replica.stop();
     while (background.size() > 0) {
       background.dropNext();
@@ -103,11 +107,11 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   }
 
   /** Finishes any pending truncation, including saving its tail, and returns the next step. */
-  FollowerStep afterCut(FollowerStep step) {
-    if (step != FollowerStep.AWAIT_CUT) {
+  FollowerStep afterTruncation(FollowerStep step) {
+    if (step != FollowerStep.AWAIT_TRUNCATION) {
       return step;
     }
-    while (follower().step() == FollowerStep.AWAIT_CUT && background.size() > 0) {
+    while (follower().step() == FollowerStep.AWAIT_TRUNCATION && background.size() > 0) {
       background.runNext();
     }
     return follower().step();
@@ -115,10 +119,10 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
 
   /** The tails that truncations have removed from the log. */
   List<LostTail> lostTails() throws IOException {
-    return new LostTails(ReplicaCluster.ID, log.folder(), LOST_TAIL_MAX_BYTES).all();
+    return new LostTails(ReplicaCluster.ID, log.dir(), LOST_TAIL_MAX_BYTES).all();
   }
 
-  void noteRecoveryPoint() {
+  void checkpointRecoveryPoint() {
     recoveryPoint = log.recoveryPoint();
   }
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogSettings;
-import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.log.LogConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,7 +26,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void theHighWatermarkStandsWhileTheCommittedIsrIsBelowTheMinimum() throws Exception {
+  void theHighWatermarkDoesNotAdvanceWhileTheCommittedIsrIsBelowMinIsr() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     cluster.fence(2);
     cluster.fence(3);
@@ -35,32 +35,32 @@ class ReplicatedLeaderTest {
     assertThat(cluster.highWatermark(1)).isZero();
 
     cluster.controller.setFenced(2, false);
-    cluster.tellAll();
+    cluster.publishToAll();
     cluster.catchUp();
     assertThat(cluster.highWatermark(1)).isEqualTo(1);
   }
 
   @Test
-  void theMinimumCountsTheCommittedIsrNotTheProposedOne() throws Exception {
+  void minIsrCountsTheCommittedIsrNotTheProposedOne() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 2).start();
     cluster.fence(2);
     cluster.controller.setFenced(2, false);
-    cluster.tellAll();
+    cluster.publishToAll();
     cluster.controller.holdsProposals = true;
     cluster.fetch(2);
     assertThat(cluster.leader(1).proposedInSyncReplicas()).containsExactly(1, 2);
-    assertThat(cluster.produce(1, ALL, "a").answer()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
-    cluster.controller.answerNext();
+    assertThat(cluster.produce(1, ALL, "a").result()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    cluster.controller.respondToNext();
     assertThat(cluster.produce(1, ALL, "a").isPending()).isTrue();
   }
 
   @Test
-  void aLiveChangeOfTheMinimumIsObeyedAtOnce() throws Exception {
+  void aMinIsrChangeAppliesAtOnce() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(3, 1).start();
     cluster.fence(3);
     Produced waits = cluster.produce(1, ALL, "a");
     cluster.leader(1).onMinInSyncReplicas(3);
-    assertThat(waits.answer()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    assertThat(waits.result()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     cluster.fetch(2);
     cluster.fetch(2);
     assertThat(cluster.highWatermark(1)).isZero();
@@ -69,7 +69,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void aMinimumAboveTheNumberOfReplicasMeansAll() throws Exception {
+  void minIsrIsCappedAtTheNumberOfReplicas() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 5).start();
     Produced waits = cluster.produce(1, ALL, "a");
     cluster.catchUp();
@@ -77,7 +77,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void theHighWatermarkRisesWithTheShrinkThoughNothingElseHappens() throws Exception {
+  void anIsrShrinkAloneAdvancesTheHighWatermark() throws Exception {
     // KAFKA-13091
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     cluster.controller.holdsProposals = true;
@@ -86,37 +86,37 @@ class ReplicatedLeaderTest {
       cluster.timers.advanceMs(LAG_MS / 2);
       cluster.fetch(2);
     }
-    cluster.leader(1).checkInSync();
+    cluster.leader(1).checkIsr();
     assertThat(waits.isPending()).isTrue();
-    cluster.controller.answerNext();
+    cluster.controller.respondToNext();
     assertThat(cluster.leader(1).inSyncReplicas()).containsExactly(1, 2);
     assertThat(waits.isAcknowledged()).isTrue();
   }
 
   @Test
-  void aShrinkWhoseAnswerIsLostIsRepeatedAndSucceeds() throws Exception {
+  void aShrinkWhoseResponseIsLostIsRetriedAndSucceeds() throws Exception {
     // KAFKA-14144
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.controller.holdsProposals = true;
     Produced waits = cluster.produce(1, ALL, "a");
     cluster.timers.advanceMs(LAG_MS + 1);
-    cluster.leader(1).checkInSync();
-    cluster.controller.decideAndAnswer(Errors.REQUEST_TIMED_OUT);
+    cluster.leader(1).checkIsr();
+    cluster.controller.decideAndRespond(Errors.REQUEST_TIMED_OUT);
     assertThat(cluster.controller.partition.isr()).containsExactly(1);
     assertThat(waits.isPending()).isTrue(); // the leader cannot know that the shrink committed
-    cluster.timers.advanceMs(InSyncSet.RETRY_PAUSE_MS);
-    cluster.controller.answerNext();
+    cluster.timers.advanceMs(IsrState.RETRY_BACKOFF_MS);
+    cluster.controller.respondToNext();
     assertThat(cluster.leader(1).inSyncReplicas()).containsExactly(1);
     assertThat(waits.isAcknowledged()).isTrue();
   }
 
   @Test
-  void aFollowerThatTheControllerCallsIneligibleStaysOut() throws Exception {
+  void aFollowerThatTheControllerFindsIneligibleStaysOutOfTheIsr() throws Exception {
     // KAFKA-13916
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.fence(2);
     cluster.controller.setFenced(2, false);
-    cluster.tellAll();
+    cluster.publishToAll();
     cluster.controller.setFenced(2, true); // the leader has not applied this yet
     cluster.fetch(2);
     assertThat(cluster.controller.proposals).isEqualTo(1);
@@ -125,7 +125,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void whoMayNotComeInHoldsNobodyUpThoughItKeptUpUntilNow() throws Exception {
+  void anIneligibleFollowerDoesNotHoldBackTheHighWatermarkAlthoughItWasCaughtUp() throws Exception {
     // KAFKA-15021
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     cluster.produce(1, ALL, "a");
@@ -141,9 +141,9 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void onASyncingTopicTheLeadersOwnEndCountsFromItsSyncOn() throws Exception {
+  void onASyncingTopicTheLeadersOwnRecordsCountOnceTheyAreSynced() throws Exception {
     ReplicaCluster cluster =
-        new ReplicaCluster(2, 2).settings(LogSettings.defaults().withFlushMessages(1)).start();
+        new ReplicaCluster(2, 2).logConfig(LogConfig.defaults().withFlushMessages(1)).start();
     Produced waits = cluster.produce(1, ALL, "a");
     cluster.fetch(2);
     assertThat(cluster.follower(2).step()).isEqualTo(FollowerStep.AWAIT_SYNC);
@@ -158,7 +158,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void aCoordinatorWritesForAllAndIsRefusedLikeAcksAll() throws Exception {
+  void aCoordinatorWriteIsCommittedAndRejectedLikeAcksAll() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 2).start();
     cluster.fence(2);
     assertThatThrownBy(
@@ -168,13 +168,13 @@ class ReplicatedLeaderTest {
                     .append(
                         Batches.plain(cluster.clock.wallMs(), "commit"), AppendOrigin.COORDINATOR))
         .isInstanceOfSatisfying(
-            RefusedAppend.class,
+            AppendRejectedException.class,
             refused -> assertThat(refused.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS));
     assertThat(cluster.end(1)).isZero();
   }
 
   @Test
-  void aDivergingFetchTeachesTheLeaderNothing() throws Exception {
+  void aDivergingFetchDoesNotUpdateTheFollowerState() throws Exception {
     // KAFKA-13141
     ReplicaCluster cluster = new ReplicaCluster(3, 1).start();
     cluster.produce(1, LEADER, "a");
@@ -186,15 +186,16 @@ class ReplicatedLeaderTest {
     cluster.produce(2, LEADER, "y");
     cluster.restart(1);
 
-    ReplicaCluster.OnItsWay diverging = cluster.ask(1); // from 3, which would be caught up
-    assertThat(diverging.answer().diverging()).isNotNull();
+    ReplicaCluster.InFlightResponse diverging =
+        cluster.sendFetch(1); // from 3, which would be caught up
+    assertThat(diverging.response().diverging()).isNotNull();
     assertThat(cluster.leader(2).followerEndOffset(1)).isEqualTo(-1);
     assertThat(cluster.leader(2).inSyncReplicas()).doesNotContain(1);
     assertThat(cluster.highWatermark(2)).isEqualTo(1);
   }
 
   @Test
-  void aFetchBelowTheLogStartIsOutOfRangeAndTeachesTheLeaderNothing() throws Exception {
+  void aFetchBelowTheLogStartIsOutOfRangeAndDoesNotUpdateTheFollowerState() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     for (int i = 0; i < 5; i++) {
       cluster.produce(1, LEADER, "v" + i);
@@ -209,20 +210,20 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void anEpochThatIsNotKnownHereIsNoDivergence() throws Exception {
+  void anUnknownEpochIsNotADivergence() throws Exception {
     // KAFKA-9840
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
     FollowerFetch later =
         new FollowerFetch(2, cluster.node(2).ownEpoch, 0, 1, 7, 0, 0, EVERYTHING, true);
-    FollowerAnswer answer = DirectFetch.from(cluster.leader(1), later);
+    ReplicaFetchResponse answer = DirectFetch.from(cluster.leader(1), later);
     assertThat(answer.error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
     assertThat(answer.diverging()).isNull();
   }
 
   @Test
-  void aFetchOfAnEarlierRegistrationIsRefused() throws Exception {
+  void aFetchWithAStaleBrokerEpochIsRejected() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     FollowerFetch old = fetchBy(cluster, 2, 1);
@@ -235,7 +236,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void whoIsNotAmongTheReplicasAsksAgainUntilTheLeaderKnowsToo() throws Exception {
+  void aNewReplicaRetriesUntilTheLeaderHasAppliedItsAssignment() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     FollowerFetch stranger = new FollowerFetch(9, 1, 0, 0, -1, 0, 0, EVERYTHING, true);
     assertThat(DirectFetch.from(cluster.leader(1), stranger).error())
@@ -243,17 +244,17 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void aLeaderForANewEpochForgetsWhereItsFollowersWere() throws Exception {
+  void aNewLeaderEpochResetsTheFollowerOffsets() throws Exception {
     // Another broker led in between, so a follower may have truncated since its last fetch here.
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
     cluster.produce(1, LEADER, "b", "c");
     cluster.fetch(3);
-    cluster.ask(3); // the leader knows that 3 has b and c
+    cluster.sendFetch(3); // the leader knows that 3 has b and c
     cluster.controller.elect(2);
-    cluster.tell(2);
-    cluster.tell(3);
+    cluster.publishTo(2);
+    cluster.publishTo(3);
     cluster.fetch(3); // 3 truncates for 2
     assertThat(cluster.end(3)).isEqualTo(1);
     cluster.elect(1); // 1 never saw that 2 was leader
@@ -271,7 +272,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void theEndOfTheRoleTellsAllThatWait() throws Exception {
+  void theEndOfTheRoleCompletesAllWaitingRequests() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 2).start();
     Produced waits = cluster.produce(1, ALL, "a");
     List<Boolean> ended = new ArrayList<>();
@@ -284,7 +285,7 @@ class ReplicatedLeaderTest {
             });
     PartitionLeader before = cluster.leader(1);
     cluster.elect(2);
-    assertThat(waits.answer()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(waits.result()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(ended).containsExactly(true);
     assertThat(DirectFetch.from(before, fetchBy(cluster, 2, 0)).error())
         .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -292,7 +293,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void epochZeroIsAnEpoch() throws Exception {
+  void epochZeroIsAValidEpoch() throws Exception {
     // Redpanda 99ba9b6
     ReplicaCluster cluster = new ReplicaCluster(1, 1).start();
     assertThat(cluster.leader(1).checkEpoch(0)).isEqualTo(Errors.NONE);
@@ -302,7 +303,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void acksOneAndAcksAllMixedIsVisibleOnlyAsFarAsTheIsrHasIt() throws Exception {
+  void mixedAcksOneAndAcksAllRecordsAreVisibleOnlyOnceTheIsrHasThem() throws Exception {
     // Redpanda 09917c7
     ReplicaCluster cluster = new ReplicaCluster(2, 2).start();
     Produced all = cluster.produce(1, ALL, "quorum");
@@ -324,7 +325,7 @@ class ReplicatedLeaderTest {
   }
 
   @Test
-  void anOpenTransactionHoldsTheStableOffsetAtAFollowerAndAtTheNextLeader() throws Exception {
+  void anOpenTransactionHoldsTheLastStableOffsetOnAFollowerAndTheNextLeader() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     long nowMs = cluster.clock.wallMs();

@@ -3,7 +3,7 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.RemovedTail;
 import java.util.List;
@@ -26,16 +26,16 @@ class ReplicationCasesTest {
     cluster.produce(1, LEADER, "10", "11");
     cluster.fetch(3); // 3 has epoch 0 up to 12
     cluster.controller.elect(2);
-    cluster.tell(2); // leads from 10 on and writes nothing
+    cluster.publishTo(2); // leads from 10 on and writes nothing
     cluster.elect(2); // and once more
     assertThat(cluster.leader(2).log().endOffsetForEpoch(0)).isEqualTo(new EpochEnd(0, 10));
-    assertThat(cluster.ask(3).answer().diverging()).isEqualTo(new EpochEnd(0, 10));
+    assertThat(cluster.sendFetch(3).response().diverging()).isEqualTo(new EpochEnd(0, 10));
     cluster.fetch(3);
     assertThat(cluster.end(3)).isEqualTo(10);
   }
 
   @Test
-  void recordsThatWereOnceBelowTheHighWatermarkAreCountedApart() throws Exception {
+  void lostRecordsThatWereBelowTheHighWatermarkAreCountedSeparately() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
@@ -50,12 +50,13 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void whatAnElectionCostsIsKnownAtLeastAndBecomesExact() throws Exception {
+  void theLossFromAnElectionStartsAsALowerBoundAndBecomesExact() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
     cluster.produce(1, LEADER, "b", "c");
-    cluster.hear(cluster.askForNothing(2)); // no records, but the leader's log end offset
+    cluster.deliver(
+        cluster.sendFetchWithoutRecords(2)); // no records, but the leader's log end offset
     cluster.produce(1, LEADER, "d");
     cluster.timers.advanceMs(250);
     cluster.kill(1);
@@ -82,7 +83,7 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void anElectionThatCostsNothingSaysSoOnceTheOldLeaderIsBack() throws Exception {
+  void anElectionWithoutLossIsConfirmedOnceTheOldLeaderReturns() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
@@ -97,10 +98,10 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void onASyncingTopicWhatWasAcknowledgedSurvivesALossOfPowerOfAll() throws Exception {
+  void acknowledgedRecordsOfASyncingTopicSurviveAPowerLossOnAllReplicas() throws Exception {
     for (long seed = 0; seed < 20; seed++) {
       ReplicaCluster cluster =
-          new ReplicaCluster(2, 2).settings(LogSettings.defaults().withFlushMessages(1)).start();
+          new ReplicaCluster(2, 2).logConfig(LogConfig.defaults().withFlushMessages(1)).start();
       Produced kept = cluster.produce(1, ALL, "kept");
       cluster.catchUp();
       assertThat(kept.isAcknowledged()).isTrue();
@@ -120,7 +121,7 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void aReplicaThatIsBackWithLessThanItToldIsCutForNothingAndCatchesUp() throws Exception {
+  void aFollowerThatReturnsWithAShorterLogCatchesUp() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     for (int i = 0; i < 5; i++) {
       cluster.produce(1, ALL, "v" + i);
@@ -135,7 +136,7 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void whoDivergesBelowTheLogStartIsOutOfRangeAndBeginsAnewThere() throws Exception {
+  void aFollowerThatDivergesBelowTheLogStartIsOutOfRangeAndRestartsThere() throws Exception {
     // KAFKA-12996
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, LEADER, "a");
@@ -154,13 +155,13 @@ class ReplicationCasesTest {
 
     cluster.restart(2);
     assertThat(cluster.follower(2).position().fetchOffset()).isEqualTo(2);
-    ReplicaCluster.OnItsWay refused = cluster.ask(2);
-    assertThat(refused.answer().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
-    assertThat(refused.answer().diverging()).as("with the error").isEqualTo(new EpochEnd(0, 4));
+    ReplicaCluster.InFlightResponse refused = cluster.sendFetch(2);
+    assertThat(refused.response().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+    assertThat(refused.response().diverging()).as("with the error").isEqualTo(new EpochEnd(0, 4));
     assertThat(cluster.leader(1).followerEndOffset(2)).isEqualTo(-1);
-    assertThat(cluster.hear(refused)).isEqualTo(FollowerStep.FETCH);
+    assertThat(cluster.deliver(refused)).isEqualTo(FollowerStep.FETCH);
     assertThat(cluster.end(2)).isEqualTo(1);
-    assertThat(cluster.fetch(2)).isEqualTo(FollowerStep.ASK_OFFSETS);
+    assertThat(cluster.fetch(2)).isEqualTo(FollowerStep.LIST_OFFSETS);
     cluster.catchUp();
     assertThat(lostOffsets(cluster, 2)).as("x alone was never at 1").containsExactly("1 to 1");
     assertThat(cluster.node(2).log.logStartOffset()).isEqualTo(3);
@@ -174,7 +175,10 @@ class ReplicationCasesTest {
         .toList();
   }
 
-  /** Broker 1 has offsets 0 to 5. Broker 2 leads from offset 3, has 0 to 9, and has deleted records below {@code logStartOffset}. */
+  /**
+   * Broker 1 has offsets 0 to 5. Broker 2 leads from offset 3, has 0 to 9, and has deleted records
+   * below {@code logStartOffset}.
+   */
   private static ReplicaCluster withAnOldLeaderBelow(long logStartOffset) throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(3, 1).start();
     produceOneByOne(cluster, 1, 3);
@@ -199,7 +203,7 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void whatAnOldLeaderHadAloneIsALostTailAlsoBelowTheLogStartOfItsSuccessor() throws Exception {
+  void anOldLeadersUnreplicatedRecordsAreALostTailEvenBelowTheNewLogStart() throws Exception {
     for (long start = 3; start <= 10; start++) {
       ReplicaCluster cluster = withAnOldLeaderBelow(start);
       ElectionLoss loss = cluster.leader(2).electionLoss();
@@ -213,7 +217,7 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void whereEpochsEndedIsKnownBelowTheLogStartAlsoAfterARestartOfTheLeader() throws Exception {
+  void epochEndOffsetsBelowTheLogStartSurviveALeaderRestart() throws Exception {
     ReplicaCluster cluster = withAnOldLeaderBelow(9);
     cluster.kill(2);
     cluster.restart(2);
@@ -224,7 +228,7 @@ class ReplicationCasesTest {
   }
 
   @Test
-  void whatALaggingFollowerHadOfTheLeadersDeletedRecordsIsNoLoss() throws Exception {
+  void aLaggingFollowersCopiesOfDeletedRecordsAreNotALoss() throws Exception {
     for (long start = 4; start <= 10; start++) {
       ReplicaCluster cluster = withAnOldLeaderBelow(start);
       cluster.restart(3); // has 0 to 2 of the previous epoch, none of them known to be committed

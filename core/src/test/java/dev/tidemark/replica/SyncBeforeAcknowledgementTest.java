@@ -6,9 +6,9 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.virtual.DiskFaults.Change;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 /** Acknowledgments on a topic that syncs first, including when syncing is enabled or disabled. */
 class SyncBeforeAcknowledgementTest {
   private static final LogId ID = new LogId("events", 0, new Uuid(1, 2));
-  private static final LogSettings DEFAULTS = LogSettings.defaults();
-  private static final LogSettings SYNCING = DEFAULTS.withFlushMessages(1);
+  private static final LogConfig DEFAULTS = LogConfig.defaults();
+  private static final LogConfig SYNCING = DEFAULTS.withFlushMessages(1);
   private static final int POWER_LOSSES = 8;
 
   private final VirtualClock clock = new VirtualClock(1_000_000);
@@ -36,19 +36,19 @@ class SyncBeforeAcknowledgementTest {
   private HeldBackground background = new HeldBackground();
   private VirtualDisk disk = new VirtualDisk(1);
 
-  private Directory folder() {
-    return disk.root().directory(ID.folderName());
+  private Directory dir() {
+    return disk.root().directory(ID.dirName());
   }
 
-  private PartitionLog open(LogSettings settings) throws IOException {
-    return PartitionLog.open(ID, folder(), settings, LogOpening.unknown(), clock);
+  private PartitionLog open(LogConfig settings) throws IOException {
+    return PartitionLog.open(ID, dir(), settings, LogOpenOptions.unknown(), clock);
   }
 
   private PartitionLeader lead(PartitionLog log) {
     return SingleReplica.leader(log, 0, SingleReplica.context(1, background, timers, clock));
   }
 
-  private PartitionLeader leader(LogSettings settings) throws IOException {
+  private PartitionLeader leader(LogConfig settings) throws IOException {
     return lead(open(settings));
   }
 
@@ -58,37 +58,37 @@ class SyncBeforeAcknowledgementTest {
   }
 
   /** Produces as with acks=1. */
-  private void produceHeld(PartitionLeader leader, int sequence) throws Exception {
-    leader.whenHeld(append(leader, sequence).lastOffset() + 1, acknowledged::add);
+  private void produceAcksOne(PartitionLeader leader, int sequence) throws Exception {
+    leader.whenStored(append(leader, sequence).lastOffset() + 1, acknowledged::add);
   }
 
   /** Produces as with acks=all. */
-  private void produceCommitted(PartitionLeader leader, int sequence) throws Exception {
+  private void produceAcksAll(PartitionLeader leader, int sequence) throws Exception {
     leader.whenCommitted(append(leader, sequence).lastOffset() + 1, acknowledged::add);
   }
 
   @Test
-  void whoWaitsForTheLeaderAloneWaitsForItsSyncToo() throws Exception {
+  void acksOneWaitsForTheLeadersSync() throws Exception {
     PartitionLeader leader = leader(SYNCING);
-    produceHeld(leader, 0);
+    produceAcksOne(leader, 0);
     assertThat(acknowledged).isEmpty();
     background.runNext();
     assertThat(acknowledged).containsExactly(Errors.NONE);
   }
 
   @Test
-  void withoutASyncBeforeAcknowledgementTheLeaderHoldsWhatItAppended() throws Exception {
+  void withoutSyncingAcksOneCompletesOnAppend() throws Exception {
     PartitionLeader leader = leader(DEFAULTS);
-    produceHeld(leader, 0);
+    produceAcksOne(leader, 0);
     assertThat(acknowledged).containsExactly(Errors.NONE);
     assertThat(background.size()).isZero();
   }
 
   @Test
-  void aRetryThatComesBeforeTheSyncWaitsForItAsTheFirstTryDoes() throws Exception {
+  void aRetryBeforeTheSyncWaitsForItLikeTheFirstAttempt() throws Exception {
     PartitionLeader leader = leader(SYNCING);
-    produceHeld(leader, 0);
-    produceHeld(leader, 0);
+    produceAcksOne(leader, 0);
+    produceAcksOne(leader, 0);
     assertThat(leader.log().logEndOffset()).as("stored once").isEqualTo(1);
     assertThat(acknowledged).isEmpty();
     background.runNext();
@@ -96,9 +96,9 @@ class SyncBeforeAcknowledgementTest {
   }
 
   @Test
-  void whatAProcessBeforeDidNotSyncIsCommittedOnlyAfterASync() throws Exception {
+  void recordsThatThePreviousProcessDidNotSyncAreCommittedOnlyAfterASync() throws Exception {
     for (long powerLoss = 0; powerLoss < POWER_LOSSES; powerLoss++) {
-      beginAnew();
+      reset();
       append(leader(SYNCING), 0);
       disk.processKill();
       background = new HeldBackground();
@@ -107,20 +107,20 @@ class SyncBeforeAcknowledgementTest {
   }
 
   @Test
-  void soIsWhatItDidNotSyncOfALogThatIsTakenUpByItsSummary() throws Exception {
+  void unsyncedRecordsOfALogResumedFromItsSummaryAreCommittedOnlyAfterASync() throws Exception {
     for (long powerLoss = 0; powerLoss < POWER_LOSSES; powerLoss++) {
-      beginAnew();
+      reset();
       PartitionLog before = open(SYNCING);
       append(lead(before), 0);
       LogSummary left = Objects.requireNonNull(before.summary());
       disk.processKill();
       background = new HeldBackground();
-      PartitionLog log = PartitionLog.resume(ID, folder(), SYNCING, left, false, clock);
+      PartitionLog log = PartitionLog.resume(ID, dir(), SYNCING, left, false, clock);
       assertTailIsCommittedAfterASync(lead(log), powerLoss);
     }
   }
 
-  private void beginAnew() {
+  private void reset() {
     disk = new VirtualDisk(1);
     background = new HeldBackground();
     acknowledged.clear();
@@ -129,8 +129,8 @@ class SyncBeforeAcknowledgementTest {
   private void assertTailIsCommittedAfterASync(PartitionLeader leader, long powerLoss)
       throws Exception {
     assertThat(leader.highWatermark()).isZero();
-    produceCommitted(leader, 0);
-    produceHeld(leader, 0);
+    produceAcksAll(leader, 0);
+    produceAcksOne(leader, 0);
     assertThat(acknowledged).as("of the retry").isEmpty();
     assertThat(background.size()).as("the sync began with the leadership").isEqualTo(1);
     background.runNext();
@@ -142,7 +142,7 @@ class SyncBeforeAcknowledgementTest {
   }
 
   @Test
-  void withoutASyncBeforeAcknowledgementAllThatSurvivedIsCommittedAtOnce() throws Exception {
+  void withoutSyncingAllRecoveredRecordsAreCommittedAtOnce() throws Exception {
     append(leader(DEFAULTS), 0);
     disk.processKill();
     background = new HeldBackground();
@@ -152,13 +152,13 @@ class SyncBeforeAcknowledgementTest {
   }
 
   @Test
-  void whoeverWaitedForASyncIsTakenCareOfWhenTheTopicCeasesToSync() throws Exception {
+  void disablingSyncsCompletesWaitingRequests() throws Exception {
     PartitionLeader leader = leader(SYNCING);
     List<Long> heard = new ArrayList<>();
     leader.addListener(moved -> heard.add(moved.highWatermark()));
-    produceCommitted(leader, 0);
-    produceHeld(leader, 1);
-    leader.updateSettings(DEFAULTS);
+    produceAcksAll(leader, 0);
+    produceAcksOne(leader, 1);
+    leader.updateConfig(DEFAULTS);
     assertThat(acknowledged).containsExactly(Errors.NONE, Errors.NONE);
     assertThat(leader.highWatermark()).isEqualTo(2);
     assertThat(heard).as("readers that wait").containsExactly(2L);
@@ -168,12 +168,12 @@ class SyncBeforeAcknowledgementTest {
   }
 
   @Test
-  void whatWasAppendedBeforeATopicBeganToSyncIsSyncedBeforeARetryIsAcknowledged() throws Exception {
+  void aBatchAppendedBeforeSyncsWereEnabledIsSyncedBeforeItsRetryIsAcknowledged() throws Exception {
     PartitionLeader leader = leader(DEFAULTS);
     append(leader, 0);
-    leader.updateSettings(SYNCING);
-    produceCommitted(leader, 0);
-    produceHeld(leader, 0);
+    leader.updateConfig(SYNCING);
+    produceAcksAll(leader, 0);
+    produceAcksOne(leader, 0);
     assertThat(acknowledged).isEmpty();
     assertThat(leader.highWatermark()).as("never goes back").isEqualTo(1);
     background.runNext();
@@ -181,7 +181,7 @@ class SyncBeforeAcknowledgementTest {
   }
 
   @Test
-  void afterASyncThatFailedNoOtherOneMakesUpForIt() throws Exception {
+  void aLaterSyncDoesNotMakeUpForAFailedOne() throws Exception {
     disk.faults().failedSyncsDrop(true);
     PartitionLeader leader = leader(SYNCING);
     append(leader, 0);
@@ -190,29 +190,29 @@ class SyncBeforeAcknowledgementTest {
     leader.startFlush(); // as periodic work does
     assertThat(background.size()).isZero();
     assertThat(leader.log().syncedEndOffset()).isZero();
-    leader.whenHeld(1, acknowledged::add);
+    leader.whenStored(1, acknowledged::add);
     leader.whenCommitted(1, acknowledged::add);
     assertThat(acknowledged)
         .containsExactly(Errors.KAFKA_STORAGE_ERROR, Errors.KAFKA_STORAGE_ERROR);
   }
 
   @Test
-  void whoWaitsWhenATopicBeginsToSyncIsToldAfterASync() throws Exception {
+  void aRequestThatIsWaitingWhenSyncsAreEnabledCompletesAfterASync() throws Exception {
     PartitionLeader leader = leader(SYNCING);
-    produceHeld(leader, 0);
-    leader.updateSettings(DEFAULTS);
+    produceAcksOne(leader, 0);
+    leader.updateConfig(DEFAULTS);
     background.runNext();
     append(leader, 1);
     leader.whenCommitted(3, acknowledged::add); // as if the followers had not caught up yet
-    leader.updateSettings(SYNCING);
+    leader.updateConfig(SYNCING);
     assertThat(background.size()).isEqualTo(1);
   }
 
   @Test
-  void aShorterTimeToTheSyncHoldsFromTheNextAppendOn() throws Exception {
+  void aShorterFlushMsAppliesFromTheNextAppend() throws Exception {
     PartitionLeader leader = leader(DEFAULTS.withFlushMs(3_600_000));
     append(leader, 0);
-    leader.updateSettings(DEFAULTS.withFlushMs(500));
+    leader.updateConfig(DEFAULTS.withFlushMs(500));
     append(leader, 1);
     timers.advanceMs(500);
     background.runNext();

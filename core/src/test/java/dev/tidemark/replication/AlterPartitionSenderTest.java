@@ -26,7 +26,7 @@ class AlterPartitionSenderTest {
 
   private final ArrayDeque<Runnable> due = new ArrayDeque<>();
   private final List<AlterPartitionRequestData> sent = new ArrayList<>();
-  private final List<PeerConnection.Answer> answers = new ArrayList<>();
+  private final List<PeerConnection.ResponseHandler> answers = new ArrayList<>();
   private final List<String> heard = new ArrayList<>();
   private final AlterPartitionSender requests =
       new AlterPartitionSender(1, new Brokers(), channel(), timers());
@@ -52,7 +52,7 @@ class AlterPartitionSenderTest {
     return new ControllerChannel() {
       @Override
       public void send(
-          ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.Answer answer) {
+          ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.ResponseHandler answer) {
         sent.add((AlterPartitionRequestData) request);
         answers.add(answer);
       }
@@ -91,7 +91,7 @@ class AlterPartitionSenderTest {
         .setIsr(List.of(1, 2));
   }
 
-  private void answer(int index, AlterPartitionResponseData.PartitionData... parts) {
+  private void respond(int index, AlterPartitionResponseData.PartitionData... parts) {
     AlterPartitionResponseData response = new AlterPartitionResponseData();
     response
         .topics()
@@ -103,7 +103,7 @@ class AlterPartitionSenderTest {
   }
 
   @Test
-  void whatIsProposedInOneMomentGoesOutInOneRequestAndEachHearsItsOwn() {
+  void simultaneousProposalsShareOneRequestAndEachGetsItsOwnResult() {
     propose(0, 4);
     propose(1, 4);
     runDue();
@@ -112,32 +112,32 @@ class AlterPartitionSenderTest {
     assertThat(sent.get(0).topics().get(0).partitions())
         .extracting(partition -> partition.newIsrWithEpochs().get(1).brokerEpoch())
         .containsExactly(9L, 9L);
-    answer(0, part(1, Errors.INVALID_UPDATE_VERSION), part(0, Errors.NONE));
+    respond(0, part(1, Errors.INVALID_UPDATE_VERSION), part(0, Errors.NONE));
     assertThat(heard).containsExactly("0:NONE[1, 2]", "1:INVALID_UPDATE_VERSION");
   }
 
   @Test
-  void whatIsProposedWhileARequestIsUnderWayGoesOutAfterIt() {
+  void aProposalWaitsForTheRequestInFlight() {
     propose(0, 4);
     runDue();
     propose(1, 4);
     propose(0, 5);
     runDue();
     assertThat(sent).hasSize(1);
-    answer(0, part(0, Errors.NONE));
+    respond(0, part(0, Errors.NONE));
     assertThat(sent).hasSize(2);
     assertThat(sent.get(1).topics().get(0).partitions()).hasSize(2);
   }
 
   @Test
-  void anErrorOfTheWholeAndAMissingPartAndALostConnectionAreToldToAll() {
+  void topLevelErrorsMissingPartitionsAndDisconnectsReachEveryProposal() {
     propose(0, 4);
     runDue();
     Objects.requireNonNull(answers.get(0))
         .onResponse(new AlterPartitionResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
     propose(0, 4);
     runDue();
-    answer(1);
+    respond(1);
     propose(0, 4);
     runDue();
     answers.get(2).onFailed(PeerConnection.Failure.TIMED_OUT);
@@ -146,7 +146,7 @@ class AlterPartitionSenderTest {
   }
 
   @Test
-  void aProposalThatANewerOneReplacesBeforeItIsSentIsNotAttempted() {
+  void aProposalThatIsReplacedBeforeItIsSentIsNotAttempted() {
     propose(0, 4);
     propose(0, 5);
     runDue();

@@ -25,7 +25,7 @@ class ImageBrokersTest {
   }
 
   @Test
-  void aBrokerThatServesUnderThisRegistrationMayBeInAnIsr() {
+  void anActiveBrokerWithThisEpochMayJoinAnIsr() {
     assertThat(brokers.isEligible(2, 9)).isFalse();
     register(false, false);
     assertThat(brokers.isEligible(2, 9)).isTrue();
@@ -35,7 +35,7 @@ class ImageBrokersTest {
   }
 
   @Test
-  void oneThatIsFencedOrOnItsWayOutMayNot() {
+  void aFencedOrStoppingBrokerMayNotJoinAnIsr() {
     register(true, false);
     assertThat(brokers.isEligible(2, 9)).isFalse();
     register(false, true);

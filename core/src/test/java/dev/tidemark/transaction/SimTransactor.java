@@ -122,7 +122,10 @@ final class SimTransactor {
             .partitionErrorCode());
   }
 
-  /** The entry that a leader sends to the coordinator before this producer's first write to the topic. */
+  /**
+   * The entry that a leader sends to the coordinator before this producer's first write to the
+   * topic.
+   */
   AddPartitionsToTxnTransaction verification(String topic) {
     var transaction =
         new AddPartitionsToTxnTransaction()
@@ -144,10 +147,10 @@ final class SimTransactor {
   }
 
   Errors produce(String topic, String value) {
-    return produced(topic, await(beginProduce(topic, value)));
+    return produced(topic, await(startProduce(topic, value)));
   }
 
-  SimExchange beginProduce(String topic, String value) {
+  SimExchange startProduce(String topic, String value) {
     MemoryRecords records =
         MemoryRecords.withTransactionalRecords(
             Compression.NONE,
@@ -225,11 +228,11 @@ final class SimTransactor {
                 (short) version,
                 MessageUtil.toByteBufferAccessor(data, (short) version))
             .request;
-    return await(broker.send(request)).answer().data();
+    return await(broker.send(request)).response().data();
   }
 
   private SimExchange await(SimExchange exchange) {
-    for (int i = 0; i < 10 && !exchange.isAnswered(); i++) {
+    for (int i = 0; i < 10 && !exchange.hasResponse(); i++) {
       broker.advanceMs(100);
     }
     return exchange;

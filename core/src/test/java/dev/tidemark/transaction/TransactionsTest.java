@@ -134,7 +134,7 @@ class TransactionsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aZombiesEndTxnIsNoRetryOfWhatItsSuccessorEndedWithoutAnEpochBump(boolean commit) {
+  void aZombiesEndTxnIsNotARetryOfItsSuccessorsWithoutAnEpochBump(boolean commit) {
     SimTransactor zombie = producer(true);
     SimTransactor next = producer(false);
     next.send("a", "new");
@@ -214,8 +214,8 @@ class TransactionsTest {
 
     SimExchange exchange = broker.send(new AddPartitionsToTxnRequest(data, (short) 5));
 
-    assertThat(exchange.isAnswered()).isTrue();
-    var errors = ((AddPartitionsToTxnResponse) exchange.answer()).errors();
+    assertThat(exchange.hasResponse()).isTrue();
+    var errors = ((AddPartitionsToTxnResponse) exchange.response()).errors();
     assertThat(errors.get("app").values()).containsExactly(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(errors.get("other").values()).containsExactly(Errors.NONE);
   }
@@ -226,8 +226,8 @@ class TransactionsTest {
     producer.send("a", "first");
     broker.transactions().holdMarkers(true);
     producer.end(true);
-    SimExchange next = producer.beginProduce("a", "second");
-    assertThat(next.isAnswered()).isFalse();
+    SimExchange next = producer.startProduce("a", "second");
+    assertThat(next.hasResponse()).isFalse();
 
     broker.transactions().holdMarkers(false);
     broker.release();
@@ -288,7 +288,7 @@ class TransactionsTest {
   }
 
   @Test
-  void anUnusedIdExpiresForGood() {
+  void anUnusedIdExpiresPermanently() {
     SimTransactor producer = producer(true);
     broker.advanceMs(90_000);
     assertThat(producer.state()).isEqualTo("Empty");

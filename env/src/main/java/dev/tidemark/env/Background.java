@@ -3,7 +3,12 @@ package dev.tidemark.env;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Runs slow work that must not block a shard: syncs, recovery, deletions and cold reads. Tasks in one queue run one at a time, in submission order; tasks in different queues may run concurrently. The completion runs as an event of the submitting shard. A crash drops pending tasks, and their completions never run. */
+/**
+ * Runs slow work that must not block a shard: syncs, recovery, deletions and cold reads. Tasks in
+ * one queue run one at a time, in submission order; tasks in different queues may run concurrently.
+ * The completion runs as an event of the submitting shard. A crash drops pending tasks, and their
+ * completions never run.
+ */
 public interface Background {
   /** Runs {@code work} off the shard, then {@code completion} on it. */
   <T> void run(String queue, Work<T> work, Completion<T> completion);

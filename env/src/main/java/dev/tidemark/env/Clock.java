@@ -1,6 +1,10 @@
 package dev.tidemark.env;
 
-/** The core's source of time. The wall clock supplies timestamps for records and people, and may jump. The monotonic clock measures durations; it never goes backwards, and its origin is arbitrary. */
+/**
+ * The core's source of time. The wall clock supplies timestamps for records and people, and may
+ * jump. The monotonic clock measures durations; it never goes backwards, and its origin is
+ * arbitrary.
+ */
 public interface Clock {
   /** Milliseconds since the Unix epoch. */
   long wallMs();

@@ -3,7 +3,10 @@ package dev.tidemark.env;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** A connection that carries frames to and from a peer. Used on one shard only. Frames are sent in call order, and delivery is not guaranteed. */
+/**
+ * A connection that carries frames to and from a peer. Used on one shard only. Frames are sent in
+ * call order, and delivery is not guaranteed.
+ */
 public interface Connection {
   /** Unique among this broker's connections, in Kafka's form: local, remote and a counter. */
   String id();
@@ -15,7 +18,11 @@ public interface Connection {
   /** The name of the listener that accepted the connection, such as PLAINTEXT. */
   String listenerName();
 
-  /** Kafka's name for the listener's protocol: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The transport completes the TLS handshake before it reports the connection, but does not handle SASL. A dialed connection is PLAINTEXT or SSL. */
+  /**
+   * Kafka's name for the listener's protocol: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The
+   * transport completes the TLS handshake before it reports the connection, but does not handle
+   * SASL. A dialed connection is PLAINTEXT or SSL.
+   */
   String securityProtocol();
 
   /**
@@ -24,13 +31,23 @@ public interface Connection {
    */
   Optional<String> tlsPrincipal();
 
-  /** Limits the size of later frames. If the peer announces a larger one, the connection closes before memory is allocated for it. The transport's own limit still applies; {@link Integer#MAX_VALUE} restores it. */
+  /**
+   * Limits the size of later frames. If the peer announces a larger one, the connection closes
+   * before memory is allocated for it. The transport's own limit still applies; {@link
+   * Integer#MAX_VALUE} restores it.
+   */
   void limitFrameBytes(int maxBytes);
 
-  /** Sends one frame, which must already include its 4-byte length prefix. The connection takes ownership of the parts and releases the file slices, even if it is already closed. */
+  /**
+   * Sends one frame, which must already include its 4-byte length prefix. The connection takes
+   * ownership of the parts and releases the file slices, even if it is already closed.
+   */
   void send(OutboundFrame frame);
 
-  /** The time that the shard spent writing to this peer since the previous call; 0 on the first call. */
+  /**
+   * The time that the shard spent writing to this peer since the previous call; 0 on the first
+   * call.
+   */
   default long takeWriteTimeNs() {
     return 0;
   }
@@ -54,7 +71,7 @@ public interface Connection {
   /** Receives a connection's events, on its shard. */
   interface Listener {
     /** The listener for an unwanted connection. It discards every frame. */
-    Listener DEAF =
+    Listener DISCARDING =
         new Listener() {
           @Override
           public void onFrame(Connection connection, InboundFrame frame) {

@@ -2,7 +2,10 @@ package dev.tidemark.env;
 
 import java.util.List;
 
-/** The transport's connection limits. They can be changed at runtime, on the data shard. Existing connections stay open. */
+/**
+ * The transport's connection limits. They can be changed at runtime, on the data shard. Existing
+ * connections stay open.
+ */
 public interface ConnectionBounds {
   /** Sets the limit on all connections, at least 0. */
   void maxConnections(int count);

@@ -20,9 +20,12 @@ public interface Dialer {
     void onRefused();
 
     /** The host is unknown, unreachable or not responding, so the state of the port is unknown. */
-    void onUnreachable(String why);
+    void onUnreachable(String reason);
 
-    /** False once the caller has given up. The dialer may then keep the connection for another attempt. */
+    /**
+     * False once the caller has given up. The dialer may then keep the connection for another
+     * attempt.
+     */
     default boolean isWanted() {
       return true;
     }

@@ -3,7 +3,11 @@ package dev.tidemark.env;
 import java.io.IOException;
 import java.util.List;
 
-/** A file system directory. Creating, renaming or deleting an entry is visible immediately, but survives a power loss only after {@link #sync()}. Names are single path elements. Every failure is an {@link IOException} whose message names the path. */
+/**
+ * A file system directory. Creating, renaming or deleting an entry is visible immediately, but
+ * survives a power loss only after {@link #sync()}. Names are single path elements. Every failure
+ * is an {@link IOException} whose message names the path.
+ */
 public interface Directory {
   /** The path, for messages. */
   String path();
@@ -30,7 +34,10 @@ public interface Directory {
   /** A file's last modification time, in wall-clock milliseconds. */
   long lastModifiedMs(String name) throws IOException;
 
-  /** A value that identifies an unmodified file across reboots, and differs for a copy of it. Empty if the file system provides none. */
+  /**
+   * A value that identifies an unmodified file across reboots, and differs for a copy of it. Empty
+   * if the file system provides none.
+   */
   default String fileIdentity(String name) throws IOException {
     return "";
   }
@@ -38,10 +45,15 @@ public interface Directory {
   /** Reads a small file completely. */
   byte[] readAll(String name) throws IOException;
 
-  /** Replaces a small file so that a power loss leaves either the old or the new content. It writes a temporary file, syncs it, renames it and syncs this directory. */
+  /**
+   * Replaces a small file so that a power loss leaves either the old or the new content. It writes
+   * a temporary file, syncs it, renames it and syncs this directory.
+   */
   void writeAtomically(String name, byte[] content) throws IOException;
 
-  /** Renames a file or subdirectory within this directory, replacing any file that has the new name. */
+  /**
+   * Renames a file or subdirectory within this directory, replacing any file that has the new name.
+   */
   void rename(String from, String to) throws IOException;
 
   /** Deletes a file, or a subdirectory recursively. Does nothing if the entry does not exist. */
@@ -56,7 +68,10 @@ public interface Directory {
   /** The size of this directory's volume in bytes. */
   long totalBytes() throws IOException;
 
-  /** Syncs everything in and below this directory in one operation. Returns false if that is unsupported or not guaranteed; the caller must then sync each file. Blocks. */
+  /**
+   * Syncs everything in and below this directory in one operation. Returns false if that is
+   * unsupported or not guaranteed; the caller must then sync each file. Blocks.
+   */
   boolean syncAll() throws IOException;
 
   /** The bytes available to an unprivileged user on this directory's volume. */

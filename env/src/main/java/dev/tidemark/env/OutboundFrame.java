@@ -3,7 +3,10 @@ package dev.tidemark.env;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A frame to send, as a sequence of byte buffers and file slices. The sender must not modify the buffers after handing them over. */
+/**
+ * A frame to send, as a sequence of byte buffers and file slices. The sender must not modify the
+ * buffers after handing them over.
+ */
 public record OutboundFrame(List<Part> parts, int length) {
   public OutboundFrame {
     parts = List.copyOf(parts);

@@ -1,10 +1,17 @@
 package dev.tidemark.env;
 
-/** Counters for rare branches that a simulation must reach before it proves anything about them. A hit costs one increment, and production ignores the counts. They are exact only if one thread runs everything, as in the simulator. */
+/**
+ * Counters for rare branches that a simulation must reach before it proves anything about them. A
+ * hit costs one increment, and production ignores the counts. They are exact only if one thread
+ * runs everything, as in the simulator.
+ */
 public enum Probe {
   /** Recovery truncates a partly written or unsynced tail. */
   RECOVERY_CUTS_A_TAIL,
-  /** Recovery rebuilds the leader epochs from the batches, because the epoch file does not match them. */
+  /**
+   * Recovery rebuilds the leader epochs from the batches, because the epoch file does not match
+   * them.
+   */
   RECOVERY_REBUILDS_EPOCHS,
   /** A truncation removes whole segments. */
   TRUNCATION_DROPS_A_SEGMENT,
@@ -122,7 +129,7 @@ public enum Probe {
   private long count;
 
   /** Whether only a transaction reaches it. */
-  public boolean isOfTransactions() {
+  public boolean isTransactional() {
     return name().startsWith("TXN_");
   }
 
@@ -131,13 +138,13 @@ public enum Probe {
     count++;
   }
 
-  /** The number of hits since {@link #forgetAll}. */
+  /** The number of hits since {@link #resetAll}. */
   public long count() {
     return count;
   }
 
   /** Resets all counts to 0. */
-  public static void forgetAll() {
+  public static void resetAll() {
     for (Probe probe : values()) {
       probe.count = 0;
     }

@@ -1,6 +1,9 @@
 package dev.tidemark.env;
 
-/** A stream of random values owned by one component. It is never shared: each component forks its own stream, so that one component's draws do not affect another's. */
+/**
+ * A stream of random values owned by one component. It is never shared: each component forks its
+ * own stream, so that one component's draws do not affect another's.
+ */
 public interface Randomness {
   /** Any 64-bit value. */
   long nextLong();

@@ -1,6 +1,9 @@
 package dev.tidemark.env;
 
-/** One of the broker's event loops. A shard owns partitions and connections and runs each event to completion, so the state that it owns needs no locks. */
+/**
+ * One of the broker's event loops. A shard owns partitions and connections and runs each event to
+ * completion, so the state that it owns needs no locks.
+ */
 public interface Shard {
   /** The name for threads, logs and metrics. */
   String name();
@@ -30,12 +33,17 @@ public interface Shard {
 
   Randomness randomness();
 
-  /** This shard with application time, which governs record age, group sessions and producer expiration. It equals the shard's time unless a test advances it. */
+  /**
+   * This shard with application time, which governs record age, group sessions and producer
+   * expiration. It equals the shard's time unless a test advances it.
+   */
   default Shard inApplicationTime() {
     return this;
   }
 
-  /** The clock that measures follower lag. It equals the shard's clock unless a test advances it. */
+  /**
+   * The clock that measures follower lag. It equals the shard's clock unless a test advances it.
+   */
   default Clock replicaClock() {
     return clock();
   }

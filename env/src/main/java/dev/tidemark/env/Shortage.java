@@ -3,7 +3,10 @@ package dev.tidemark.env;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A resource whose exhaustion makes file operations fail on a healthy disk. Java reports the error number only as the C library's message. */
+/**
+ * A resource whose exhaustion makes file operations fail on a healthy disk. Java reports the error
+ * number only as the C library's message.
+ */
 public enum Shortage {
   /** ENOSPC, EDQUOT or EFBIG. */
   DISK_SPACE("[Nn]o space left|[Qq]uota exceeded|File too large"),
@@ -17,7 +20,7 @@ public enum Shortage {
   }
 
   /** Whether a failure's message names this shortage. */
-  public boolean explains(@Nullable String message) {
+  public boolean matches(@Nullable String message) {
     return message != null && text.matcher(message).find();
   }
 }

@@ -1,6 +1,9 @@
 package dev.tidemark.env;
 
-/** The timers of one shard. Tasks run on the shard that scheduled them, ordered by due time and then by scheduling order. A task may run late, but never early. */
+/**
+ * The timers of one shard. Tasks run on the shard that scheduled them, ordered by due time and then
+ * by scheduling order. A task may run late, but never early.
+ */
 public interface Timers {
   /** Runs {@code task} once, {@code delayMs} (0 or more) from now. */
   Timer schedule(long delayMs, Runnable task);

@@ -31,12 +31,12 @@ final class AclCommand implements Runnable {
     List<AclBinding> acls = List.of();
 
     @Override
-    void refuseMistakes() throws CommandFailure {
+    void validateArguments() throws CommandException {
       acls = options.acls();
     }
 
     @Override
-    boolean isDecidedByController() {
+    boolean needsController() {
       return true;
     }
   }
@@ -46,7 +46,7 @@ final class AclCommand implements Runnable {
       description = "Adds ACLs and prints them. Existing ACLs are left unchanged.")
   static final class Add extends Change {
     @Override
-    void run(Admin admin) throws CommandFailure, InterruptedException {
+    void run(Admin admin) throws CommandException, InterruptedException {
       await(admin.createAcls(acls).all());
       AclListCommand.print(acls, output);
     }
@@ -54,14 +54,15 @@ final class AclCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Removes the ACLs that 'acl add' creates with the same options, and prints them.")
+      description =
+          "Removes the ACLs that 'acl add' creates with the same options, and prints them.")
   static final class Remove extends Change {
     @Override
-    void run(Admin admin) throws CommandFailure, InterruptedException {
+    void run(Admin admin) throws CommandException, InterruptedException {
       Collection<AclBinding> removed =
           await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all());
       if (removed.isEmpty()) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "there is no such ACL; pattern, host and permission must match too, see 'tidemark acl list'");
       }
       AclListCommand.print(removed, output);

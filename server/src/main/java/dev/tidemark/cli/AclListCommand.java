@@ -26,18 +26,21 @@ final class AclListCommand extends AdminCommand {
   @Mixin AclResources resources = new AclResources();
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "A principal, such as User:alice.")
+  @Option(
+      names = "--principal",
+      paramLabel = "PRINCIPAL",
+      description = "A principal, such as User:alice.")
   @Nullable String principal;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     if (principal != null) {
       AclOptions.requirePrincipal(principal);
     }
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<ResourcePatternFilter> filters =
         resources.patterns(PatternType.LITERAL).stream()
             .map(

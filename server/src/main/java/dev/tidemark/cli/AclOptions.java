@@ -20,7 +20,10 @@ import org.apache.kafka.security.authorizer.AclEntry;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that describe ACLs. Rejects ACLs that a broker would store but that could never match. */
+/**
+ * The options that describe ACLs. Rejects ACLs that a broker would store but that could never
+ * match.
+ */
 final class AclOptions {
   @Mixin AclResources resources = new AclResources();
 
@@ -39,7 +42,9 @@ final class AclOptions {
           "read, write, create, delete, alter, describe, describe-configs, alter-configs, cluster-action, idempotent-write or all.")
   List<String> operations = new ArrayList<>();
 
-  @Option(names = "--producer", description = "The write operation on the topics and transactional ids.")
+  @Option(
+      names = "--producer",
+      description = "The write operation on the topics and transactional ids.")
   boolean producer;
 
   @Option(names = "--consumer", description = "The read operation on the topics and groups.")
@@ -57,18 +62,19 @@ final class AclOptions {
       description = "The client's IP address or CIDR range. Default: any.")
   String host = "*";
 
-  List<AclBinding> acls() throws CommandFailure {
+  List<AclBinding> acls() throws CommandException {
     List<ResourcePattern> patterns =
         resources.patterns(prefixed ? PatternType.PREFIXED : PatternType.LITERAL);
     if (patterns.isEmpty()) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "a resource is missing: give --topic, --group, --transactional-id or --cluster");
     }
     if (operations.isEmpty() && !producer && !consumer) {
-      throw CommandFailure.usage("an operation is missing: give --operation, --producer or --consumer");
+      throw CommandException.usage(
+          "an operation is missing: give --operation, --producer or --consumer");
     }
     if ((producer || consumer) && resources.topics.isEmpty()) {
-      throw CommandFailure.usage("--producer and --consumer need --topic");
+      throw CommandException.usage("--producer and --consumer need --topic");
     }
     AclPermissionType permission = deny ? AclPermissionType.DENY : AclPermissionType.ALLOW;
     Set<AclBinding> acls = new LinkedHashSet<>();
@@ -86,27 +92,27 @@ final class AclOptions {
     return List.copyOf(acls);
   }
 
-  static void requirePrincipal(String principal) throws CommandFailure {
+  static void requirePrincipal(String principal) throws CommandException {
     if (!principal.startsWith("User:") || principal.equals("User:")) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "the principal '" + principal + "' must be User:NAME, such as User:alice");
     }
   }
 
-  private void requireUsableName(ResourcePattern pattern) throws CommandFailure {
+  private void requireUsableName(ResourcePattern pattern) throws CommandException {
     String name = pattern.name();
     if (name.isEmpty()) {
-      throw CommandFailure.usage("a resource name is empty; use '*' for all");
+      throw CommandException.usage("a resource name is empty; use '*' for all");
     }
     if (name.endsWith("*") && (prefixed || !name.equals("*"))) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "'"
               + name
               + "' would be taken literally; give either '*' alone, or a prefix without '*' and --prefixed");
     }
   }
 
-  private Set<AclOperation> operationsOn(ResourceType type) throws CommandFailure {
+  private Set<AclOperation> operationsOn(ResourceType type) throws CommandException {
     Set<AclOperation> all = EnumSet.noneOf(AclOperation.class);
     Set<AclOperation> supported = new TreeSet<>(AclEntry.supportedOperations(type));
     supported.add(AclOperation.ALL);
@@ -118,7 +124,7 @@ final class AclOptions {
               .findFirst()
               .orElseThrow(
                   () ->
-                      CommandFailure.usage(
+                      CommandException.usage(
                           "'%s' is not an operation on a %s; use %s"
                               .formatted(
                                   name,
@@ -134,7 +140,7 @@ final class AclOptions {
       all.add(AclOperation.READ);
     }
     if (all.isEmpty()) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "no operation is given for the " + AclListCommand.word(type) + "; add --operation");
     }
     return all;
@@ -143,13 +149,13 @@ final class AclOptions {
   /**
    * The authorizer compares addresses as text, in the form of {@link InetAddress#getHostAddress}.
    */
-  private String address() throws CommandFailure {
+  private String address() throws CommandException {
     if (host.equals("*") || host.contains("/")) {
       return host;
     }
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
     if (address == null) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--host '" + host + "' must be an IP address or CIDR range; host names never match");
     }
     return address.getHostAddress();

@@ -31,7 +31,9 @@ final class AclResources {
   @Option(names = "--cluster", description = "The cluster.")
   boolean cluster;
 
-  /** Returns the resource patterns. {@code type} does not apply to the cluster, whose name is fixed. */
+  /**
+   * Returns the resource patterns. {@code type} does not apply to the cluster, whose name is fixed.
+   */
   List<ResourcePattern> patterns(PatternType type) {
     List<ResourcePattern> all = new ArrayList<>();
     topics.forEach(name -> all.add(new ResourcePattern(ResourceType.TOPIC, name, type)));

@@ -18,13 +18,13 @@ abstract class AdminCommand implements Callable<Integer> {
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
 
   @Override
-  public final Integer call() throws CommandFailure, InterruptedException {
-    refuseMistakes();
+  public final Integer call() throws CommandException, InterruptedException {
+    validateArguments();
     Properties properties = bootstrap.clientProperties();
     properties.setProperty("default.api.timeout.ms", "" + TIMEOUT_SECONDS * 1000);
     Admin admin = Admin.create(properties);
     try {
-      if (isDecidedByController()) {
+      if (needsController()) {
         Controllers.requireActive(admin);
       }
       run(admin);
@@ -35,23 +35,23 @@ abstract class AdminCommand implements Callable<Integer> {
   }
 
   /** Validates the arguments before any request is sent. */
-  void refuseMistakes() throws CommandFailure {}
+  void validateArguments() throws CommandException {}
 
   /** Whether the command needs an active controller. */
-  boolean isDecidedByController() {
+  boolean needsController() {
     return false;
   }
 
-  abstract void run(Admin admin) throws CommandFailure, InterruptedException;
+  abstract void run(Admin admin) throws CommandException, InterruptedException;
 
-  static <T> T await(KafkaFuture<T> answer) throws CommandFailure, InterruptedException {
+  static <T> T await(KafkaFuture<T> future) throws CommandException, InterruptedException {
     try {
-      return answer.get(TIMEOUT_SECONDS + 1L, TimeUnit.SECONDS);
+      return future.get(TIMEOUT_SECONDS + 1L, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
-      throw CommandFailure.failed(cause == null ? e : cause);
+      throw CommandException.failed(cause == null ? e : cause);
     } catch (TimeoutException e) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "the broker did not respond within " + TIMEOUT_SECONDS + " s; see its log");
     }
   }

@@ -4,7 +4,7 @@ import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.Placeholders;
 import dev.tidemark.server.Caller;
-import dev.tidemark.server.SettingsFile;
+import dev.tidemark.server.ConfigFile;
 import dev.tidemark.server.config.ConfigProviders;
 import dev.tidemark.server.tls.CheckedEngineFactory;
 import java.io.IOException;
@@ -38,12 +38,12 @@ final class BootstrapOptions {
   private @Nullable Map<String, String> configs;
   private @Nullable Caller caller;
 
-  private static String variable(String name, String otherwise) {
+  private static String variable(String name, String defaultValue) {
     String value = System.getenv(name);
-    return value == null || value.isBlank() ? otherwise : value;
+    return value == null || value.isBlank() ? defaultValue : value;
   }
 
-  private String servers() throws CommandFailure {
+  private String servers() throws CommandException {
     return servers != null
         ? servers
         : configs().getOrDefault("bootstrap.servers", defaultServers());
@@ -53,13 +53,16 @@ final class BootstrapOptions {
     return variable("TIDEMARK_BOOTSTRAP_SERVER", "localhost:9092");
   }
 
-  /** Loads {@code --command-config}, without producer and consumer configs, which would override a command's own options. */
-  private Map<String, String> configs() throws CommandFailure {
+  /**
+   * Loads {@code --command-config}, without producer and consumer configs, which would override a
+   * command's own options.
+   */
+  private Map<String, String> configs() throws CommandException {
     if (configs == null) {
       String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
       try {
         Map<String, String> read =
-            file.isEmpty() ? new HashMap<>() : SettingsFile.read(Path.of(file), Map.of());
+            file.isEmpty() ? new HashMap<>() : ConfigFile.read(Path.of(file), Map.of());
         read.keySet()
             .removeIf(
                 key ->
@@ -68,43 +71,49 @@ final class BootstrapOptions {
                         && !AdminClientConfig.configNames().contains(key));
         configs = ConfigProviders.resolveAll(read);
       } catch (IOException e) {
-        throw CommandFailure.failed("--command-config: " + FailureText.of(e));
+        throw CommandException.failed("--command-config: " + FailureText.of(e));
       } catch (InvalidConfigException e) {
-        throw CommandFailure.failed(file + ": " + FailureText.of(e));
+        throw CommandException.failed(file + ": " + FailureText.of(e));
       }
     }
     return configs;
   }
 
   /** Returns the caller for requests that Kafka's clients cannot send. */
-  Caller caller() throws CommandFailure {
+  Caller caller() throws CommandException {
     if (caller == null) {
       caller = Caller.of(configs());
     }
     return caller;
   }
 
-  /** Returns the configs of a short-lived client. It bootstraps only from the first server that responded, because a hung server would block the client for 30 seconds. */
-  Properties clientProperties() throws CommandFailure {
+  /**
+   * Returns the configs of a short-lived client. It bootstraps only from the first server that
+   * responded, because a hung server would block the client for 30 seconds.
+   */
+  Properties clientProperties() throws CommandException {
     return properties(requireBroker(caller()).toString());
   }
 
-  /** Returns the configs of a long-running client, with all bootstrap servers and the user's overrides. */
-  Properties clientProperties(Properties given) throws CommandFailure {
+  /**
+   * Returns the configs of a long-running client, with all bootstrap servers and the user's
+   * overrides.
+   */
+  Properties clientProperties(Properties overrides) throws CommandException {
     Properties properties =
         properties(
             addresses().stream().map(ServerAddress::toString).collect(Collectors.joining(",")));
-    properties.putAll(given);
+    properties.putAll(overrides);
     Map<String, String> all = new HashMap<>();
     properties.forEach((key, value) -> all.put(key.toString(), value.toString()));
-    try (Caller withGiven = Caller.of(all)) {
-      ServerAddress unused = requireBroker(withGiven);
+    try (Caller withOverrides = Caller.of(all)) {
+      ServerAddress unused = requireBroker(withOverrides);
     }
     return properties;
   }
 
   /** Returns a sender of direct requests, which starts with the first server that responds. */
-  ClusterCalls calls() throws CommandFailure {
+  ClusterCalls calls() throws CommandException {
     ServerAddress address = requireBroker(caller());
     return new ClusterCalls(caller(), address.host(), address.port());
   }
@@ -117,7 +126,7 @@ final class BootstrapOptions {
         + (commandConfig == null ? "" : " --command-config " + CommandText.quote(commandConfig));
   }
 
-  private Properties properties(String addresses) throws CommandFailure {
+  private Properties properties(String addresses) throws CommandException {
     Properties properties = new Properties();
     properties.setProperty("client.id", "tidemark-cli");
     properties.setProperty("enable.metrics.push", "false");
@@ -127,7 +136,7 @@ final class BootstrapOptions {
     return properties;
   }
 
-  private List<ServerAddress> addresses() throws CommandFailure {
+  private List<ServerAddress> addresses() throws CommandException {
     List<ServerAddress> addresses = new ArrayList<>();
     for (String server : servers().split(",", -1)) {
       if (!server.isBlank()) {
@@ -138,17 +147,17 @@ final class BootstrapOptions {
   }
 
   /** Returns the first bootstrap server that responds. */
-  private ServerAddress requireBroker(Caller greeter) throws CommandFailure {
+  private ServerAddress requireBroker(Caller probeCaller) throws CommandException {
     List<String> reasons = new ArrayList<>();
     for (ServerAddress address : addresses()) {
       try {
-        BrokerGreeting.exchange(address, greeter);
+        BootstrapProbe.check(address, probeCaller);
         return address;
       } catch (IOException e) {
         reasons.add(address + " (" + FailureText.of(e) + ")");
       }
     }
-    throw CommandFailure.failed(
+    throw CommandException.failed(
         "no broker responds at "
             + String.join(", or at ", reasons)
             + "; start one with 'tidemark dev' or give --bootstrap-server");

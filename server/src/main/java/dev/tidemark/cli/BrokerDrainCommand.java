@@ -26,33 +26,33 @@ final class BrokerDrainCommand extends AdminCommand {
   boolean dryRun;
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    ClusterState state = ClusterState.ask(admin);
+  void run(Admin admin) throws CommandException, InterruptedException {
+    ClusterState state = ClusterState.fetch(admin);
     state.requireRegistered(id);
     state.requireComplete(bootstrap.calls());
-    Map<TopicPartition, List<Integer>> there = state.replicas(id);
+    Map<TopicPartition, List<Integer>> hosted = state.replicas(id);
     List<Integer> others = new ArrayList<>(state.serving());
     others.remove(Integer.valueOf(id));
     others.removeAll(cordoned(admin, others));
-    ReplicaSpread spread = new ReplicaSpread(there, others, state.replicas(-1));
+    ReplicaSpread spread = new ReplicaSpread(hosted, others, state.replicas(-1));
     if (!spread.vacate(one -> one == id)) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "without broker %d there are too few brokers for the replication factor (remaining: %s); add a broker first (drained brokers do not count)"
               .formatted(id, Reassignments.text(others)));
     }
-    Reassignments.begin(admin, there, spread.changes(), dryRun);
+    Reassignments.start(admin, hosted, spread.changes(), dryRun);
     if (!dryRun) {
       cordon(admin);
     }
   }
 
   private static List<Integer> cordoned(Admin admin, List<Integer> brokers)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     List<Integer> cordoned = new ArrayList<>();
     await(admin.describeConfigs(brokers.stream().map(BrokerDrainCommand::resource).toList()).all())
         .forEach(
@@ -65,7 +65,10 @@ final class BrokerDrainCommand extends AdminCommand {
     return cordoned;
   }
 
-  /** A failure is only a warning: the admin client sends a broker's configs to that broker, which may be down, and Tidemark 0.1.0 rejects this config. */
+  /**
+   * A failure is only a warning: the admin client sends a broker's configs to that broker, which
+   * may be down, and Tidemark 0.1.0 rejects this config.
+   */
   private void cordon(Admin admin) throws InterruptedException {
     AlterConfigOp set =
         new AlterConfigOp(
@@ -76,7 +79,7 @@ final class BrokerDrainCommand extends AdminCommand {
       System.out.printf(
           "New partitions avoid broker %d until 'tidemark config unset --broker %d %s'.%n",
           id, id, CordonedBrokers.KEY);
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       System.err.printf(
           "Warning: broker %d can still get new partitions until it is unregistered: %s%n",
           id, e.getMessage());

@@ -15,20 +15,21 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark broker list}. */
 @Command(
     name = "list",
-    description = "Lists the brokers with their state and their numbers of leaders, replicas and out-of-sync replicas.")
+    description =
+        "Lists the brokers with their state and their numbers of leaders, replicas and out-of-sync replicas.")
 final class BrokerListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    boolean isCurrent = Controllers.doesOneAnswer(admin);
-    ClusterState state = ClusterState.ask(admin);
+  void run(Admin admin) throws CommandException, InterruptedException {
+    boolean hasController = Controllers.hasActive(admin);
+    ClusterState state = ClusterState.fetch(admin);
     NodeVersions versions = new NodeVersions(bootstrap.caller(), state.brokers(), List.of());
     List<Map<String, @Nullable Object>> documents =
         state.brokers().stream()
-            .map(broker -> document(state, broker, isCurrent, versions))
+            .map(broker -> document(state, broker, hasController, versions))
             .toList();
-    if (!isCurrent) {
+    if (!hasController) {
       System.err.println(
           "No active controller responded, so this metadata may be stale and the brokers' states are unknown. If this persists, start the controllers that are down.");
     }
@@ -40,7 +41,7 @@ final class BrokerListCommand extends AdminCommand {
 
   /** {@code hasController}: the fenced state is current only while a controller is active. */
   private static Map<String, @Nullable Object> document(
-      ClusterState state, Node broker, boolean isCurrent, NodeVersions versions) {
+      ClusterState state, Node broker, boolean hasController, NodeVersions versions) {
     int leads = 0;
     int replicas = 0;
     int notInSync = 0;
@@ -56,7 +57,7 @@ final class BrokerListCommand extends AdminCommand {
     document.put("broker", broker.id());
     document.put("address", broker.host() + ":" + broker.port());
     document.put("rack", broker.rack());
-    document.put("state", broker.isFenced() ? "fenced" : isCurrent ? "serves" : "unknown");
+    document.put("state", broker.isFenced() ? "fenced" : hasController ? "serves" : "unknown");
     document.put("leads", leads);
     document.put("replicas", replicas);
     document.put("notInSync", notInSync);

@@ -2,7 +2,7 @@ package dev.tidemark.cli;
 
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirRejectedException;
-import dev.tidemark.server.BindFailure;
+import dev.tidemark.server.BindFailedException;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
 import java.io.IOException;
@@ -17,80 +17,78 @@ final class BrokerRun {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerRun.class);
 
   private final RunningNodes brokers;
-  private final @Nullable EphemeralFolder deletedAtEnd;
+  private final @Nullable EphemeralDirectory tempDir;
   private volatile int exitCode = ExitCodes.OK;
 
-  private BrokerRun(RunningNodes brokers, @Nullable EphemeralFolder deletedAtEnd) {
+  private BrokerRun(RunningNodes brokers, @Nullable EphemeralDirectory tempDir) {
     this.brokers = brokers;
-    this.deletedAtEnd = deletedAtEnd;
+    this.tempDir = tempDir;
   }
 
   /**
- * Starts one broker and installs the shutdown hook for SIGTERM and SIGINT.
- *
- * @param formats whether to format an empty log directory
- * @param deletedAtEnd a directory to delete after shutdown; null to keep the data
- */
+   * Starts one broker and installs the shutdown hook for SIGTERM and SIGINT.
+   *
+   * @param formatIfEmpty whether to format an empty log directory
+   * @param tempDir a directory to delete after shutdown; null to keep the data
+   */
   static BrokerRun start(
-      Map<String, String> settings, boolean formats, @Nullable EphemeralFolder deletedAtEnd)
-      throws CommandFailure {
-    FormatOptions format = formats ? FormatOptions.DEFAULTS : null;
-    return start(List.of(new NodeStart(settings, format)), 1, deletedAtEnd);
+      Map<String, String> configs, boolean formatIfEmpty, @Nullable EphemeralDirectory tempDir)
+      throws CommandException {
+    FormatOptions format = formatIfEmpty ? FormatOptions.DEFAULTS : null;
+    return start(List.of(new NodeStart(configs, format)), 1, tempDir);
   }
 
   /**
- * Starts the nodes of a cluster and installs the shutdown hook.
- *
- * @param voters how many of the first nodes are voters
- */
-  static BrokerRun start(List<NodeStart> nodes, int voters, @Nullable EphemeralFolder deletedAtEnd)
-      throws CommandFailure {
+   * Starts the nodes of a cluster and installs the shutdown hook.
+   *
+   * @param voters how many of the first nodes are voters
+   */
+  static BrokerRun start(List<NodeStart> nodes, int voters, @Nullable EphemeralDirectory tempDir)
+      throws CommandException {
     try {
       BrokerRun run =
           new BrokerRun(
-              new RunningNodes(nodes, ClusterStart.run(nodes, voters, deletedAtEnd), voters),
-              deletedAtEnd);
-      run.takeOverSignals();
+              new RunningNodes(nodes, ClusterStart.run(nodes, voters, tempDir), voters), tempDir);
+      run.installShutdownHook();
       return run;
     } catch (InvalidConfigException | LogDirRejectedException | IllegalArgumentException e) {
-      throw CommandFailure.failed(FailureText.of(e));
+      throw CommandException.failed(FailureText.of(e));
     } catch (IOException e) {
-      throw isEnding(deletedAtEnd) ? interrupted(e) : failed(e, nodes.get(0).format() != null);
+      throw isExiting(tempDir) ? interrupted(e) : failed(e, nodes.get(0).format() != null);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
   }
 
   /** Whether the JVM started to exit while the brokers were still starting. */
-  private static boolean isEnding(@Nullable EphemeralFolder deletedAtEnd) {
-    return deletedAtEnd != null && deletedAtEnd.isEnding();
+  private static boolean isExiting(@Nullable EphemeralDirectory tempDir) {
+    return tempDir != null && tempDir.isExiting();
   }
 
-  private static CommandFailure interrupted(Exception cause) {
-    return CommandFailure.failed(
-        "the process was stopped before its brokers were ready", cause);
+  private static CommandException interrupted(Exception cause) {
+    return CommandException.failed("the process was stopped before its brokers were ready", cause);
   }
 
-  private void takeOverSignals() throws CommandFailure, IOException, InterruptedException {
+  private void installShutdownHook() throws CommandException, IOException, InterruptedException {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     } catch (IllegalStateException e) {
       brokers.stop(); // the JVM is already exiting
       throw interrupted(e);
     }
-    if (deletedAtEnd != null) {
-      deletedAtEnd.leaveToBrokers();
+    if (tempDir != null) {
+      tempDir.transferToBrokers();
     }
   }
 
   /** Reports an I/O error during startup, with a remedy if one is known. */
-  static CommandFailure failed(IOException failure, boolean isDev) {
-    return CommandFailure.failed(FailureText.of(failure) + remedy(failure, isDev));
+  static CommandException failed(IOException failure, boolean isDev) {
+    return CommandException.failed(FailureText.of(failure) + remedy(failure, isDev));
   }
 
   /** Returns the text to append for the common errors, or an empty string. */
   private static String remedy(IOException failure, boolean isDev) {
-    if (failure instanceof BindFailure) {
+    if (failure instanceof BindFailedException) {
       String option =
           FailureText.of(failure).contains("tidemark.http.listener")
               ? " (--http-port)"
@@ -127,8 +125,11 @@ final class BrokerRun {
     return brokers;
   }
 
-  /** Blocks until a node fails fatally, and returns the exit code. After a signal, the shutdown hook ends the process instead. */
-  int awaitEnd() throws CommandFailure {
+  /**
+   * Blocks until a node fails fatally, and returns the exit code. After a signal, the shutdown hook
+   * ends the process instead.
+   */
+  int awaitExit() throws CommandException {
     try {
       brokers.awaitFatalFailure();
       exitCode = ExitCodes.FAILURE;
@@ -147,8 +148,8 @@ final class BrokerRun {
       LOG.error("The broker did not stop cleanly.", e);
       exitCode = ExitCodes.FAILURE;
     } finally {
-      if (deletedAtEnd != null) {
-        deletedAtEnd.delete();
+      if (tempDir != null) {
+        tempDir.delete();
       }
     }
     System.out.flush();

@@ -14,23 +14,23 @@ final class BrokerUnregisterCommand extends AdminCommand {
   int id;
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    ClusterState state = ClusterState.ask(admin);
+  void run(Admin admin) throws CommandException, InterruptedException {
+    ClusterState state = ClusterState.fetch(admin);
     state.requireRegistered(id);
     state.requireComplete(bootstrap.calls());
     Map<?, ?> replicas = state.replicas(id);
     if (!replicas.isEmpty()) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "broker %d still has replicas (%d); move them with 'tidemark broker drain %d' first"
               .formatted(id, replicas.size(), id));
     }
     if (state.serving().contains(id)) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "broker " + id + " is still running and would register again; stop it first");
     }
     Void unused = await(admin.unregisterBroker(id).all());

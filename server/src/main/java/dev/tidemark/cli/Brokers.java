@@ -14,7 +14,7 @@ final class Brokers {
   private Brokers() {}
 
   /** Returns the ids of the unfenced brokers in ascending order. */
-  static List<Integer> ids(Admin admin) throws CommandFailure, InterruptedException {
+  static List<Integer> ids(Admin admin) throws CommandException, InterruptedException {
     return AdminCommand.await(admin.describeCluster().nodes()).stream()
         .map(Node::id)
         .sorted()
@@ -22,7 +22,7 @@ final class Brokers {
   }
 
   /** Whether {@code auto.create.topics.enable} is set on the first unfenced broker. */
-  static boolean createTopicsOnUse(Admin admin) throws CommandFailure, InterruptedException {
+  static boolean autoCreatesTopics(Admin admin) throws CommandException, InterruptedException {
     List<Integer> serving = ids(admin);
     if (serving.isEmpty()) {
       return false;
@@ -34,13 +34,15 @@ final class Brokers {
     return entry == null || Boolean.parseBoolean(entry.value());
   }
 
-  /** Fails unless all of these brokers are unfenced. A client would wait a minute for a missing one. */
-  static void requireAll(Admin admin, Collection<Integer> wanted)
-      throws CommandFailure, InterruptedException {
+  /**
+   * Fails unless all of these brokers are unfenced. A client would wait a minute for a missing one.
+   */
+  static void requireAll(Admin admin, Collection<Integer> required)
+      throws CommandException, InterruptedException {
     List<Integer> serving = ids(admin);
-    for (int id : wanted) {
+    for (int id : required) {
       if (!serving.contains(id)) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "broker "
                 + id
                 + " is unknown or fenced; the available brokers are "

@@ -73,31 +73,33 @@ final class CatchUpCommand implements Callable<Integer> {
   @Nullable String topic;
 
   @Override
-  public Integer call() throws CommandFailure, IOException, InterruptedException {
+  public Integer call() throws CommandException, IOException, InterruptedException {
     Report report = writeRate == null ? measure() : calculate(writeRate);
     output.print(report, () -> print(report));
     return ExitCodes.OK;
   }
 
-  private Report calculate(double written) throws CommandFailure {
+  private Report calculate(double givenWriteRate) throws CommandException {
     if (applyRate == null || (outage == null) == (backlog == null)) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--write-rate needs --apply-rate, and either --outage or --backlog");
     }
     if (broker != null || topic != null) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--broker and --topic select live rates; remove them or --write-rate");
     }
-    double bytes = outage == null ? requireNonNull(backlog) : written * outage.toMillis() / 1e3;
-    return new Report(List.of(CatchUp.of(null, bytes, written, applyRate, "given")), List.of());
+    double bytes =
+        outage == null ? requireNonNull(backlog) : givenWriteRate * outage.toMillis() / 1e3;
+    return new Report(
+        List.of(CatchUp.of(null, bytes, givenWriteRate, applyRate, "given")), List.of());
   }
 
-  private Report measure() throws CommandFailure, IOException, InterruptedException {
+  private Report measure() throws CommandException, IOException, InterruptedException {
     if (backlog != null) {
-      throw CommandFailure.usage("--backlog needs --write-rate and --apply-rate");
+      throw CommandException.usage("--backlog needs --write-rate and --apply-rate");
     }
     if (sample.toMillis() < 100 || sample.toSeconds() > 600) {
-      throw CommandFailure.usage("--sample must be from 100ms to 10m");
+      throw CommandException.usage("--sample must be from 100ms to 10m");
     }
     ClusterCalls calls = bootstrap.calls();
     Survey first = Survey.take(calls);

@@ -17,34 +17,35 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the nodes of a process: all of them, or none. */
 final class ClusterStart {
-  private static final long GIVE_UP_MS = 60_000;
+  private static final long ABORT_TIMEOUT_MS = 60_000;
 
   private final List<NodeStart> nodes;
-  private final @Nullable EphemeralFolder deletedAtEnd;
+  private final @Nullable EphemeralDirectory tempDir;
 
   /** Indexed like {@code nodes}; null for a node that has not started. */
   private final List<@Nullable BrokerProcess> started;
 
-  private ClusterStart(List<NodeStart> nodes, @Nullable EphemeralFolder deletedAtEnd) {
+  private ClusterStart(List<NodeStart> nodes, @Nullable EphemeralDirectory tempDir) {
     this.nodes = nodes;
-    this.deletedAtEnd = deletedAtEnd;
+    this.tempDir = tempDir;
     this.started = new ArrayList<>(Collections.nCopies(nodes.size(), null));
   }
 
   /**
- * Starts the nodes in order. Several voters start in parallel, because each waits for a majority. If a node fails to start, the others are shut down.
- *
- * @param voters how many of the first nodes are voters
- */
+   * Starts the nodes in order. Several voters start in parallel, because each waits for a majority.
+   * If a node fails to start, the others are shut down.
+   *
+   * @param voters how many of the first nodes are voters
+   */
   static List<BrokerProcess> run(
-      List<NodeStart> nodes, int voters, @Nullable EphemeralFolder deletedAtEnd)
+      List<NodeStart> nodes, int voters, @Nullable EphemeralDirectory tempDir)
       throws IOException, InterruptedException {
-    ClusterStart start = new ClusterStart(nodes, deletedAtEnd);
+    ClusterStart start = new ClusterStart(nodes, tempDir);
     try {
-      int together = voters > 1 ? voters : 0;
-      start.startTogether(together);
-      for (int i = together; i < nodes.size(); i++) {
-        start.requireGoingOn();
+      int parallel = voters > 1 ? voters : 0;
+      start.startInParallel(parallel);
+      for (int i = parallel; i < nodes.size(); i++) {
+        start.throwIfExiting();
         start.started.set(i, nodes.get(i).start());
       }
       return start.running();
@@ -54,23 +55,27 @@ final class ClusterStart {
     }
   }
 
-  /** Stops the brokers in reverse order, since the first may be the only controller. A failure does not skip the other brokers. All finish their controlled shutdown before any stops, because that needs a majority of the controllers. */
+  /**
+   * Stops the brokers in reverse order, since the first may be the only controller. A failure does
+   * not skip the other brokers. All finish their controlled shutdown before any stops, because that
+   * needs a majority of the controllers.
+   */
   static void stop(List<BrokerProcess> brokers) throws IOException, InterruptedException {
     try {
-      fromTheLast(brokers, BrokerProcess::leave);
+      inReverse(brokers, BrokerProcess::controlledShutdown);
     } finally {
-      fromTheLast(brokers, BrokerProcess::stop);
+      inReverse(brokers, BrokerProcess::stop);
     }
   }
 
-  private static void fromTheLast(List<BrokerProcess> brokers, Step step)
+  private static void inReverse(List<BrokerProcess> brokers, Step step)
       throws IOException, InterruptedException {
     if (!brokers.isEmpty()) {
       int last = brokers.size() - 1;
       try {
         step.run(brokers.get(last));
       } finally {
-        fromTheLast(brokers.subList(0, last), step);
+        inReverse(brokers.subList(0, last), step);
       }
     }
   }
@@ -79,15 +84,15 @@ final class ClusterStart {
     return started.stream().filter(Objects::nonNull).map(Objects::requireNonNull).toList();
   }
 
-  private void requireGoingOn() throws InterruptedException {
-    if (deletedAtEnd != null && deletedAtEnd.isEnding()) {
+  private void throwIfExiting() throws InterruptedException {
+    if (tempDir != null && tempDir.isExiting()) {
       throw new InterruptedException();
     }
   }
 
   /** Starts the first {@code count} nodes in parallel. */
-  private void startTogether(int count) throws IOException, InterruptedException {
-    requireGoingOn();
+  private void startInParallel(int count) throws IOException, InterruptedException {
+    throwIfExiting();
     if (count == 0) {
       return;
     }
@@ -105,7 +110,7 @@ final class ClusterStart {
       throw failure(e.getCause());
     } finally {
       threads.shutdownNow(); // after a failure, interrupts the other starts
-      boolean unused = threads.awaitTermination(GIVE_UP_MS, TimeUnit.MILLISECONDS);
+      boolean unused = threads.awaitTermination(ABORT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -131,8 +136,8 @@ final class ClusterStart {
     } catch (IOException | InterruptedException | RuntimeException alsoFailed) {
       cause.addSuppressed(alsoFailed);
     } finally {
-      if (deletedAtEnd != null) {
-        deletedAtEnd.delete();
+      if (tempDir != null) {
+        tempDir.delete();
       }
     }
   }

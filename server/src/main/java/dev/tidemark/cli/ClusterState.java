@@ -26,7 +26,7 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
   static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-  static ClusterState ask(Admin admin) throws CommandFailure, InterruptedException {
+  static ClusterState fetch(Admin admin) throws CommandException, InterruptedException {
     Collection<Node> nodes =
         AdminCommand.await(
             admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes());
@@ -41,16 +41,16 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
   }
 
   /** Fails if ACLs hide topics, for commands that rely on {@link #partitions} being complete. */
-  void requireComplete(ClusterCalls calls) throws CommandFailure {
+  void requireComplete(ClusterCalls calls) throws CommandException {
     try {
       if (HiddenTopics.exist(calls, brokers)) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             HiddenTopics.CAUSE
                 + ", and this broker may have replicas of them; nothing was changed; "
                 + HiddenTopics.REMEDY);
       }
     } catch (IOException e) {
-      throw CommandFailure.failed(e);
+      throw CommandException.failed(e);
     }
   }
 
@@ -59,14 +59,16 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
     return brokers.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
   }
 
-  void requireRegistered(int id) throws CommandFailure {
+  void requireRegistered(int id) throws CommandException {
     if (brokers.stream().noneMatch(node -> node.id() == id)) {
-      throw CommandFailure.failed(
-          "there is no broker " + id + "; see 'tidemark broker list'");
+      throw CommandException.failed("there is no broker " + id + "; see 'tidemark broker list'");
     }
   }
 
-  /** Returns the assignment of each partition with a replica on this broker, or of all partitions for -1. */
+  /**
+   * Returns the assignment of each partition with a replica on this broker, or of all partitions
+   * for -1.
+   */
   Map<TopicPartition, List<Integer>> replicas(int onBroker) {
     Map<TopicPartition, List<Integer>> found = new TreeMap<>(ORDER);
     partitions.forEach(

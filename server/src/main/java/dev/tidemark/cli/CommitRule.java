@@ -32,11 +32,11 @@ record CommitRule(String name) {
   }
 
   /** The configs of a quorum rule for this replication factor. */
-  Map<String, String> configs(int replicas) throws CommandFailure {
+  Map<String, String> configs(int replicas) throws CommandException {
     boolean isMajority = name.equals(MAJORITY);
     int copies = 1 + (isMajority ? replicas / 2 : Integer.parseInt(name.substring(ANY.length())));
     if (copies >= replicas) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "--commit %s needs a replication factor of at least %d, not %d, to commit without a follower; use more replicas or --commit isr"
               .formatted(name, isMajority ? 3 : copies + 1, replicas));
     }

@@ -23,16 +23,16 @@ final class ConfigDescribeCommand extends AdminCommand {
   boolean all;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
-    target.refuseMistakes();
+  void validateArguments() throws CommandException {
+    target.validateArguments();
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     ConfigResource resource = target.resource(admin);
     Config config = await(admin.describeConfigs(List.of(resource)).all()).get(resource);
     if (config == null) {
-      throw CommandFailure.failed("the broker returned no result for " + target.text());
+      throw CommandException.failed("the broker returned no result for " + target.text());
     }
     List<ConfigEntry> entries =
         config.entries().stream()

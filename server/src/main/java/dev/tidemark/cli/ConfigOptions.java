@@ -21,7 +21,8 @@ final class ConfigOptions {
 
   @Option(
       names = "--env",
-      description = "Also read KAFKA_* environment variables, such as KAFKA_NODE_ID; they override the file.")
+      description =
+          "Also read KAFKA_* environment variables, such as KAFKA_NODE_ID; they override the file.")
   boolean env;
 
   ServerOptions toServerOptions() {

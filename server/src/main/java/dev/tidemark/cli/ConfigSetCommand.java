@@ -16,41 +16,40 @@ final class ConfigSetCommand extends AdminCommand {
   @Mixin ConfigTarget target = new ConfigTarget();
 
   @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "The configs to set.")
-  Map<String, String> settings = new LinkedHashMap<>();
+  Map<String, String> configs = new LinkedHashMap<>();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
-    target.refuseMistakes();
+  void validateArguments() throws CommandException {
+    target.validateArguments();
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<AlterConfigOp> changes =
-        settings.entrySet().stream()
+        configs.entrySet().stream()
             .map(
                 one ->
                     new AlterConfigOp(
                         new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
             .toList();
     await(admin.incrementalAlterConfigs(Map.of(target.resource(admin), changes)).all());
-    System.out.println(
-        "Set " + String.join(", ", settings.keySet()) + " of " + target.text() + ".");
+    System.out.println("Set " + String.join(", ", configs.keySet()) + " of " + target.text() + ".");
     warnings(admin).forEach(System.err::println);
   }
 
-  private List<String> warnings(Admin admin) throws CommandFailure, InterruptedException {
+  private List<String> warnings(Admin admin) throws CommandException, InterruptedException {
     String topic = target.choice.topic;
     if (topic != null) {
       return ConfigWarnings.ofTopic(
-          settings, Topics.replicationFactor(Topics.describe(admin, topic)));
+          configs, Topics.replicationFactor(Topics.describe(admin, topic)));
     }
     return target.isBroker()
-        ? ConfigWarnings.ofBrokers(settings, Brokers.ids(admin).size())
+        ? ConfigWarnings.ofBrokers(configs, Brokers.ids(admin).size())
         : List.of();
   }
 }

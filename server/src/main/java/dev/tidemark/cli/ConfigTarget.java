@@ -23,21 +23,19 @@ final class ConfigTarget {
     @Option(names = "--broker", paramLabel = "ID", description = "A broker's configs.")
     @Nullable Integer broker;
 
-    @Option(
-        names = "--cluster",
-        description = "The cluster-wide defaults for all brokers.")
+    @Option(names = "--cluster", description = "The cluster-wide defaults for all brokers.")
     boolean cluster;
   }
 
   /** Rejects an invalid topic name. */
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     if (choice.topic != null) {
       Topics.requireName(choice.topic);
     }
   }
 
   /** Returns the resource after checking that it exists. A group need not exist yet. */
-  ConfigResource resource(Admin admin) throws CommandFailure, InterruptedException {
+  ConfigResource resource(Admin admin) throws CommandException, InterruptedException {
     if (choice.broker != null) {
       Brokers.requireAll(admin, List.of(choice.broker));
     }

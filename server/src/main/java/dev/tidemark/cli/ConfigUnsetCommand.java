@@ -19,17 +19,17 @@ final class ConfigUnsetCommand extends AdminCommand {
   List<String> keys = new ArrayList<>();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
-    target.refuseMistakes();
+  void validateArguments() throws CommandException {
+    target.validateArguments();
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<AlterConfigOp> changes =
         keys.stream()
             .map(key -> new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))

@@ -4,8 +4,8 @@ import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.DynamicOnlyKeys;
+import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.TidemarkTopicKeys;
-import dev.tidemark.metadata.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,8 @@ final class ConfigWarnings {
   static List<String> ofTopic(Map<String, String> configs, int replicas) {
     List<String> warnings = new ArrayList<>();
     configs.keySet().stream()
-        .filter(key -> !TopicSettings.keys().contains(key) && !TidemarkTopicKeys.hasPrefix(key))
+        .filter(
+            key -> !EffectiveTopicConfig.keys().contains(key) && !TidemarkTopicKeys.hasPrefix(key))
         .filter(key -> !key.endsWith(".replication.throttled.replicas"))
         .forEach(key -> warnings.add(noEffect(key)));
     addMinIsr(configs, replicas, "the topic's replication factor", warnings);

@@ -55,26 +55,26 @@ final class ConsistentRead {
     return level != null || maxStaleness != null || tokenTexts != null;
   }
 
-  void validate() throws CommandFailure {
+  void validate() throws CommandException {
     String chosen = level != null ? level : tokenTexts != null ? "session" : "bounded";
     if (!LEVELS.contains(chosen)) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--consistency " + chosen + " is not one of " + String.join(", ", LEVELS));
     }
     try {
       Objects.requireNonNullElse(tokenTexts, List.<String>of())
           .forEach(text -> tokens.add(Token.parse(text)));
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage(FailureText.of(e));
+      throw CommandException.usage(FailureText.of(e));
     }
     requirePair(chosen, "bounded", "--max-staleness", maxStaleness != null);
     requirePair(chosen, "session", "--token", !tokens.isEmpty());
   }
 
   private static void requirePair(String chosen, String level, String option, boolean given)
-      throws CommandFailure {
+      throws CommandException {
     if (chosen.equals(level) != given) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           given
               ? "%s applies to --consistency %s, not %s; remove one of them"
                   .formatted(option, level, chosen)
@@ -83,11 +83,11 @@ final class ConsistentRead {
   }
 
   void run(TidemarkClient client, String topic, long maxRecords, Sink sink)
-      throws CommandFailure, IOException {
+      throws CommandException, IOException {
     int partitions = client.partitionCount(topic);
     for (Token token : tokens) {
       if (token.partition() >= partitions) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "TOPIC_REPLACED: a token is for partition %d, which %s does not have; check the topic name"
                 .formatted(token.partition(), topic));
       }

@@ -89,44 +89,44 @@ final class ConsumeCommand implements Callable<Integer> {
   Properties properties = new Properties();
 
   @Override
-  public Integer call() throws CommandFailure {
-    refuseMistakes();
+  public Integer call() throws CommandException {
+    validateArguments();
     if (consistent.isRequested()) {
       return readConsistently();
     }
-    Properties settings = settings();
+    Properties configs = consumerConfigs();
     try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      leaveWhenStopped(consumer);
-      begin(consumer);
+        new KafkaConsumer<>(configs, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      closeOnExit(consumer);
+      subscribeOrAssign(consumer);
       try (OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out))) {
         printAll(consumer, out);
       }
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
     } catch (KafkaException e) {
-      throw CommandFailure.failed("reading " + topic + " failed: " + FailureText.of(e));
+      throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e));
     } catch (IOException e) {
       return ExitCodes.OK; // standard output was closed, as by '| head'
     }
     return ExitCodes.OK;
   }
 
-  private int readConsistently() throws CommandFailure {
+  private int readConsistently() throws CommandException {
     consistent.validate();
     if (isolation == IsolationLevel.READ_COMMITTED) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--isolation-level read_committed cannot be combined with a consistency level; use the HTTP API, or the topic config tidemark.read.max.staleness.ms");
     }
     if (group != null) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--group cannot be combined with a consistency level; for groups, set the topic config tidemark.read.max.staleness.ms");
     }
-    Properties settings = bootstrap.clientProperties(properties);
+    Properties configs = bootstrap.clientProperties(properties);
     if (timeoutMs != Long.MAX_VALUE) {
-      settings.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
+      configs.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
     }
-    try (TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(settings))) {
+    try (TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(configs))) {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       consistent.run(
           client,
@@ -146,45 +146,48 @@ final class ConsumeCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private Properties settings() throws CommandFailure {
-    Properties settings = bootstrap.clientProperties(properties);
-    settings.putIfAbsent(
+  private Properties consumerConfigs() throws CommandException {
+    Properties configs = bootstrap.clientProperties(properties);
+    configs.putIfAbsent(
         "auto.offset.reset", fromBeginning || offset != null ? "earliest" : "latest");
     if (isolation != null) {
-      settings.put("isolation.level", isolation.toString());
+      configs.put("isolation.level", isolation.toString());
     }
-    settings.putIfAbsent("default.api.timeout.ms", "30000");
-    settings.putIfAbsent("allow.auto.create.topics", "false");
+    configs.putIfAbsent("default.api.timeout.ms", "30000");
+    configs.putIfAbsent("allow.auto.create.topics", "false");
     if (group == null) {
-      settings.putIfAbsent("enable.auto.commit", "false");
+      configs.putIfAbsent("enable.auto.commit", "false");
     } else {
-      settings.putIfAbsent("group.id", group);
+      configs.putIfAbsent("group.id", group);
     }
-    return settings;
+    return configs;
   }
 
-  private void refuseMistakes() throws CommandFailure {
+  private void validateArguments() throws CommandException {
     Topics.requireName(topic);
     if ((partition != null || offset != null) && (group != null || consistent.isRequested())) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--partition and --offset cannot be combined with --group or a consistency level");
     }
     if (offset != null && (offset < 0 || fromBeginning)) {
-      throw CommandFailure.usage("--offset must be at least 0, and excludes --from-beginning");
+      throw CommandException.usage("--offset must be at least 0, and excludes --from-beginning");
     }
     if (maxMessages < 1) {
-      throw CommandFailure.usage("--max-messages must be at least 1, not " + maxMessages);
+      throw CommandException.usage("--max-messages must be at least 1, not " + maxMessages);
     }
     if (timeoutMs < 1) {
-      throw CommandFailure.usage("--timeout-ms must be at least 1, not " + timeoutMs);
+      throw CommandException.usage("--timeout-ms must be at least 1, not " + timeoutMs);
     }
     if ("".equals(lines.keySeparator)) {
-      throw CommandFailure.usage("--key-separator is empty; leave it out to print values only");
+      throw CommandException.usage("--key-separator is empty; leave it out to print values only");
     }
   }
 
-  /** Leaves the group on exit. Otherwise the member would keep its partitions until its session expires. */
-  private static void leaveWhenStopped(KafkaConsumer<byte[], byte[]> consumer) {
+  /**
+   * Leaves the group on exit. Otherwise the member would keep its partitions until its session
+   * expires.
+   */
+  private static void closeOnExit(KafkaConsumer<byte[], byte[]> consumer) {
     Thread reader = Thread.currentThread();
     Runtime.getRuntime()
         .addShutdownHook(
@@ -200,7 +203,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 "leave"));
   }
 
-  private void begin(KafkaConsumer<byte[], byte[]> consumer) throws CommandFailure {
+  private void subscribeOrAssign(KafkaConsumer<byte[], byte[]> consumer) throws CommandException {
     List<TopicPartition> partitions = new ArrayList<>();
     for (PartitionInfo one : consumer.partitionsFor(topic)) {
       partitions.add(new TopicPartition(topic, one.partition()));
@@ -223,9 +226,9 @@ final class ConsumeCommand implements Callable<Integer> {
 
   /** The consumer would silently reset an offset that is out of range. */
   private void seek(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> assigned, long to)
-      throws CommandFailure {
+      throws CommandException {
     if (assigned.size() > 1) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--offset needs --partition, since %s has %d partitions"
               .formatted(topic, assigned.size()));
     }
@@ -233,7 +236,7 @@ final class ConsumeCommand implements Callable<Integer> {
     long start = consumer.beginningOffsets(assigned).getOrDefault(one, 0L);
     long end = consumer.endOffsets(assigned).getOrDefault(one, 0L);
     if (to < start || to > end) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "--offset %d is out of range for %s; give one from %d to %d"
               .formatted(to, one, start, end));
     }
@@ -243,7 +246,7 @@ final class ConsumeCommand implements Callable<Integer> {
   private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out)
       throws IOException {
     long printed = 0;
-    long quietSinceNs = System.nanoTime();
+    long idleSinceNs = System.nanoTime();
     while (printed < maxMessages) {
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
       for (ConsumerRecord<byte[], byte[]> record : records) {
@@ -251,21 +254,23 @@ final class ConsumeCommand implements Callable<Integer> {
           lines.print(record, out);
           printed++;
         } else {
-          giveBack(consumer, record);
+          rewindTo(consumer, record);
         }
       }
       out.flush();
       long nowNs = System.nanoTime();
       if (!records.isEmpty()) {
-        quietSinceNs = nowNs;
-      } else if ((nowNs - quietSinceNs) / 1_000_000 >= timeoutMs) {
+        idleSinceNs = nowNs;
+      } else if ((nowNs - idleSinceNs) / 1_000_000 >= timeoutMs) {
         return;
       }
     }
   }
 
-  /** Rewinds to a record that was fetched but not printed, so that closing does not commit past it. */
-  private static void giveBack(
+  /**
+   * Rewinds to a record that was fetched but not printed, so that closing does not commit past it.
+   */
+  private static void rewindTo(
       KafkaConsumer<byte[], byte[]> consumer, ConsumerRecord<byte[], byte[]> record) {
     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
     if (record.offset() < consumer.position(partition)) {

@@ -51,9 +51,9 @@ final class ContractCommand implements Callable<Integer> {
   String acks = "all";
 
   @Override
-  public Integer call() throws CommandFailure, IOException {
+  public Integer call() throws CommandException, IOException {
     if (!List.of("all", "1", "0").contains(acks)) {
-      throw CommandFailure.usage("--acks " + acks + " is not one of all, 1, 0");
+      throw CommandException.usage("--acks " + acks + " is not one of all, 1, 0");
     }
     Map<String, Predicate<Contract>> requirements = new LinkedHashMap<>();
     for (String text : required) {
@@ -91,12 +91,12 @@ final class ContractCommand implements Callable<Integer> {
           unknown.forEach(line -> System.out.println("Not known: " + line));
         });
     if (!unmet.isEmpty()) {
-      throw CommandFailure.failed("with acks=" + acks + ", " + String.join("; ", unmet));
+      throw CommandException.failed("with acks=" + acks + ", " + String.join("; ", unmet));
     }
     return ExitCodes.OK;
   }
 
-  private Predicate<Contract> parse(String text) throws CommandFailure {
+  private Predicate<Contract> parse(String text) throws CommandException {
     String value = text.substring(text.indexOf('=') + 1);
     if (text.matches("durability=\\d{1,4}")) {
       return contract -> contract.withAcks(acks).brokerLosses() >= Integer.parseInt(value);
@@ -106,14 +106,14 @@ final class ContractCommand implements Callable<Integer> {
         long boundMs = new DurationConverter().convert(value).toMillis();
         return contract -> contract.freshness().kept() && contract.maxStalenessMs() <= boundMs;
       } catch (CommandLine.TypeConversionException e) {
-        throw CommandFailure.usage("--require freshness: " + e.getMessage());
+        throw CommandException.usage("--require freshness: " + e.getMessage());
       }
     }
     return switch (text) {
       case "power-loss" -> contract -> contract.withAcks(acks).survivesPowerLoss();
       case "ordering" -> contract -> contract.ordering().kept();
       case "single-writer" -> contract -> contract.singleWriter().kept();
-      default -> throw CommandFailure.usage("--require " + text + " is not one of " + FORMS);
+      default -> throw CommandException.usage("--require " + text + " is not one of " + FORMS);
     };
   }
 

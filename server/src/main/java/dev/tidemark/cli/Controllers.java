@@ -9,35 +9,44 @@ import org.jspecify.annotations.Nullable;
 /** Checks whether the cluster has an active controller. */
 final class Controllers {
   /** Longer than an election takes, even after a few split votes. */
-  private static final int ACTIVE_WITHIN_MS = 8_000;
+  private static final int ELECTION_WAIT_MS = 8_000;
 
-  /** The timeout for commands that also work without a controller. An active one responds in milliseconds. */
-  static final int LOOK_MS = 1_500;
+  /**
+   * The timeout for commands that also work without a controller. An active one responds in
+   * milliseconds.
+   */
+  static final int QUICK_CHECK_MS = 1_500;
 
   private Controllers() {}
 
-  /** Fails if no controller is active. Otherwise a broker would try to forward the request for 30 seconds, and then fail without naming the cause. */
-  static void requireActive(Admin admin) throws CommandFailure, InterruptedException {
-    TimeoutException missing = missing(admin, ACTIVE_WITHIN_MS);
-    if (missing != null) {
-      throw CommandFailure.failed(
+  /**
+   * Fails if no controller is active. Otherwise a broker would try to forward the request for 30
+   * seconds, and then fail without naming the cause.
+   */
+  static void requireActive(Admin admin) throws CommandException, InterruptedException {
+    TimeoutException timedOut = probe(admin, ELECTION_WAIT_MS);
+    if (timedOut != null) {
+      throw CommandException.failed(
           "no controller became active within %d s: a majority of the controllers must be running and reach each other; start those that are down, or see their logs"
-              .formatted(ACTIVE_WITHIN_MS / 1000),
-          missing);
+              .formatted(ELECTION_WAIT_MS / 1000),
+          timedOut);
     }
   }
 
-  /** Whether an active controller responds within {@link #LOOK_MS}. If not, an election may be in progress. */
-  static boolean doesOneAnswer(Admin admin) throws InterruptedException {
-    return missing(admin, LOOK_MS) == null;
+  /**
+   * Whether an active controller responds within {@link #QUICK_CHECK_MS}. If not, an election may
+   * be in progress.
+   */
+  static boolean hasActive(Admin admin) throws InterruptedException {
+    return probe(admin, QUICK_CHECK_MS) == null;
   }
 
-  private static @Nullable TimeoutException missing(Admin admin, int withinMs)
+  private static @Nullable TimeoutException probe(Admin admin, int timeoutMs)
       throws InterruptedException {
     try {
       var unused =
           admin
-              .describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(withinMs))
+              .describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
               .quorumInfo()
               .get();
       return null;

@@ -1,7 +1,7 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.logdir.LogDirIdentity;
-import dev.tidemark.server.FileFailure;
+import dev.tidemark.server.FileOperationException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts several development brokers in one process, each with its own directory and port. The first broker, or the first {@code --voters}, are also controllers. With three or more brokers, topics get three replicas and a min ISR of 2, as in production. */
+/**
+ * Starts several development brokers in one process, each with its own directory and port. The
+ * first broker, or the first {@code --voters}, are also controllers. With three or more brokers,
+ * topics get three replicas and a min ISR of 2, as in production.
+ */
 final class DevCluster {
   private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
 
@@ -35,106 +39,112 @@ final class DevCluster {
   private DevCluster() {}
 
   /** Whether {@link #start} created a cluster in this directory, of any size. */
-  static boolean isIn(Path folder) {
-    return Files.exists(folder.resolve(CLUSTER_ID));
+  static boolean existsIn(Path dir) {
+    return Files.exists(dir.resolve(CLUSTER_ID));
   }
 
-  /** Starts the cluster. A null {@code voters} keeps the stored number of voters, or one for a new cluster. */
+  /**
+   * Starts the cluster. A null {@code voters} keeps the stored number of voters, or one for a new
+   * cluster.
+   */
   static BrokerRun start(
       int brokers,
       @Nullable Integer voters,
       int port,
       int httpPort,
-      Path folder,
+      Path dir,
       DevSecurity security,
-      @Nullable EphemeralFolder deletedAtEnd)
-      throws CommandFailure {
-    requireAll(brokers, folder);
-    boolean isNew = !isIn(folder);
+      @Nullable EphemeralDirectory tempDir)
+      throws CommandException {
+    requireAll(brokers, dir);
+    boolean isNew = !existsIn(dir);
     List<NodeStart> nodes;
     DevVoters voting;
     try {
-      voting = DevVoters.of(folder, isNew, voters);
-      nodes = nodes(brokers, voting, port, httpPort, folder).stream().map(security::apply).toList();
+      voting = DevVoters.of(dir, isNew, voters);
+      nodes = nodes(brokers, voting, port, httpPort, dir).stream().map(security::apply).toList();
     } catch (IOException e) {
       throw BrokerRun.failed(e, true);
     }
-    BrokerRun run = BrokerRun.start(nodes, voting.count(), deletedAtEnd);
+    BrokerRun run = BrokerRun.start(nodes, voting.count(), tempDir);
     if (isNew && brokers == 2) {
-      lowerMinimum(run.ports().get(0), security);
+      lowerMinIsr(run.ports().get(0), security);
     }
     return run;
   }
 
-  /** Rejects fewer brokers than the cluster has, which would leave partitions under min ISR or offline. */
-  private static void requireAll(int brokers, Path folder) throws CommandFailure {
+  /**
+   * Rejects fewer brokers than the cluster has, which would leave partitions under min ISR or
+   * offline.
+   */
+  private static void requireAll(int brokers, Path dir) throws CommandException {
     int before = 0;
     for (int id = 1; id <= MAX_BROKERS; id++) {
-      if (Files.exists(folder(folder, id).resolve(LogDirIdentity.FILE))) {
+      if (Files.exists(brokerDir(dir, id).resolve(LogDirIdentity.FILE))) {
         before = id;
       }
     }
     if (brokers < before) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "%s holds a cluster of %d brokers and cannot be started with %d; use --brokers %d, or choose another directory with --data-dir"
-              .formatted(folder, before, brokers, before));
+              .formatted(dir, before, brokers, before));
     }
   }
 
-  private static Path folder(Path cluster, int id) {
+  private static Path brokerDir(Path cluster, int id) {
     return cluster.resolve("broker-" + id);
   }
 
   /** Returns brokers 1 to {@code brokers}. The voters come first and must start first. */
-  static List<NodeStart> nodes(int brokers, DevVoters voters, int port, int httpPort, Path folder)
+  static List<NodeStart> nodes(int brokers, DevVoters voters, int port, int httpPort, Path dir)
       throws IOException {
-    String clusterId = clusterId(folder);
+    String clusterId = clusterId(dir);
     List<NodeStart> nodes = new ArrayList<>();
     for (int id = 1; id <= brokers; id++) {
-      Map<String, String> settings =
-          node(
+      Map<String, String> configs =
+          nodeConfigs(
               id,
               port == 0 ? 0 : port + id - 1,
               httpPort == 0 ? 0 : httpPort + id - 1,
               voters,
-              folder);
-      nodes.add(new NodeStart(settings, voters.format(clusterId, id)));
+              dir);
+      nodes.add(new NodeStart(configs, voters.format(clusterId, id)));
     }
     return nodes;
   }
 
   /** Reads or creates the cluster id, which brokers that are added later need too. */
-  private static String clusterId(Path folder) throws IOException {
-    Path file = folder.resolve(CLUSTER_ID);
+  private static String clusterId(Path dir) throws IOException {
+    Path file = dir.resolve(CLUSTER_ID);
     try {
       if (!Files.exists(file)) {
-        Files.createDirectories(folder);
+        Files.createDirectories(dir);
         Files.writeString(file, RandomUuidCommand.next() + System.lineSeparator());
       }
       return Files.readString(file).strip();
     } catch (IOException e) {
-      throw FileFailure.of("write to", file, e);
+      throw FileOperationException.of("write to", file, e);
     }
   }
 
-  private static Map<String, String> node(
-      int id, int port, int httpPort, DevVoters voters, Path folder) {
-    Map<String, String> settings = DevRun.settings(port, httpPort, folder(folder, id));
-    settings.put("node.id", String.valueOf(id));
-    settings.put("controller.listener.names", DevVoters.LISTENER);
-    settings.put("controller.quorum.bootstrap.servers", voters.bootstrapServers());
+  private static Map<String, String> nodeConfigs(
+      int id, int port, int httpPort, DevVoters voters, Path dir) {
+    Map<String, String> configs = DevRun.configs(port, httpPort, brokerDir(dir, id));
+    configs.put("node.id", String.valueOf(id));
+    configs.put("controller.listener.names", DevVoters.LISTENER);
+    configs.put("controller.quorum.bootstrap.servers", voters.bootstrapServers());
     String controller = voters.addressOf(id);
     if (controller == null) {
-      settings.put("process.roles", "broker");
+      configs.put("process.roles", "broker");
     } else {
-      String clients = settings.get("listeners");
-      settings.put("listeners", clients + "," + DevVoters.LISTENER + "://" + controller);
+      String clients = configs.get("listeners");
+      configs.put("listeners", clients + "," + DevVoters.LISTENER + "://" + controller);
     }
-    return settings;
+    return configs;
   }
 
   /** Sets min ISR to 1. With two replicas and min ISR 2, every write would need both brokers. */
-  private static void lowerMinimum(int port, DevSecurity security) {
+  private static void lowerMinIsr(int port, DevSecurity security) {
     Properties client = new Properties();
     client.putAll(security.adminConfigs());
     client.setProperty("bootstrap.servers", DevRun.HOST + ":" + port);

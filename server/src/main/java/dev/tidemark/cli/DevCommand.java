@@ -61,7 +61,7 @@ final class DevCommand implements Callable<Integer> {
   boolean secure;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandException {
     return DevRun.run(new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure));
   }
 }

@@ -13,7 +13,10 @@ final class DevHttp {
 
   private DevHttp() {}
 
-  /** Returns the first broker's HTTP port, or 0 for any. A default port that is in use must not fail startup. */
+  /**
+   * Returns the first broker's HTTP port, or 0 for any. A default port that is in use must not fail
+   * startup.
+   */
   static int firstPort(DevOptions options) {
     if (options.httpPort() != null) {
       return options.httpPort();

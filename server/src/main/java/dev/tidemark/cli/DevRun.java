@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs {@code dev}: formats the log directories if needed, starts the brokers and prints the ready line. */
+/**
+ * Runs {@code dev}: formats the log directories if needed, starts the brokers and prints the ready
+ * line.
+ */
 final class DevRun {
   static final String HOST = "127.0.0.1";
   private static final int MAX_PORT = 65_535;
@@ -25,19 +28,19 @@ final class DevRun {
 
   private DevRun() {}
 
-  static int run(DevOptions options) throws CommandFailure {
+  static int run(DevOptions options) throws CommandException {
     if (options.ephemeral() && options.dataDir() != null) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--ephemeral and --data-dir cannot be combined; remove one of them");
     }
     if (options.brokers() < 1 || options.brokers() > DevCluster.MAX_BROKERS) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--brokers %d is out of range; give a number from 1 to %d"
               .formatted(options.brokers(), DevCluster.MAX_BROKERS));
     }
     Integer voters = options.voters();
     if (voters != null && (!VOTERS.contains(voters) || voters > options.brokers())) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--voters %d is not possible with --brokers %d; give 1, 3 or 5, and at least as many brokers"
               .formatted(voters, options.brokers()));
     }
@@ -46,97 +49,104 @@ final class DevRun {
       requirePort("--http-port", options.httpPort(), options.brokers());
     }
     ServerLogging.dev();
-    EphemeralFolder deletedAtEnd = options.ephemeral() ? ephemeralFolder() : null;
-    Path folder;
+    EphemeralDirectory tempDir = options.ephemeral() ? createTempDir() : null;
+    Path dir;
     DevSecurity security;
     BrokerRun run;
     try {
-      folder = deletedAtEnd == null ? keptFolder(options) : deletedAtEnd.path();
-      security = DevSecurity.of(options.secure(), folder);
-      run = start(options, folder, security, deletedAtEnd);
+      dir = tempDir == null ? persistentDir(options) : tempDir.path();
+      security = DevSecurity.of(options.secure(), dir);
+      run = start(options, dir, security, tempDir);
     } finally {
-      if (deletedAtEnd != null) {
-        deletedAtEnd.noteStartEnded();
+      if (tempDir != null) {
+        tempDir.onStartupEnded();
       }
     }
-    printReady(run.ports(), folder, security);
+    printReady(run.ports(), dir, security);
     DevHttp.announce(run.nodes(), security);
-    return run.awaitEnd();
+    return run.awaitExit();
   }
 
-  private static void requirePort(String option, int port, int brokers) throws CommandFailure {
+  private static void requirePort(String option, int port, int brokers) throws CommandException {
     int maxPort = MAX_PORT - brokers + 1;
     if (port < 0 || port > maxPort) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "%s %d is out of range with --brokers %d; give a port from 0 to %d"
               .formatted(option, port, brokers, maxPort));
     }
   }
 
-  /** A standalone broker and a cluster use different directory layouts; neither may hide the other's data. */
+  /**
+   * A standalone broker and a cluster use different directory layouts; neither may hide the other's
+   * data.
+   */
   private static BrokerRun start(
-      DevOptions options, Path folder, DevSecurity security, @Nullable EphemeralFolder deletedAtEnd)
-      throws CommandFailure {
-    if (options.brokers() == 1 && !options.secure() && !DevCluster.isIn(folder)) {
+      DevOptions options, Path dir, DevSecurity security, @Nullable EphemeralDirectory tempDir)
+      throws CommandException {
+    if (options.brokers() == 1 && !options.secure() && !DevCluster.existsIn(dir)) {
       return BrokerRun.start(
-          settings(options.port(), DevHttp.firstPort(options), folder), true, deletedAtEnd);
+          configs(options.port(), DevHttp.firstPort(options), dir), true, tempDir);
     }
-    if (Files.exists(folder.resolve(LogDirIdentity.FILE))) {
-      throw CommandFailure.failed(
+    if (Files.exists(dir.resolve(LogDirIdentity.FILE))) {
+      throw CommandException.failed(
           "%s holds the data of a standalone broker; add --brokers 1 to use it, or choose another directory with --data-dir"
-              .formatted(folder));
+              .formatted(dir));
     }
     return DevCluster.start(
         options.brokers(),
         options.voters(),
         options.port(),
         DevHttp.firstPort(options),
-        folder,
+        dir,
         security,
-        deletedAtEnd);
+        tempDir);
   }
 
   /** Returns the non-default configs of a development broker. */
-  static Map<String, String> settings(int port, int httpPort, Path folder) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("node.id", "1");
-    settings.put("process.roles", "broker,controller");
-    settings.put("listeners", "PLAINTEXT://" + HOST + ":" + port);
-    settings.put("advertised.listeners", "PLAINTEXT://localhost:" + port);
-    settings.put("log.dirs", folder.toString());
-    settings.put("tidemark.data.shards", "1");
-    settings.put("group.initial.rebalance.delay.ms", "0");
-    settings.put("tidemark.http.listener", HOST + ":" + httpPort);
+  static Map<String, String> configs(int port, int httpPort, Path dir) {
+    Map<String, String> configs = new LinkedHashMap<>();
+    configs.put("node.id", "1");
+    configs.put("process.roles", "broker,controller");
+    configs.put("listeners", "PLAINTEXT://" + HOST + ":" + port);
+    configs.put("advertised.listeners", "PLAINTEXT://localhost:" + port);
+    configs.put("log.dirs", dir.toString());
+    configs.put("tidemark.data.shards", "1");
+    configs.put("group.initial.rebalance.delay.ms", "0");
+    configs.put("tidemark.http.listener", HOST + ":" + httpPort);
     // The network cannot isolate a leader here, and a leader whose followers are held should not
     // resign.
-    settings.put("tidemark.leader.isolation.timeout.ms", "0");
-    return settings;
+    configs.put("tidemark.leader.isolation.timeout.ms", "0");
+    return configs;
   }
 
-  private static EphemeralFolder ephemeralFolder() throws CommandFailure {
+  private static EphemeralDirectory createTempDir() throws CommandException {
     try {
-      return EphemeralFolder.create();
+      return EphemeralDirectory.create();
     } catch (IOException e) {
-      throw CommandFailure.failed(
-          "cannot create a temporary directory: " + FailureText.of(e) + "; give a directory with --data-dir");
+      throw CommandException.failed(
+          "cannot create a temporary directory: "
+              + FailureText.of(e)
+              + "; give a directory with --data-dir");
     }
   }
 
-  private static Path keptFolder(DevOptions options) {
-    String asked = options.dataDir();
-    return asked == null
-        ? usualFolder(System.getenv("XDG_DATA_HOME"), home())
+  private static Path persistentDir(DevOptions options) {
+    String requested = options.dataDir();
+    return requested == null
+        ? defaultDir(System.getenv("XDG_DATA_HOME"), home())
             .resolve(options.secure() ? "dev-secure" : "dev")
-        : Path.of(asked).toAbsolutePath().normalize();
+        : Path.of(requested).toAbsolutePath().normalize();
   }
 
-  /** Prefers $HOME, as the shell's ~ does. Java's user.home comes from the user database instead. */
+  /**
+   * Prefers $HOME, as the shell's ~ does. Java's user.home comes from the user database instead.
+   */
   private static String home() {
     String home = System.getenv("HOME");
     return home == null || home.isEmpty() ? System.getProperty("user.home", ".") : home;
   }
 
-  private static Path usualFolder(@Nullable String dataHome, String home) {
+  private static Path defaultDir(@Nullable String dataHome, String home) {
     Path base =
         dataHome == null || dataHome.isEmpty()
             ? Path.of(home, ".local", "share")
@@ -144,8 +154,8 @@ final class DevRun {
     return base.resolve("tidemark").toAbsolutePath();
   }
 
-  private static void printReady(List<Integer> ports, Path folder, DevSecurity security)
-      throws CommandFailure {
+  private static void printReady(List<Integer> ports, Path dir, DevSecurity security)
+      throws CommandException {
     int port = ports.get(0);
     String servers = ports.stream().map(one -> "localhost:" + one).collect(Collectors.joining(","));
     String address = security.writeClientConfigs(servers);
@@ -159,7 +169,7 @@ final class DevRun {
             + "  echo 'Hello, tide' | %s produce greetings%s%n"
             + "  %s consume greetings --from-beginning%s%n",
         servers,
-        folder,
+        dir,
         sinceStart(),
         self,
         address,
@@ -174,8 +184,8 @@ final class DevRun {
       return "";
     }
     Instant now = Instant.now();
-    Duration taken =
+    Duration elapsed =
         Duration.between(ProcessHandle.current().info().startInstant().orElse(now), now);
-    return String.format(Locale.ROOT, ", %.2f s after its start", taken.toMillis() / 1000.0);
+    return String.format(Locale.ROOT, ", %.2f s after its start", elapsed.toMillis() / 1000.0);
   }
 }

@@ -30,13 +30,16 @@ final class DevSecurity {
     this.files = files;
   }
 
-  /** A cluster cannot switch {@code --secure} on or off: its users and ACLs are in its metadata log. */
-  static DevSecurity of(boolean secure, Path cluster) throws CommandFailure {
+  /**
+   * A cluster cannot switch {@code --secure} on or off: its users and ACLs are in its metadata log.
+   */
+  static DevSecurity of(boolean secure, Path cluster) throws CommandException {
     Path directory = cluster.resolve(DIRECTORY);
     boolean wasSecure = Files.isDirectory(directory);
-    boolean exists = DevCluster.isIn(cluster) || Files.exists(cluster.resolve(LogDirIdentity.FILE));
+    boolean exists =
+        DevCluster.existsIn(cluster) || Files.exists(cluster.resolve(LogDirIdentity.FILE));
     if (secure != wasSecure && exists) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "%s holds a cluster that was created %s --secure: start it the same way, or choose another directory with --data-dir"
               .formatted(cluster, wasSecure ? "with" : "without"));
     }
@@ -45,7 +48,7 @@ final class DevSecurity {
           ? new DevSecurity(directory, new LocalSecurity(directory, List.of(USER)))
           : NONE;
     } catch (IOException e) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "cannot create a certificate and users in " + directory + ": " + FailureText.of(e));
     }
   }
@@ -54,15 +57,15 @@ final class DevSecurity {
     if (files == null) {
       return node;
     }
-    Map<String, String> settings = new LinkedHashMap<>(node.settings());
-    settings.replaceAll((key, value) -> value.replace("PLAINTEXT://", LISTENER + "://"));
-    settings.put(
+    Map<String, String> nodeConfigs = new LinkedHashMap<>(node.configs());
+    nodeConfigs.replaceAll((key, value) -> value.replace("PLAINTEXT://", LISTENER + "://"));
+    nodeConfigs.put(
         "listener.security.protocol.map", "SASL_SSL:SASL_SSL," + DevVoters.LISTENER + ":SSL");
-    settings.putAll(files.nodeConfigs());
-    settings.putAll(files.saslConfigs(LISTENER));
+    nodeConfigs.putAll(files.nodeConfigs());
+    nodeConfigs.putAll(files.saslConfigs(LISTENER));
     FormatOptions format = Objects.requireNonNull(node.format());
-    boolean isController = settings.getOrDefault("process.roles", "").contains("controller");
-    return new NodeStart(settings, isController ? files.withUsers(format) : format);
+    boolean isController = nodeConfigs.getOrDefault("process.roles", "").contains("controller");
+    return new NodeStart(nodeConfigs, isController ? files.withUsers(format) : format);
   }
 
   /** Returns the super user's client configs; empty without security. */
@@ -70,8 +73,11 @@ final class DevSecurity {
     return files == null ? Map.of() : files.clientConfigs(LocalSecurity.ADMIN);
   }
 
-  /** Writes each user's client configs. Returns the super user's {@code --command-config} option, or "" without security. */
-  String writeClientConfigs(String bootstrapServers) throws CommandFailure {
+  /**
+   * Writes each user's client configs. Returns the super user's {@code --command-config} option, or
+   * "" without security.
+   */
+  String writeClientConfigs(String bootstrapServers) throws CommandException {
     if (files == null) {
       return "";
     }
@@ -82,7 +88,8 @@ final class DevSecurity {
       try (Writer out = Files.newBufferedWriter(configFile(user))) {
         configs.store(out, null);
       } catch (IOException e) {
-        throw CommandFailure.failed("cannot write " + configFile(user) + ": " + FailureText.of(e));
+        throw CommandException.failed(
+            "cannot write " + configFile(user) + ": " + FailureText.of(e));
       }
     }
     return " --command-config " + CommandText.quote(configFile(LocalSecurity.ADMIN).toString());

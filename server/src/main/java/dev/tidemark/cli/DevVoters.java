@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
-import dev.tidemark.server.FileFailure;
+import dev.tidemark.server.FileOperationException;
 import dev.tidemark.server.FormatOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +18,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** The controller voters of a development cluster, which are its first brokers. A single voter gets a new port on each start. Several voters find each other by the addresses in the metadata log, so their ports are chosen once and stored in a file. */
+/**
+ * The controller voters of a development cluster, which are its first brokers. A single voter gets
+ * a new port on each start. Several voters find each other by the addresses in the metadata log, so
+ * their ports are chosen once and stored in a file.
+ */
 final class DevVoters {
   static final String LISTENER = "CONTROLLER";
   private static final String FILE = "initial.controllers";
@@ -30,38 +34,38 @@ final class DevVoters {
   }
 
   /** Returns a single voter on any free port. */
-  static DevVoters one() throws IOException {
-    return new DevVoters(draw(1));
+  static DevVoters single() throws IOException {
+    return new DevVoters(allocate(1));
   }
 
   /**
- * Loads the voters of an existing cluster, or creates those of a new one.
- *
- * @param asked the value of {@code --voters}; null if not given
- * @throws CommandFailure if the existing cluster has a different number of voters
- */
-  static DevVoters of(Path folder, boolean isNew, @Nullable Integer asked)
-      throws IOException, CommandFailure {
-    Path file = folder.resolve(FILE);
-    List<QuorumVoter> kept = Files.exists(file) ? read(file) : List.of();
-    int before = isNew && asked != null ? asked : Math.max(1, kept.size());
-    if (asked != null && asked != before) {
-      throw CommandFailure.failed(
+   * Loads the voters of an existing cluster, or creates those of a new one.
+   *
+   * @param requested the value of {@code --voters}; null if not given
+   * @throws CommandException if the existing cluster has a different number of voters
+   */
+  static DevVoters of(Path dir, boolean isNew, @Nullable Integer requested)
+      throws IOException, CommandException {
+    Path file = dir.resolve(FILE);
+    List<QuorumVoter> stored = Files.exists(file) ? read(file) : List.of();
+    int before = isNew && requested != null ? requested : Math.max(1, stored.size());
+    if (requested != null && requested != before) {
+      throw CommandException.failed(
           "%s holds a cluster with %d voters, which cannot be changed; remove --voters %d, or choose another directory with --data-dir"
-              .formatted(folder, before, asked));
+              .formatted(dir, before, requested));
     }
     if (isNew && before > 1) {
-      kept = draw(before);
-      write(file, kept);
+      stored = allocate(before);
+      write(file, stored);
     }
-    return kept.isEmpty() ? one() : new DevVoters(kept);
+    return stored.isEmpty() ? single() : new DevVoters(stored);
   }
 
-  private static List<QuorumVoter> read(Path file) throws IOException, CommandFailure {
+  private static List<QuorumVoter> read(Path file) throws IOException, CommandException {
     try {
       return InitialVoters.parse(LISTENER, Files.readString(file).strip()).voters();
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.failed(file + " is damaged: " + e.getMessage());
+      throw CommandException.failed(file + " is damaged: " + e.getMessage());
     }
   }
 
@@ -70,7 +74,7 @@ final class DevVoters {
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.writeString(file, text(voters) + System.lineSeparator());
     } catch (IOException e) {
-      throw FileFailure.of("write to", file, e);
+      throw FileOperationException.of("write to", file, e);
     }
   }
 
@@ -86,7 +90,7 @@ final class DevVoters {
   }
 
   /** Keeps all sockets open until the last port is chosen, so that the ports are distinct. */
-  private static List<QuorumVoter> draw(int count) throws IOException {
+  private static List<QuorumVoter> allocate(int count) throws IOException {
     List<QuorumVoter> voters = new ArrayList<>();
     List<ServerSocket> sockets = new ArrayList<>();
     try {

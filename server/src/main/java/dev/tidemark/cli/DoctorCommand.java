@@ -29,14 +29,15 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--fail-on",
       paramLabel = "SEVERITY",
-      description = "Exit with 1 on a finding of at least this severity: critical (default), warning or info.")
+      description =
+          "Exit with 1 on a finding of at least this severity: critical (default), warning or info.")
   Severity failOn = Severity.CRITICAL;
 
   @Option(names = "--all", description = "Also list common trade-offs, with severity INFO.")
   boolean all;
 
   @Override
-  public Integer call() throws CommandFailure, IOException {
+  public Integer call() throws CommandException, IOException {
     ClusterCalls calls = bootstrap.calls();
     Survey survey = Survey.take(calls);
     List<String> unknown = new ArrayList<>(Doctor.blindSpots(survey));

@@ -75,7 +75,7 @@ final class FailoverCommand implements Callable<Integer> {
   Duration timeout = Duration.ofSeconds(60);
 
   @Override
-  public Integer call() throws CommandFailure, IOException, InterruptedException {
+  public Integer call() throws CommandException, IOException, InterruptedException {
     validate();
     TopicPartition only = partition == null ? null : parse(partition);
     ClusterCalls calls = bootstrap.calls();
@@ -110,26 +110,26 @@ final class FailoverCommand implements Callable<Integer> {
     return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 
-  private void validate() throws CommandFailure {
+  private void validate() throws CommandException {
     if ((broker == null) == (partition == null)) {
-      throw CommandFailure.usage("give either --broker ID or --partition TOPIC-N");
+      throw CommandException.usage("give either --broker ID or --partition TOPIC-N");
     }
     if (unclean && (partition == null || makePreferred)) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--unclean needs --partition, and cannot be combined with --make-preferred");
     }
     if (to != null && to.equals(broker)) {
-      throw CommandFailure.usage("--to must differ from --broker");
+      throw CommandException.usage("--to must differ from --broker");
     }
     if (timeout.toSeconds() < 1) {
-      throw CommandFailure.usage("--timeout must be at least 1s");
+      throw CommandException.usage("--timeout must be at least 1s");
     }
   }
 
-  private static TopicPartition parse(String text) throws CommandFailure {
+  private static TopicPartition parse(String text) throws CommandException {
     Matcher parts = PARTITION.matcher(text);
     if (!parts.matches()) {
-      throw CommandFailure.usage("--partition " + text + " is not TOPIC-N, such as orders-0");
+      throw CommandException.usage("--partition " + text + " is not TOPIC-N, such as orders-0");
     }
     return new TopicPartition(parts.group(1), Integer.parseInt(parts.group(2)));
   }

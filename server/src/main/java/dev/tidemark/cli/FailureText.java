@@ -7,7 +7,10 @@ import java.util.concurrent.ExecutionException;
 final class FailureText {
   private FailureText() {}
 
-  /** Unwraps future exceptions and returns the message on one line, or the class name if there is no message. */
+  /**
+   * Unwraps future exceptions and returns the message on one line, or the class name if there is no
+   * message.
+   */
   static String of(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof ExecutionException || cause instanceof CompletionException)

@@ -15,6 +15,7 @@ final class FeatureCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "a subcommand is missing: list or upgrade");
+    throw new CommandLine.ParameterException(
+        spec.commandLine(), "a subcommand is missing: list or upgrade");
   }
 }

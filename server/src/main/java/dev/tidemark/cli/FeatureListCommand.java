@@ -20,7 +20,7 @@ final class FeatureListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     FeatureMetadata features = await(admin.describeFeatures().featureMetadata());
     List<Map<String, Object>> documents = new ArrayList<>();
     TextTable table = new TextTable("FEATURE", "LEVEL", "SUPPORTED");

@@ -14,12 +14,12 @@ import picocli.CommandLine.Command;
         "Raises tidemark.version to this release's level. Upgrade all brokers and controllers first.")
 final class FeatureUpgradeCommand extends AdminCommand {
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     String feature = MetadataBootstrap.TIDEMARK_FEATURE;
     FeatureUpdate update =
         new FeatureUpdate(MetadataBootstrap.TIDEMARK_LEVEL, FeatureUpdate.UpgradeType.UPGRADE);

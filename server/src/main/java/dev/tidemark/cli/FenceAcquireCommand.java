@@ -29,7 +29,7 @@ final class FenceAcquireCommand implements Callable<Integer> {
   String holder = "";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandException {
     try (TidemarkClient client =
         TidemarkClient.connect(Utils.propsToMap(bootstrap.clientProperties()))) {
       Token token = client.fences().acquire(name, holder);
@@ -42,7 +42,7 @@ final class FenceAcquireCommand implements Callable<Integer> {
               token.offset()),
           () -> System.out.println(token));
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage(FailureText.of(e));
+      throw CommandException.usage(FailureText.of(e));
     }
     return ExitCodes.OK;
   }

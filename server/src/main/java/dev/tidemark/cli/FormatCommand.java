@@ -4,7 +4,7 @@ import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
-import dev.tidemark.server.Formatted;
+import dev.tidemark.server.FormatResult;
 import dev.tidemark.server.NodeConfigs;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,10 +36,10 @@ final class FormatCommand implements Callable<Integer> {
           "An initial user of a new cluster, the same on each controller: 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'. Repeatable.")
   List<String> scram = new ArrayList<>();
 
-  @ArgGroup FirstControllers first = new FirstControllers();
+  @ArgGroup InitialControllers first = new InitialControllers();
 
   /** The options that select the initial voters of a new cluster; at most one may be given. */
-  static final class FirstControllers {
+  static final class InitialControllers {
     @Option(
         names = {"--standalone", "-s"},
         description =
@@ -55,7 +55,8 @@ final class FormatCommand implements Callable<Integer> {
 
     @Option(
         names = {"--no-initial-controllers", "-N"},
-        description = "This controller joins an existing cluster. Also use it after replacing a disk.")
+        description =
+            "This controller joins an existing cluster. Also use it after replacing a disk.")
     boolean noInitialControllers;
 
     FormatOptions options(@Nullable String clusterId) {
@@ -73,15 +74,15 @@ final class FormatCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandException {
     NodeConfigs configs = ServerRun.configs(options.toServerOptions());
     try {
-      Formatted formatted =
+      FormatResult formatted =
           BrokerProcess.format(
               configs.values(), configs.complete(first.options(clusterId).withScram(scram)));
       System.out.println(
-          String.join(", ", formatted.folders())
-              + (formatted.already() ? ": formatted already" : ": formatted")
+          String.join(", ", formatted.logDirs())
+              + (formatted.alreadyFormatted() ? ": formatted already" : ": formatted")
               + " for cluster "
               + formatted.clusterId()
               + ".");
@@ -94,7 +95,7 @@ final class FormatCommand implements Callable<Integer> {
         | LogDirRejectedException
         | IllegalArgumentException
         | IOException e) {
-      throw CommandFailure.failed(configs.explain(FailureText.of(e)));
+      throw CommandException.failed(configs.explain(FailureText.of(e)));
     }
   }
 }

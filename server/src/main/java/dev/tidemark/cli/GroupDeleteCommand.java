@@ -13,15 +13,15 @@ final class GroupDeleteCommand extends AdminCommand {
   String name = "";
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     try {
       await(admin.deleteConsumerGroups(List.of(name)).all());
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       if (e.getCause() instanceof GroupNotEmptyException) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "group " + name + " has members; stop its consumers, then delete it again");
       }
-      throw Groups.explained(e, name);
+      throw Groups.withRemedy(e, name);
     }
     System.out.println("Deleted group " + name + ".");
   }

@@ -55,7 +55,7 @@ final class GroupDescribeCommand extends AdminCommand {
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     ConsumerGroupDescription group = Groups.describe(admin, name);
     List<Position> positions = positions(admin, group);
     Map<String, Object> document = new LinkedHashMap<>();
@@ -96,39 +96,43 @@ final class GroupDescribeCommand extends AdminCommand {
   }
 
   private List<Position> positions(Admin admin, ConsumerGroupDescription group)
-      throws CommandFailure, InterruptedException {
-    Map<TopicPartition, @Nullable MemberDescription> readers =
+      throws CommandException, InterruptedException {
+    Map<TopicPartition, @Nullable MemberDescription> owners =
         new TreeMap<>(
             Comparator.comparing(TopicPartition::topic)
                 .thenComparingInt(TopicPartition::partition));
     Map<TopicPartition, OffsetAndMetadata> committed =
         await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
-    committed.keySet().forEach(partition -> readers.put(partition, null));
+    committed.keySet().forEach(partition -> owners.put(partition, null));
     for (MemberDescription member : group.members()) {
-      member.assignment().topicPartitions().forEach(partition -> readers.put(partition, member));
+      member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member));
     }
     List<Position> positions = new ArrayList<>();
-    for (Map.Entry<TopicPartition, @Nullable MemberDescription> reader : readers.entrySet()) {
-      TopicPartition partition = reader.getKey();
+    for (Map.Entry<TopicPartition, @Nullable MemberDescription> owner : owners.entrySet()) {
+      TopicPartition partition = owner.getKey();
       OffsetAndMetadata offset = committed.get(partition);
       positions.add(
           new Position(
               partition,
               offset == null ? null : offset.offset(),
               endOffset(admin, partition),
-              reader.getValue()));
+              owner.getValue()));
     }
     return positions;
   }
 
-  /** Returns null if the topic was deleted or the leader does not respond; the committed offset is still shown. */
+  /**
+   * Returns null if the topic was deleted or the leader does not respond; the committed offset is
+   * still shown.
+   */
   private static @Nullable Long endOffset(Admin admin, TopicPartition partition)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     try {
       return Offsets.of(admin, partition, OffsetSpec.latest());
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       if (Offsets.isWithoutLeader(e)) {
-        System.err.println("The log end offset of " + partition + " is unknown: " + e.getMessage() + ".");
+        System.err.println(
+            "The log end offset of " + partition + " is unknown: " + e.getMessage() + ".");
         return null;
       }
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {

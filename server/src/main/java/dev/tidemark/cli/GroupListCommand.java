@@ -16,7 +16,7 @@ final class GroupListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<GroupListing> groups = new ArrayList<>(await(admin.listGroups().all()));
     groups.sort(Comparator.comparing(GroupListing::groupId));
     output.print(

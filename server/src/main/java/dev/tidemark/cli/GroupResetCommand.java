@@ -47,15 +47,15 @@ final class GroupResetCommand extends AdminCommand {
   boolean dryRun;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     Topics.requireName(topic);
-    Long unused = wantedOffset(wantedTimeMs());
+    Long unused = requestedOffset(requestedTimeMs());
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    Long timeMs = wantedTimeMs();
-    Long wanted = wantedOffset(timeMs);
+  void run(Admin admin) throws CommandException, InterruptedException {
+    Long timeMs = requestedTimeMs();
+    Long requested = requestedOffset(timeMs);
     List<String> notes = new ArrayList<>();
     Map<Integer, Long> offsets = new TreeMap<>();
     Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
@@ -66,13 +66,13 @@ final class GroupResetCommand extends AdminCommand {
       if (timeMs != null) {
         long first = offset(admin, partition, OffsetSpec.forTimestamp(timeMs));
         offset = first < 0 ? latest : first;
-      } else if (wanted != null) {
-        offset = Math.max(earliest, Math.min(wanted, latest));
+      } else if (requested != null) {
+        offset = Math.max(earliest, Math.min(requested, latest));
       }
-      if (wanted != null && offset != wanted) {
+      if (requested != null && offset != requested) {
         notes.add(
             "%s has offsets %d to %d; %d is out of range, so the group is set to %d."
-                .formatted(partition, earliest, latest, wanted, offset));
+                .formatted(partition, earliest, latest, requested, offset));
       }
       offsets.put(partition.partition(), offset);
       committed.put(partition, new OffsetAndMetadata(offset));
@@ -100,8 +100,11 @@ final class GroupResetCommand extends AdminCommand {
     return document;
   }
 
-  /** Returns null unless {@code --to} is a time. At least 0, as ListOffsets gives negative times other meanings. */
-  private @Nullable Long wantedTimeMs() throws CommandFailure {
+  /**
+   * Returns null unless {@code --to} is a time. At least 0, as ListOffsets gives negative times
+   * other meanings.
+   */
+  private @Nullable Long requestedTimeMs() throws CommandException {
     try {
       if (to.endsWith("ago")) {
         Duration age = new DurationConverter().convert(to.replaceFirst("[ -]?ago$", ""));
@@ -111,14 +114,14 @@ final class GroupResetCommand extends AdminCommand {
           ? Math.max(0, OffsetDateTime.parse(to.replaceFirst(" ", "T")).toInstant().toEpochMilli())
           : null;
     } catch (DateTimeParseException | TypeConversionException e) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--to is '%s'; give a time with its zone, such as 2026-01-31T09:00Z or 2026-01-31T10:00:00+01:00, or an age such as '2h ago'"
               .formatted(to));
     }
   }
 
   /** Returns null for earliest, latest and times. */
-  private @Nullable Long wantedOffset(@Nullable Long timeMs) throws CommandFailure {
+  private @Nullable Long requestedOffset(@Nullable Long timeMs) throws CommandException {
     if (timeMs != null || to.equals("earliest") || to.equals("latest")) {
       return null;
     }
@@ -130,11 +133,12 @@ final class GroupResetCommand extends AdminCommand {
     } catch (NumberFormatException e) {
       // reported below
     }
-    throw CommandFailure.usage(
+    throw CommandException.usage(
         "--to is '" + to + "'; give earliest, latest or an offset, or a time such as '2h ago'");
   }
 
-  private List<TopicPartition> partitions(Admin admin) throws CommandFailure, InterruptedException {
+  private List<TopicPartition> partitions(Admin admin)
+      throws CommandException, InterruptedException {
     return Topics.describe(admin, topic).partitions().stream()
         .map(TopicPartitionInfo::partition)
         .map(partition -> new TopicPartition(topic, partition))
@@ -142,17 +146,17 @@ final class GroupResetCommand extends AdminCommand {
   }
 
   private static long offset(Admin admin, TopicPartition partition, OffsetSpec spec)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     return Offsets.of(admin, partition, spec);
   }
 
   private void commit(Admin admin, Map<TopicPartition, OffsetAndMetadata> offsets)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     try {
       await(admin.alterConsumerGroupOffsets(name, offsets).all());
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       if (e.getCause() instanceof UnknownMemberIdException) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "group " + name + " has members; stop its consumers, then reset its offsets");
       }
       throw e;

@@ -10,24 +10,23 @@ final class Groups {
   private Groups() {}
 
   static ConsumerGroupDescription describe(Admin admin, String name)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     try {
       ConsumerGroupDescription group =
           AdminCommand.await(admin.describeConsumerGroups(List.of(name)).all()).get(name);
       if (group == null) {
-        throw CommandFailure.failed("the broker returned no result for group " + name);
+        throw CommandException.failed("the broker returned no result for group " + name);
       }
       return group;
-    } catch (CommandFailure e) {
-      throw explained(e, name);
+    } catch (CommandException e) {
+      throw withRemedy(e, name);
     }
   }
 
   /** Adds a remedy if the failure is that the group does not exist. */
-  static CommandFailure explained(CommandFailure e, String name) {
+  static CommandException withRemedy(CommandException e, String name) {
     return e.getCause() instanceof GroupIdNotFoundException
-        ? CommandFailure.failed(
-            "there is no group " + name + "; see 'tidemark group list'")
+        ? CommandException.failed("there is no group " + name + "; see 'tidemark group list'")
         : e;
   }
 }

@@ -3,11 +3,14 @@ package dev.tidemark.cli;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** A placeholder in help and completion for a command that {@code bin/tidemark} runs with another main class and other JVM flags. */
+/**
+ * A placeholder in help and completion for a command that {@code bin/tidemark} runs with another
+ * main class and other JVM flags.
+ */
 abstract class LauncherCommand implements Callable<Integer> {
   @Override
-  public Integer call() throws CommandFailure {
-    throw CommandFailure.usage("this command must be the first argument of bin/tidemark");
+  public Integer call() throws CommandException {
+    throw CommandException.usage("this command must be the first argument of bin/tidemark");
   }
 
   @Command(name = "sim", description = "Runs whole clusters in virtual time, under faults.")

@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads lines as bytes, whatever their encoding. A line ends with LF, CR LF or the end of the input. */
+/**
+ * Reads lines as bytes, whatever their encoding. A line ends with LF, CR LF or the end of the
+ * input.
+ */
 final class LineReader {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
@@ -22,7 +25,10 @@ final class LineReader {
     this.in = in;
   }
 
-  /** Returns the next line without its terminator, or null at the end. Drops a leading byte order mark. */
+  /**
+   * Returns the next line without its terminator, or null at the end. Drops a leading byte order
+   * mark.
+   */
   byte @Nullable [] next() throws IOException {
     byte[] line = readLine();
     if (started || line == null) {
@@ -63,7 +69,7 @@ final class LineReader {
   }
 
   /** Whether the next read would block. */
-  boolean wouldWait() throws IOException {
+  boolean wouldBlock() throws IOException {
     return position == limit && in.available() == 0;
   }
 }

@@ -34,14 +34,14 @@ final class LogDirsCommand extends AdminCommand {
   List<String> topics = new ArrayList<>();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     for (String topic : topics) {
       Topics.requireName(topic);
     }
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     Brokers.requireAll(admin, brokers);
     Topics.requireAll(admin, topics);
     Collection<Integer> ids = brokers.isEmpty() ? Brokers.ids(admin) : brokers;
@@ -112,7 +112,9 @@ final class LogDirsCommand extends AdminCommand {
   private void printDir(int broker, String path, LogDirDescription dir) {
     System.out.printf(
         "broker %d  %s  %s%n",
-        broker, path, dir.error() == null ? room(dir) : "offline: " + dir.error().getMessage());
+        broker,
+        path,
+        dir.error() == null ? freeSpace(dir) : "offline: " + dir.error().getMessage());
     if (dir.replicaInfos().isEmpty()) {
       return;
     }
@@ -128,7 +130,7 @@ final class LogDirsCommand extends AdminCommand {
     table.print();
   }
 
-  private static String room(LogDirDescription dir) {
+  private static String freeSpace(LogDirDescription dir) {
     return dir.totalBytes().isPresent() && dir.usableBytes().isPresent()
         ? "%d of %d MiB free"
             .formatted(dir.usableBytes().getAsLong() >> 20, dir.totalBytes().getAsLong() >> 20)

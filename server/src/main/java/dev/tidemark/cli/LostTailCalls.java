@@ -2,8 +2,8 @@ package dev.tidemark.cli;
 
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.partition.LostTailAccess;
-import dev.tidemark.protocol.LostTailField.Answer;
 import dev.tidemark.protocol.LostTailField.Call;
+import dev.tidemark.protocol.LostTailField.Result;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.Caller;
 import java.io.ByteArrayOutputStream;
@@ -37,15 +37,15 @@ final class LostTailCalls {
   }
 
   /**
- * One broker's list of lost tails.
- *
- * @param count the total number, which may exceed the entries returned
- * @param unread the lost tails that the broker could not read, with the reasons
- */
-  record Listed(List<LostTailEntry> entries, int count, List<String> unread) {}
+   * One broker's list of lost tails.
+   *
+   * @param count the total number, which may exceed the entries returned
+   * @param unreadable the lost tails that the broker could not read, with the reasons
+   */
+  record Listed(List<LostTailEntry> entries, int count, List<String> unreadable) {}
 
   /** Returns all registered brokers, including fenced ones, sorted by id. */
-  static List<Node> brokers(Admin admin) throws CommandFailure, InterruptedException {
+  static List<Node> brokers(Admin admin) throws CommandException, InterruptedException {
     Collection<Node> nodes =
         AdminCommand.await(
             admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes());
@@ -53,37 +53,38 @@ final class LostTailCalls {
   }
 
   /** Returns the broker that stores this lost tail. */
-  static Node broker(Admin admin, LostTailId id) throws CommandFailure, InterruptedException {
+  static Node broker(Admin admin, LostTailId id) throws CommandException, InterruptedException {
     Brokers.requireAll(admin, List.of(id.broker()));
     for (Node node : brokers(admin)) {
       if (node.id() == id.broker() && !node.isFenced()) {
         return node;
       }
     }
-    throw CommandFailure.failed("broker " + id.broker() + " has just been fenced; try again");
+    throw CommandException.failed("broker " + id.broker() + " has just been fenced; try again");
   }
 
   /** Lists one broker's lost tails, of one topic or of all for null. */
-  Listed list(Node broker, @Nullable String topic) throws CommandFailure {
-    String text = ask(broker, Call.READ, topic == null ? "list" : "list " + topic).text();
+  Listed list(Node broker, @Nullable String topic) throws CommandException {
+    String text = send(broker, Call.READ, topic == null ? "list" : "list " + topic).text();
     List<String> lines = text.lines().toList();
     List<LostTailEntry> entries = new ArrayList<>();
-    List<String> unread = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>();
     for (String line : lines.subList(1, lines.size())) {
       if (line.startsWith(LostTailAccess.UNREAD)) {
-        unread.add(line.substring(LostTailAccess.UNREAD.length()));
+        unreadable.add(line.substring(LostTailAccess.UNREAD.length()));
       } else {
         entries.add(LostTailEntry.parse(line));
       }
     }
-    return new Listed(entries, Integer.parseInt(lines.get(0)), unread);
+    return new Listed(entries, Integer.parseInt(lines.get(0)), unreadable);
   }
 
   /** Returns the stored batches of a lost tail. */
-  ByteBuffer read(Node broker, LostTailId id) throws CommandFailure {
+  ByteBuffer read(Node broker, LostTailId id) throws CommandException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (true) {
-      ByteBuffer part = ask(broker, Call.READ, "read " + words(id) + " " + all.size()).content();
+      ByteBuffer part =
+          send(broker, Call.READ, "read " + arguments(id) + " " + all.size()).content();
       if (!part.hasRemaining()) {
         return ByteBuffer.wrap(all.toByteArray());
       }
@@ -92,44 +93,49 @@ final class LostTailCalls {
   }
 
   /** Deletes a lost tail on its broker. */
-  void drop(Node broker, LostTailId id) throws CommandFailure {
-    Answer unused = ask(broker, Call.CHANGE, "drop " + words(id));
+  void drop(Node broker, LostTailId id) throws CommandException {
+    Result unused = send(broker, Call.CHANGE, "drop " + arguments(id));
   }
 
-  private static String words(LostTailId id) {
+  private static String arguments(LostTailId id) {
     return id.topic() + " " + id.partition() + " " + id.name();
   }
 
-  private Answer ask(Node broker, Call call, String question) throws CommandFailure {
-    Answer answer;
+  private Result send(Node broker, Call call, String request) throws CommandException {
+    Result response;
     try {
-      ByteBuffer frame = call.frame(question, CLIENT_ID, CORRELATION_ID);
-      answer = call.parseResult(caller.send(broker.host(), broker.port(), frame));
+      ByteBuffer frame = call.frame(request, CLIENT_ID, CORRELATION_ID);
+      response = call.parseResult(caller.send(broker.host(), broker.port(), frame));
     } catch (EOFException e) {
-      throw cannotBeAsked(broker, "it closed the connection; see its log", e);
+      throw requestFailed(broker, "it closed the connection; see its log", e);
     } catch (SocketTimeoutException e) {
-      throw cannotBeAsked(broker, "it did not respond in time; see its log", e);
+      throw requestFailed(broker, "it did not respond in time; see its log", e);
     } catch (IOException e) {
-      throw cannotBeAsked(broker, FailureText.of(e), e);
+      throw requestFailed(broker, FailureText.of(e), e);
     }
-    if (answer == null) {
-      throw CommandFailure.failed(
-          "broker " + broker.id() + " does not support lost tails: it runs Apache Kafka or another Tidemark release");
+    if (response == null) {
+      throw CommandException.failed(
+          "broker "
+              + broker.id()
+              + " does not support lost tails: it runs Apache Kafka or another Tidemark release");
     }
-    if (!answer.done()) {
-      throw CommandFailure.failed(answer.text());
+    if (!response.succeeded()) {
+      throw CommandException.failed(response.text());
     }
-    return answer;
+    return response;
   }
 
-  private static CommandFailure cannotBeAsked(Node broker, String why, IOException cause) {
-    return CommandFailure.failed(
+  private static CommandException requestFailed(Node broker, String reason, IOException cause) {
+    return CommandException.failed(
         "broker %d at %s:%d did not complete the lost tail request: %s"
-            .formatted(broker.id(), broker.host(), broker.port(), why),
+            .formatted(broker.id(), broker.host(), broker.port(), reason),
         cause);
   }
 
-  /** Returns the lost tails on all surveyed brokers, by id. Reports failures and incomplete lists to {@code gaps}. */
+  /**
+   * Returns the lost tails on all surveyed brokers, by id. Reports failures and incomplete lists to
+   * {@code gaps}.
+   */
   Map<String, LostTailEntry> listAll(Survey survey, Consumer<String> gaps) {
     Map<String, LostTailEntry> tails = new TreeMap<>();
     survey
@@ -141,13 +147,13 @@ final class LostTailCalls {
                 listed
                     .entries()
                     .forEach(entry -> tails.put(LostTailId.of(id, entry).toString(), entry));
-                if (!listed.unread().isEmpty() || listed.count() > listed.entries().size()) {
+                if (!listed.unreadable().isEmpty() || listed.count() > listed.entries().size()) {
                   gaps.accept(
                       "Broker "
                           + id
                           + " listed only some of its lost tails; see 'tidemark lost-tail list'.");
                 }
-              } catch (CommandFailure e) {
+              } catch (CommandException e) {
                 gaps.accept(FailureText.of(e));
               }
             });

@@ -8,8 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark lost-tail}. */
 @Command(
     name = "lost-tail",
-    description =
-        "Lists, shows and drops lost tails: records that were lost in a failover.",
+    description = "Lists, shows and drops lost tails: records that were lost in a failover.",
     subcommands = {LostTailListCommand.class, LostTailShowCommand.class, LostTailDropCommand.class})
 final class LostTailCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();

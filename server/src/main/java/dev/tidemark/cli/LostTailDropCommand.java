@@ -11,18 +11,21 @@ import picocli.CommandLine.Parameters;
     name = "drop",
     description = "Deletes lost tails and their stored records from the brokers.")
 final class LostTailDropCommand extends AdminCommand {
-  @Parameters(paramLabel = "LOST-TAIL", arity = "1..*", description = "The ids, as shown by 'lost-tail list'.")
+  @Parameters(
+      paramLabel = "LOST-TAIL",
+      arity = "1..*",
+      description = "The ids, as shown by 'lost-tail list'.")
   List<String> names = new ArrayList<>();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     for (String name : names) {
       LostTailId unused = LostTailId.parse(name);
     }
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     for (String name : names) {
       LostTailId id = LostTailId.parse(name);
       new LostTailCalls(bootstrap.caller()).drop(LostTailCalls.broker(admin, id), id);

@@ -4,7 +4,10 @@ import dev.tidemark.replica.LostTailEntry;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Identifies a lost tail. {@code 1:orders-0:4-7} is stored on broker 1, belongs to partition orders-0, starts at offset 4 and was superseded by leader epoch 7. */
+/**
+ * Identifies a lost tail. {@code 1:orders-0:4-7} is stored on broker 1, belongs to partition
+ * orders-0, starts at offset 4 and was superseded by leader epoch 7.
+ */
 record LostTailId(int broker, String topic, int partition, String name) {
   private static final Pattern FORM =
       Pattern.compile("(\\d{1,9}):([A-Za-z0-9._-]+)-(\\d{1,9}):(\\d{1,18}-\\d{1,9})");
@@ -13,10 +16,10 @@ record LostTailId(int broker, String topic, int partition, String name) {
     return new LostTailId(broker, entry.topic(), entry.partition(), entry.name());
   }
 
-  static LostTailId parse(String text) throws CommandFailure {
+  static LostTailId parse(String text) throws CommandException {
     Matcher form = FORM.matcher(text);
     if (!form.matches()) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "'"
               + text
               + "' is not a lost tail id such as 1:orders-0:4-7; see 'tidemark lost-tail list'");
@@ -28,7 +31,7 @@ record LostTailId(int broker, String topic, int partition, String name) {
         form.group(4));
   }
 
-  boolean names(LostTailEntry entry) {
+  boolean identifies(LostTailEntry entry) {
     return entry.topic().equals(topic)
         && entry.partition() == partition
         && entry.name().equals(name);

@@ -15,10 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tidemark lost-tail list}. */
-@Command(
-    name = "list",
-    description =
-        "Lists the known lost tails on all running brokers.")
+@Command(name = "list", description = "Lists the known lost tails on all running brokers.")
 final class LostTailListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -31,34 +28,34 @@ final class LostTailListCommand extends AdminCommand {
   private record Found(LostTailId id, LostTailEntry entry) {}
 
   /** A broker whose list is missing or incomplete. The reason has no final period. */
-  private record Missing(int broker, String why, boolean isFenced) {}
+  private record Missing(int broker, String reason, boolean isFenced) {}
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     if (topic != null) {
       Topics.requireName(topic);
     }
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     if (topic != null) {
       Topics.requireAll(admin, List.of(topic));
     }
     for (Node broker : LostTailCalls.brokers(admin)) {
       if (broker.isFenced()) {
-        String why = "Broker " + broker.id() + " is fenced and was not asked";
-        missing.add(new Missing(broker.id(), why, true));
+        String reason = "Broker " + broker.id() + " is fenced and was not asked";
+        missing.add(new Missing(broker.id(), reason, true));
       } else {
-        ask(broker);
+        collect(broker);
       }
     }
     for (Missing one : missing) {
-      System.err.println((one.isFenced ? "" : "Incomplete list: ") + one.why + ".");
+      System.err.println((one.isFenced ? "" : "Incomplete list: ") + one.reason + ".");
     }
     output.print(document(), this::printText);
     if (!missing.stream().allMatch(Missing::isFenced)) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "the list of lost tails is incomplete; fix the errors above and try again");
     }
   }
@@ -68,25 +65,28 @@ final class LostTailListCommand extends AdminCommand {
     document.put("lostTails", found.stream().map(LostTailListCommand::document).toList());
     document.put(
         "missing",
-        missing.stream().map(one -> Map.of("broker", one.broker, "why", one.why)).toList());
+        missing.stream().map(one -> Map.of("broker", one.broker, "why", one.reason)).toList());
     return document;
   }
 
-  /** Lists one broker's lost tails. A failure is recorded, so that the other brokers' are still shown. */
-  private void ask(Node broker) {
+  /**
+   * Lists one broker's lost tails. A failure is recorded, so that the other brokers' are still
+   * shown.
+   */
+  private void collect(Node broker) {
     int id = broker.id();
     try {
       LostTailCalls.Listed listed = new LostTailCalls(bootstrap.caller()).list(broker, topic);
       listed.entries().forEach(entry -> found.add(new Found(LostTailId.of(id, entry), entry)));
       int more = listed.count() - listed.entries().size();
       if (more > 0) {
-        String why = "broker %d has %d more; name a topic with --topic".formatted(id, more);
-        missing.add(new Missing(id, why, false));
+        String reason = "broker %d has %d more; name a topic with --topic".formatted(id, more);
+        missing.add(new Missing(id, reason, false));
       }
-      for (String unread : listed.unread()) {
-        missing.add(new Missing(id, "broker " + id + " cannot read " + unread, false));
+      for (String unreadable : listed.unreadable()) {
+        missing.add(new Missing(id, "broker " + id + " cannot read " + unreadable, false));
       }
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       missing.add(new Missing(id, String.valueOf(e.getMessage()), false));
     }
   }

@@ -32,21 +32,19 @@ final class LostTailShowCommand extends AdminCommand {
   String name = "";
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     LostTailId unused = LostTailId.parse(name);
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     LostTailId id = LostTailId.parse(name);
     Node broker = LostTailCalls.broker(admin, id);
     LostTailEntry entry = entry(broker, id);
     if (entry.state() != State.EXACT) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           entry.state() == State.GONE
-              ? "these records are gone: broker "
-                  + entry.ofBroker()
-                  + " restarted without its log"
+              ? "these records are gone: broker " + entry.ofBroker() + " restarted without its log"
               : "the records of broker "
                   + entry.ofBroker()
                   + " are unknown until it rejoins; start it, then list again. If its replica was reassigned, they cannot be determined: drop the entry");
@@ -74,19 +72,15 @@ final class LostTailShowCommand extends AdminCommand {
     }
   }
 
-  private LostTailEntry entry(Node broker, LostTailId id) throws CommandFailure {
+  private LostTailEntry entry(Node broker, LostTailId id) throws CommandException {
     for (LostTailEntry entry :
         new LostTailCalls(bootstrap.caller()).list(broker, id.topic()).entries()) {
-      if (id.names(entry)) {
+      if (id.identifies(entry)) {
         return entry;
       }
     }
-    throw CommandFailure.failed(
-        "broker "
-            + id.broker()
-            + " lists no lost tail "
-            + id
-            + "; see 'tidemark lost-tail list'");
+    throw CommandException.failed(
+        "broker " + id.broker() + " lists no lost tail " + id + "; see 'tidemark lost-tail list'");
   }
 
   private static void printText(List<Stored> records, ResentRecords resent) {

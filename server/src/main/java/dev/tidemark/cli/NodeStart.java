@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parameters for starting one node.
  *
- * @param settings the configs, as in server.properties
+ * @param configs the configs, as in server.properties
  * @param format how to format empty log directories; null to reject them
  */
-record NodeStart(Map<String, String> settings, @Nullable FormatOptions format) {
+record NodeStart(Map<String, String> configs, @Nullable FormatOptions format) {
   BrokerProcess start() throws IOException, InterruptedException {
-    return BrokerProcess.start(settings, format);
+    return BrokerProcess.start(configs, format);
   }
 
   /** Replaces port 0 in a development broker's configs with the ports that it bound. */
   NodeStart onPortsOf(BrokerProcess broker) {
-    Map<String, String> pinned = new LinkedHashMap<>(settings);
+    Map<String, String> pinned = new LinkedHashMap<>(configs);
     Map.of("listeners", broker.port(), "tidemark.http.listener", broker.httpPort())
         .forEach(
             (key, port) ->

@@ -20,7 +20,7 @@ final class NodeVersions {
   private static final String UNREACHABLE = "unreachable";
 
   /** The version number of both releases that predate the version field. */
-  private static final String BEFORE_THE_FIELD = "0.1.0";
+  private static final String UNREPORTED_VERSION = "0.1.0";
 
   private static final String NOT_TIDEMARK = "unknown";
   private static final int TIMEOUT_MS = 2_000;
@@ -31,10 +31,10 @@ final class NodeVersions {
   private final Map<Integer, CompletableFuture<String>> versions = new HashMap<>();
 
   /**
- * Starts the requests. A node's controller listener is used only if the node is not a broker.
- *
- * @param controllers the controller listeners
- */
+   * Starts the requests. A node's controller listener is used only if the node is not a broker.
+   *
+   * @param controllers the controller listeners
+   */
   NodeVersions(Caller caller, Collection<Node> brokers, Collection<Node> controllers) {
     for (Node node : Stream.concat(brokers.stream(), controllers.stream()).toList()) {
       versions.computeIfAbsent(
@@ -61,7 +61,7 @@ final class NodeVersions {
     }
     return response.supportedFeatures().find("tidemark.version") == null
         ? NOT_TIDEMARK
-        : BEFORE_THE_FIELD;
+        : UNREPORTED_VERSION;
   }
 
   /** Waits for the node's version, or returns "unreachable" or "unknown". */

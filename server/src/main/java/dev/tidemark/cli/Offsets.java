@@ -15,17 +15,20 @@ final class Offsets {
 
   private Offsets() {}
 
-  /** Returns the offset. Without a responsive leader it fails quickly, which {@link #isWithoutLeader} detects. */
-  static long of(Admin admin, TopicPartition partition, OffsetSpec place)
-      throws CommandFailure, InterruptedException {
+  /**
+   * Returns the offset. Without a responsive leader it fails quickly, which {@link
+   * #isWithoutLeader} detects.
+   */
+  static long of(Admin admin, TopicPartition partition, OffsetSpec spec)
+      throws CommandException, InterruptedException {
     ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(TIMEOUT_MS);
     try {
       return AdminCommand.await(
-              admin.listOffsets(Map.of(partition, place), options).partitionResult(partition))
+              admin.listOffsets(Map.of(partition, spec), options).partitionResult(partition))
           .offset();
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       throw isWithoutLeader(e)
-          ? CommandFailure.failed(
+          ? CommandException.failed(
               "the leader of %s does not respond; see '%s'"
                   .formatted(
                       partition, SuggestedCommand.of("topic describe", partition.topic(), "")),
@@ -34,7 +37,7 @@ final class Offsets {
     }
   }
 
-  static boolean isWithoutLeader(CommandFailure e) {
+  static boolean isWithoutLeader(CommandException e) {
     return e.getCause() instanceof TimeoutException;
   }
 }

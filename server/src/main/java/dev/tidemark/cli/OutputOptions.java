@@ -22,7 +22,8 @@ final class OutputOptions {
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "text",
-      description = "${COMPLETION-CANDIDATES}; json prints one document. Default: ${DEFAULT-VALUE}.")
+      description =
+          "${COMPLETION-CANDIDATES}; json prints one document. Default: ${DEFAULT-VALUE}.")
   Format format = Format.TEXT;
 
   /** Runs {@code text} for text output, or else prints {@code document} as JSON. */

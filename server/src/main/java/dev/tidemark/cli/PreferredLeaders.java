@@ -19,7 +19,10 @@ final class PreferredLeaders {
     assignments.forEach(replicas -> leaderships.merge(replicas.get(0), 1, Integer::sum));
   }
 
-  /** Reorders the lists in place. Terminates because each shift lowers the sum of the squared counts. */
+  /**
+   * Reorders the lists in place. Terminates because each shift lowers the sum of the squared
+   * counts.
+   */
   static void spread(Collection<List<Integer>> assignments) {
     boolean shifted;
     do {

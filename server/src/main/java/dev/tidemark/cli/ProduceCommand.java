@@ -91,14 +91,14 @@ final class ProduceCommand implements Callable<Integer> {
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
   @Override
-  public Integer call() throws CommandFailure, IOException, InterruptedException {
-    refuseMistakes();
-    Properties settings = settings();
-    requireTopic(settings);
+  public Integer call() throws CommandException, IOException, InterruptedException {
+    validateArguments();
+    Properties configs = producerConfigs();
+    requireTopic(configs);
     try (RecordSink sink =
         printToken
-            ? new RecordSink.WithTokens(settings, this::count)
-            : new RecordSink.Plain(settings, this::count)) {
+            ? new RecordSink.WithTokens(configs, this::count)
+            : new RecordSink.Plain(configs, this::count)) {
       sendAll(sink);
     } catch (KafkaException e) {
       throw failed(e);
@@ -111,20 +111,23 @@ final class ProduceCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private Properties settings() throws CommandFailure {
-    Properties settings = bootstrap.clientProperties(properties);
-    settings.putIfAbsent("acks", acks);
-    settings.putIfAbsent("enable.idempotence", String.valueOf(acks.matches("all|-1")));
-    settings.putIfAbsent("compression.type", compression);
-    settings.putIfAbsent("linger.ms", "5");
-    settings.putIfAbsent("max.block.ms", "30000");
-    return settings;
+  private Properties producerConfigs() throws CommandException {
+    Properties configs = bootstrap.clientProperties(properties);
+    configs.putIfAbsent("acks", acks);
+    configs.putIfAbsent("enable.idempotence", String.valueOf(acks.matches("all|-1")));
+    configs.putIfAbsent("compression.type", compression);
+    configs.putIfAbsent("linger.ms", "5");
+    configs.putIfAbsent("max.block.ms", "30000");
+    return configs;
   }
 
-  /** Fails early if the topic is missing and will not be auto-created. The producer would wait until its timeout. */
-  private void requireTopic(Properties settings) throws CommandFailure, InterruptedException {
+  /**
+   * Fails early if the topic is missing and will not be auto-created. The producer would wait until
+   * its timeout.
+   */
+  private void requireTopic(Properties configs) throws CommandException, InterruptedException {
     Properties connection = new Properties();
-    settings.forEach(
+    configs.forEach(
         (key, value) -> {
           if (AdminClientConfig.configNames().contains(String.valueOf(key))) {
             connection.put(key, value);
@@ -140,8 +143,8 @@ final class ProduceCommand implements Callable<Integer> {
       if (Topics.exists(admin, topic)) {
         return;
       }
-      if (!Brokers.createTopicsOnUse(admin)) {
-        throw CommandFailure.failed(
+      if (!Brokers.autoCreatesTopics(admin)) {
+        throw CommandException.failed(
             "there is no topic %s, and the broker does not create topics automatically (auto.create.topics.enable=false); create it with '%s'"
                 .formatted(topic, SuggestedCommand.of("topic create", topic, "")));
       }
@@ -153,31 +156,32 @@ final class ProduceCommand implements Callable<Integer> {
     }
   }
 
-  private void refuseMistakes() throws CommandFailure {
+  private void validateArguments() throws CommandException {
     Topics.requireName(topic);
     if (properties.containsKey("transactional.id")) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "transactional.id is not supported, because this command does not use transactions; remove it");
     }
     for (String text : headerTexts) {
       int at = text.indexOf('=');
       if (at < 1) {
-        throw CommandFailure.usage("--header '" + text + "' is not of the form KEY=VALUE");
+        throw CommandException.usage("--header '" + text + "' is not of the form KEY=VALUE");
       }
       headers.add(new RecordHeader(text.substring(0, at), text.substring(at + 1).getBytes(UTF_8)));
     }
     if (!ACKS.contains(acks)) {
-      throw CommandFailure.usage("--acks " + acks + " is not one of all, 1, 0");
+      throw CommandException.usage("--acks " + acks + " is not one of all, 1, 0");
     }
     if (printToken && acks.equals("0")) {
-      throw CommandFailure.usage("--print-token needs an acknowledgement; use --acks all or 1");
+      throw CommandException.usage("--print-token needs an acknowledgement; use --acks all or 1");
     }
     if (!COMPRESSIONS.contains(compression)) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--compression " + compression + " is not one of none, gzip, snappy, lz4, zstd");
     }
     if (keySeparator != null && keySeparator.isEmpty()) {
-      throw CommandFailure.usage("--key-separator is empty; leave it out for records without keys");
+      throw CommandException.usage(
+          "--key-separator is empty; leave it out for records without keys");
     }
   }
 
@@ -186,8 +190,8 @@ final class ProduceCommand implements Callable<Integer> {
     return count + (count == 1 ? " record" : " records");
   }
 
-  private CommandFailure failed(Exception cause) {
-    return CommandFailure.failed(
+  private CommandException failed(Exception cause) {
+    return CommandException.failed(
         "writing to " + topic + " failed after " + records() + ": " + FailureText.of(cause));
   }
 
@@ -199,7 +203,7 @@ final class ProduceCommand implements Callable<Integer> {
     }
   }
 
-  private void sendAll(RecordSink producer) throws CommandFailure, IOException {
+  private void sendAll(RecordSink producer) throws CommandException, IOException {
     LineReader lines = new LineReader(System.in);
     byte[] separator = keySeparator == null ? null : keySeparator.getBytes(UTF_8);
 
@@ -218,15 +222,15 @@ final class ProduceCommand implements Callable<Integer> {
       if (failure.get() != null) {
         return;
       }
-      if (lines.wouldWait()) {
+      if (lines.wouldBlock()) {
         producer.flush(); // interactive input: deliver each line immediately
       }
     }
     producer.flush();
   }
 
-  private CommandFailure withoutSeparator(byte[] line, long number) {
-    return CommandFailure.failed(
+  private CommandException withoutSeparator(byte[] line, long number) {
+    return CommandException.failed(
         "line "
             + number
             + " ('"

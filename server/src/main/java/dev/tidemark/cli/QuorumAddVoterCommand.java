@@ -23,7 +23,7 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
   @Mixin ConfigOptions options = new ConfigOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     LocalVoter local = readLocal();
     int id = local.nodeId();
     QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
@@ -33,7 +33,7 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
         return;
       }
       if (voter.replicaId() == id) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "node %d is still a voter with directory %s; run 'tidemark quorum remove-voter %d' first"
                 .formatted(id, voter.replicaDirectoryId(), id));
       }
@@ -43,7 +43,7 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
             node ->
                 node.replicaDirectoryId().equals(local.directoryId())
                     && isCaughtUp(node, quorum))) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "node %d has not caught up with this cluster; start it and wait until 'tidemark quorum' lists it with a lag of 0"
               .formatted(id));
     }
@@ -61,14 +61,14 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
     System.out.println("Added voter " + id + " with directory " + local.directoryId() + ".");
   }
 
-  private LocalVoter readLocal() throws CommandFailure {
+  private LocalVoter readLocal() throws CommandException {
     try {
       return LocalVoter.read(ServerRun.configs(options.toServerOptions()).values());
     } catch (InvalidConfigException
         | LogDirRejectedException
         | IllegalArgumentException
         | IOException e) {
-      throw CommandFailure.failed(FailureText.of(e));
+      throw CommandException.failed(FailureText.of(e));
     }
   }
 }

@@ -22,12 +22,12 @@ final class QuorumCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
     NodeVersions versions = new NodeVersions(bootstrap.caller(), brokers(), controllers(quorum));
     long end =
@@ -58,7 +58,7 @@ final class QuorumCommand extends AdminCommand {
   }
 
   /** Returns an empty list on failure, since the quorum is still worth showing. */
-  private List<Node> brokers() throws CommandFailure {
+  private List<Node> brokers() throws CommandException {
     try {
       return bootstrap.calls().brokers();
     } catch (IOException e) {

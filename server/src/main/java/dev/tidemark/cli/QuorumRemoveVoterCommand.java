@@ -16,7 +16,7 @@ final class QuorumRemoveVoterCommand extends VoterChangeCommand {
   int id;
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
     ReplicaState voter =
         quorum.voters().stream()
@@ -24,10 +24,10 @@ final class QuorumRemoveVoterCommand extends VoterChangeCommand {
             .findFirst()
             .orElseThrow(
                 () ->
-                    CommandFailure.failed(
+                    CommandException.failed(
                         "node " + id + " is not a voter; 'tidemark quorum' lists the voters"));
     if (voter.replicaDirectoryId().equals(Uuid.ZERO_UUID)) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "voters cannot be changed until all of controller.quorum.voters have run at the same time; start those that are down");
     }
     // Raft would accept the change and then never commit it, or anything after it.
@@ -37,7 +37,7 @@ final class QuorumRemoveVoterCommand extends VoterChangeCommand {
             .filter(node -> node.replicaId() != id && isCaughtUp(node, quorum))
             .count();
     if (2 * caughtUp <= remaining) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "without node %d the quorum would have no majority: %d of the other %d voters are caught up; start or remove those that are down, or add a voter first"
               .formatted(id, caughtUp, remaining));
     }

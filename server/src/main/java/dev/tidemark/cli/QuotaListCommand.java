@@ -22,14 +22,14 @@ final class QuotaListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     var quotas =
         new ArrayList<>(
             await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()).entrySet());
     quotas.sort(
         Map.Entry.comparingByKey(
-            Comparator.comparing((ClientQuotaEntity entity) -> shown(entity, USER))
-                .thenComparing(entity -> shown(entity, CLIENT_ID))));
+            Comparator.comparing((ClientQuotaEntity entity) -> displayName(entity, USER))
+                .thenComparing(entity -> displayName(entity, CLIENT_ID))));
     List<Map<String, Object>> documents = new ArrayList<>();
     TextTable table = new TextTable("USER", "CLIENT-ID", "QUOTA", "VALUE");
     for (var ofEntity : quotas) {
@@ -42,15 +42,15 @@ final class QuotaListCommand extends AdminCommand {
       values.forEach(
           (key, value) ->
               table.add(
-                  shown(entity, USER),
-                  shown(entity, CLIENT_ID),
+                  displayName(entity, USER),
+                  displayName(entity, CLIENT_ID),
                   key,
                   BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()));
     }
     output.print(documents, table::print);
   }
 
-  private static String shown(ClientQuotaEntity entity, String type) {
+  private static String displayName(ClientQuotaEntity entity, String type) {
     String name = entity.entries().getOrDefault(type, "");
     return name == null ? "<default>" : name;
   }

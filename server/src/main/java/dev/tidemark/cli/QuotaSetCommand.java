@@ -23,7 +23,7 @@ final class QuotaSetCommand extends AdminCommand {
   private final List<ClientQuotaAlteration.Op> ops = new ArrayList<>();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     var unused = target.entity();
     for (String quota : quotas) {
       String[] pair = quota.split("=", 2);
@@ -32,18 +32,18 @@ final class QuotaSetCommand extends AdminCommand {
         double value = new BigDecimal(pair.length < 2 ? "" : pair[1]).doubleValue();
         ops.add(new ClientQuotaAlteration.Op(pair[0], value));
       } catch (NumberFormatException e) {
-        throw CommandFailure.usage("write " + pair[0] + "=NUMBER, without a unit");
+        throw CommandException.usage("write " + pair[0] + "=NUMBER, without a unit");
       }
     }
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     target.alter(admin, ops);
     System.out.println("Set " + String.join(", ", quotas) + ".");
   }

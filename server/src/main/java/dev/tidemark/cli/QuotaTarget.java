@@ -13,7 +13,10 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that select a quota entity: a user, a client id or both, each by name or as the default. */
+/**
+ * The options that select a quota entity: a user, a client id or both, each by name or as the
+ * default.
+ */
 final class QuotaTarget {
   static final String KEYS = "producer_byte_rate, consumer_byte_rate or request_percentage";
 
@@ -31,12 +34,12 @@ final class QuotaTarget {
       description = "Each client id that has no quota of its own.")
   boolean defaultClientId;
 
-  ClientQuotaEntity entity() throws CommandFailure {
+  ClientQuotaEntity entity() throws CommandException {
     if ((defaultUser && user != null) || (defaultClientId && clientId != null)) {
-      throw CommandFailure.usage("give either a name or its --default option, not both");
+      throw CommandException.usage("give either a name or its --default option, not both");
     }
     if (user != null && user.startsWith("User:")) {
-      throw CommandFailure.usage("give the user's name without the prefix User:");
+      throw CommandException.usage("give the user's name without the prefix User:");
     }
     Map<String, @Nullable String> parts = new HashMap<>();
     if (defaultUser || user != null) {
@@ -46,20 +49,20 @@ final class QuotaTarget {
       parts.put(CLIENT_ID, clientId);
     }
     if (parts.isEmpty()) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "an entity is missing: give --user, --default-user, --client-id or --default-client-id");
     }
     return new ClientQuotaEntity(parts);
   }
 
-  static void requireKey(String key) throws CommandFailure {
+  static void requireKey(String key) throws CommandException {
     if (QuotaType.ofKey(key) == null) {
-      throw CommandFailure.usage("'" + key + "' is not a quota; use " + KEYS);
+      throw CommandException.usage("'" + key + "' is not a quota; use " + KEYS);
     }
   }
 
   void alter(Admin admin, List<ClientQuotaAlteration.Op> ops)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     AdminCommand.await(
         admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity(), ops))).all());
   }

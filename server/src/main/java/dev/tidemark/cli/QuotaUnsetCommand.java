@@ -19,7 +19,7 @@ final class QuotaUnsetCommand extends AdminCommand {
   List<String> keys = new ArrayList<>();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     var unused = target.entity();
     for (String key : keys) {
       QuotaTarget.requireKey(key);
@@ -27,12 +27,12 @@ final class QuotaUnsetCommand extends AdminCommand {
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<String> removed =
         keys.isEmpty()
             ? Arrays.stream(QuotaType.values()).map(QuotaType::key).toList()

@@ -17,21 +17,22 @@ final class Reassignments {
   private Reassignments() {}
 
   /** Prints the reassignments, and starts them unless this is a dry run. */
-  static void begin(
+  static void start(
       Admin admin,
       Map<TopicPartition, List<Integer>> before,
       Map<TopicPartition, List<Integer>> changes,
       boolean dryRun)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     if (changes.isEmpty()) {
       System.out.println("No replicas need to move.");
       return;
     }
-    Map<TopicPartition, Optional<NewPartitionReassignment>> asked = new HashMap<>();
+    Map<TopicPartition, Optional<NewPartitionReassignment>> requested = new HashMap<>();
     changes.forEach(
-        (partition, ids) -> asked.put(partition, Optional.of(new NewPartitionReassignment(ids))));
+        (partition, ids) ->
+            requested.put(partition, Optional.of(new NewPartitionReassignment(ids))));
     if (!dryRun) {
-      Void unused = AdminCommand.await(admin.alterPartitionReassignments(asked).all());
+      Void unused = AdminCommand.await(admin.alterPartitionReassignments(requested).all());
     }
     changes.forEach(
         (partition, ids) ->
@@ -43,8 +44,8 @@ final class Reassignments {
   }
 
   /** Returns the reassignments in progress, sorted by partition. */
-  static Map<TopicPartition, PartitionReassignment> underWay(Admin admin)
-      throws CommandFailure, InterruptedException {
+  static Map<TopicPartition, PartitionReassignment> inProgress(Admin admin)
+      throws CommandException, InterruptedException {
     Map<TopicPartition, PartitionReassignment> sorted = new TreeMap<>(ClusterState.ORDER);
     sorted.putAll(AdminCommand.await(admin.listPartitionReassignments().reassignments()));
     return sorted;

@@ -80,7 +80,7 @@ final class RehearseCommand implements Callable<Integer> {
   Properties properties = new Properties();
 
   @Override
-  public Integer call() throws CommandFailure, IOException, InterruptedException {
+  public Integer call() throws CommandException, IOException, InterruptedException {
     validate();
     ClusterCalls calls = bootstrap.calls();
     Survey survey = Survey.take(calls);
@@ -100,7 +100,10 @@ final class RehearseCommand implements Callable<Integer> {
         new Rehearsal(
                 calls,
                 options,
-                now -> new LostTailCalls(calls.caller()).listAll(now, System.err::println).values(),
+                current ->
+                    new LostTailCalls(calls.caller())
+                        .listAll(current, System.err::println)
+                        .values(),
                 System.err::println)
             .run();
     output.print(
@@ -116,34 +119,34 @@ final class RehearseCommand implements Callable<Integer> {
     }
     if (report.results().stream()
         .anyMatch(result -> result.acks().equals("all") && result.lost() > 0)) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "acks=all lost acknowledged records; keep the brokers' logs, and run 'tidemark doctor'");
     }
     return ExitCodes.OK;
   }
 
-  private void validate() throws CommandFailure {
+  private void validate() throws CommandException {
     if (rate < 10 || rate > 50_000) {
-      throw CommandFailure.usage("--rate must be from 10 to 50000, not " + rate);
+      throw CommandException.usage("--rate must be from 10 to 50000, not " + rate);
     }
     if (duration.toMillis() < 100 || duration.toSeconds() > 600) {
-      throw CommandFailure.usage("--duration must be from 100ms to 10m");
+      throw CommandException.usage("--duration must be from 100ms to 10m");
     }
     if (timeout.toSeconds() < 1 || timeout.toSeconds() > 3_600) {
-      throw CommandFailure.usage("--timeout must be from 1s to 1h");
+      throw CommandException.usage("--timeout must be from 1s to 1h");
     }
     if (html != null
         && (Files.isDirectory(html)
             || !Files.isWritable(
                 Files.exists(html) ? html : html.toAbsolutePath().resolveSibling(".")))) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--html " + html + " cannot be written; name a file in an existing, writable directory");
     }
   }
 
-  private List<Integer> replicas(Survey survey) throws CommandFailure {
+  private List<Integer> replicas(Survey survey) throws CommandException {
     if (broker != null && !survey.isServing(survey.broker(broker).id())) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "broker " + broker + " is not serving; start it or choose another");
     }
     List<Integer> replicas =
@@ -153,13 +156,13 @@ final class RehearseCommand implements Callable<Integer> {
             .limit(3)
             .toList();
     if (replicas.size() < 2) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "a failover needs at least two serving brokers; try 'tidemark dev --brokers 3'");
     }
     List<String> blockers =
         waitForKill ? FailoverPlan.ofBroker(survey, replicas.get(0), null).blockers() : List.of();
     if (!blockers.isEmpty()) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "killing broker %d would cause an outage: %s See 'tidemark failover --broker %d --dry-run'"
               .formatted(replicas.get(0), blockers.get(0), replicas.get(0)));
     }

@@ -8,19 +8,23 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 
-/** Plans replica assignments when brokers are added or removed. As few replicas as possible move, each to the broker with the fewest replicas; ties go to the lowest id. A new replica takes the old one's position in the assignment, so it replaces a preferred leader as preferred leader. */
+/**
+ * Plans replica assignments when brokers are added or removed. As few replicas as possible move,
+ * each to the broker with the fewest replicas; ties go to the lowest id. A new replica takes the
+ * old one's position in the assignment, so it replaces a preferred leader as preferred leader.
+ */
 final class ReplicaSpread {
   private final Map<TopicPartition, List<Integer>> before;
   private final Map<TopicPartition, List<Integer>> after = new TreeMap<>(ClusterState.ORDER);
   private final Map<Integer, Integer> load = new TreeMap<>();
 
   /**
- * Creates a plan without moves.
- *
- * @param replicas the assignments that may change
- * @param targets the brokers that may receive replicas
- * @param all the assignments that count toward each broker's load
- */
+   * Creates a plan without moves.
+   *
+   * @param replicas the assignments that may change
+   * @param targets the brokers that may receive replicas
+   * @param all the assignments that count toward each broker's load
+   */
   ReplicaSpread(
       Map<TopicPartition, List<Integer>> replicas,
       Collection<Integer> targets,
@@ -32,11 +36,14 @@ final class ReplicaSpread {
         .forEach(ids -> ids.forEach(id -> load.computeIfPresent(id, (key, count) -> count + 1)));
   }
 
-  /** Replaces the replicas on the leaving brokers. Returns false if there are too few target brokers. */
-  boolean vacate(IntPredicate leaves) {
+  /**
+   * Replaces the replicas on the leaving brokers. Returns false if there are too few target
+   * brokers.
+   */
+  boolean vacate(IntPredicate isLeaving) {
     for (List<Integer> ids : after.values()) {
       for (int i = 0; i < ids.size(); i++) {
-        if (leaves.test(ids.get(i))) {
+        if (isLeaving.test(ids.get(i))) {
           int next = leastLoaded(ids);
           if (next < 0) {
             return false;
@@ -79,8 +86,11 @@ final class ReplicaSpread {
     load.merge(next, 1, Integer::sum);
   }
 
-  /** Moves replicas from the most to the least loaded brokers while that improves the balance, and then spreads the preferred leaders. */
-  void even() {
+  /**
+   * Moves replicas from the most to the least loaded brokers while that improves the balance, and
+   * then spreads the preferred leaders.
+   */
+  void balance() {
     int movesLeft = after.values().stream().mapToInt(List::size).sum(); // one move per replica
     boolean moved = true;
     while (moved && movesLeft > 0) {

@@ -31,7 +31,10 @@ final class ResentRecords {
 
   private ResentRecords() {}
 
-  /** Searches the partition's committed records. Warns on standard error if the search is incomplete. */
+  /**
+   * Searches the partition's committed records. Warns on standard error if the search is
+   * incomplete.
+   */
   static ResentRecords find(Admin admin, Caller caller, TopicPartition partition, List<Stored> lost)
       throws InterruptedException {
     ResentRecords resent = new ResentRecords();
@@ -44,7 +47,7 @@ final class ResentRecords {
       if (!resent.wanted.isEmpty()) {
         resent.search(caller, leader(admin, partition), partition, lost.get(0).offset());
       }
-    } catch (IOException | CommandFailure e) {
+    } catch (IOException | CommandException e) {
       System.err.println("Unmarked records may have been resent too: " + e.getMessage());
     }
     return resent;
@@ -60,14 +63,14 @@ final class ResentRecords {
   }
 
   private static Node leader(Admin admin, TopicPartition partition)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     TopicDescription topic =
         requireNonNull(
             AdminCommand.await(admin.describeTopics(List.of(partition.topic())).allTopicNames())
                 .get(partition.topic()));
     Node leader = topic.partitions().get(partition.partition()).leader();
     if (leader == null || leader.isEmpty()) {
-      throw CommandFailure.failed(partition + " has no leader.");
+      throw CommandException.failed(partition + " has no leader.");
     }
     return leader;
   }

@@ -10,7 +10,7 @@ final class ServerCommand implements Callable<Integer> {
   @Mixin ConfigOptions options = new ConfigOptions();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandException {
     return ServerRun.run(options.toServerOptions());
   }
 }

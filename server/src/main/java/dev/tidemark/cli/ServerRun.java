@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class ServerRun {
   private ServerRun() {}
 
-  static int run(ServerOptions options) throws CommandFailure {
+  static int run(ServerOptions options) throws CommandException {
     ServerLogging.server();
     Logger log = LoggerFactory.getLogger(ServerRun.class);
     NodeConfigs configs = configs(options);
@@ -21,15 +21,18 @@ final class ServerRun {
     BrokerRun broker;
     try {
       broker = BrokerRun.start(configs.values(), false, null);
-    } catch (CommandFailure e) {
-      throw CommandFailure.failed(configs.explain(FailureText.of(e)));
+    } catch (CommandException e) {
+      throw CommandException.failed(configs.explain(FailureText.of(e)));
     }
     log.info("Tidemark {} is ready: {}.", Version.current(), broker.description());
-    return broker.awaitEnd();
+    return broker.awaitExit();
   }
 
-  /** Reads the configs, and sets the system properties that they define unless those are already set. */
-  static NodeConfigs configs(ServerOptions options) throws CommandFailure {
+  /**
+   * Reads the configs, and sets the system properties that they define unless those are already
+   * set.
+   */
+  static NodeConfigs configs(ServerOptions options) throws CommandException {
     try {
       NodeConfigs configs =
           new NodeConfigs(
@@ -37,9 +40,9 @@ final class ServerRun {
       configs.systemProperties().forEach(System.getProperties()::putIfAbsent);
       return configs;
     } catch (IOException e) {
-      throw CommandFailure.failed(FailureText.of(e) + "; correct --config");
+      throw CommandException.failed(FailureText.of(e) + "; correct --config");
     } catch (InvalidConfigException e) {
-      throw CommandFailure.failed(FailureText.of(e));
+      throw CommandException.failed(FailureText.of(e));
     }
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A text table whose columns are as wide as their contents. */
 final class TextTable {
   private static final String GAP = "  ";
-  private static final String NOTHING = "-";
+  private static final String EMPTY_CELL = "-";
 
   private final List<List<String>> rows = new ArrayList<>();
 
@@ -20,13 +20,15 @@ final class TextTable {
   void add(@Nullable Object... cells) {
     List<String> row = new ArrayList<>(cells.length);
     for (Object cell : cells) {
-      row.add(cell == null || cell.toString().isEmpty() ? NOTHING : visible(cell.toString()));
+      row.add(cell == null || cell.toString().isEmpty() ? EMPTY_CELL : escape(cell.toString()));
     }
     rows.add(row);
   }
 
-  /** Escapes control characters, so that client data cannot break the table or control the terminal. */
-  private static String visible(String text) {
+  /**
+   * Escapes control characters, so that client data cannot break the table or control the terminal.
+   */
+  private static String escape(String text) {
     if (text.chars().noneMatch(Character::isISOControl)) {
       return text;
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** The main class. {@code dev} and {@code server} with common options bypass picocli, which would take a large part of the startup time. */
+/**
+ * The main class. {@code dev} and {@code server} with common options bypass picocli, which would
+ * take a large part of the startup time.
+ */
 public final class Tidemark {
   private Tidemark() {}
 
@@ -24,13 +27,13 @@ public final class Tidemark {
     try {
       Integer code = runFast(args);
       return code == null ? runParsed(args) : code;
-    } catch (CommandFailure failure) {
+    } catch (CommandException failure) {
       return report(failure);
     }
   }
 
   /** Returns null if the arguments need picocli. */
-  private static @Nullable Integer runFast(List<String> args) throws CommandFailure {
+  private static @Nullable Integer runFast(List<String> args) throws CommandException {
     if (args.isEmpty()) {
       return null;
     }
@@ -61,42 +64,42 @@ public final class Tidemark {
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpAutoWidth(true);
     line.setParameterExceptionHandler(
-        (mistake, unused) -> {
+        (error, unused) -> {
           System.err.println(
               "tidemark: "
-                  + mistakeText(mistake)
+                  + usageErrorText(error)
                   + "; see '"
-                  + mistake.getCommandLine().getCommandSpec().qualifiedName()
+                  + error.getCommandLine().getCommandSpec().qualifiedName()
                   + " --help'");
           return ExitCodes.USAGE;
         });
     line.setExecutionExceptionHandler(
         (failure, unused, alsoUnused) ->
-            failure instanceof CommandFailure known
+            failure instanceof CommandException known
                 ? report(known)
-                : report(CommandFailure.failed(FailureText.of(failure))));
+                : report(CommandException.failed(FailureText.of(failure))));
     return line.execute(args.toArray(new String[0]));
   }
 
-  private static String mistakeText(CommandLine.ParameterException mistake) {
-    if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched
+  private static String usageErrorText(CommandLine.ParameterException error) {
+    if (error instanceof CommandLine.UnmatchedArgumentException unmatched
         && !unmatched.isUnknownOption()
-        && !mistake.getCommandLine().getSubcommands().isEmpty()) {
+        && !error.getCommandLine().getSubcommands().isEmpty()) {
       String given = unmatched.getUnmatched().get(0);
-      String nearest = NearestName.find(given, mistake.getCommandLine().getSubcommands().keySet());
+      String nearest = NearestName.find(given, error.getCommandLine().getSubcommands().keySet());
       return "unknown command '"
           + given
           + (nearest == null ? "'" : "'; did you mean '" + nearest + "'?");
     }
-    if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched
-        && maySplitASecret(mistake.getCommandLine())) {
+    if (error instanceof CommandLine.UnmatchedArgumentException unmatched
+        && maySplitASecret(error.getCommandLine())) {
       String first = unmatched.getUnmatched().get(0);
       return (first.matches("--[a-z-]+")
               ? "unknown option '" + first + "'"
               : "there are stray arguments, which are not shown since they may be part of a password")
           + "; put a value with spaces in quotes, also in an @FILE";
     }
-    return FailureText.of(mistake).replace("option option", "option");
+    return FailureText.of(error).replace("option option", "option");
   }
 
   private static boolean maySplitASecret(CommandLine command) {
@@ -110,7 +113,7 @@ public final class Tidemark {
             .anyMatch(word -> word.matches("(?is).*(password|secret|jaas\\.config)=.*"));
   }
 
-  private static int report(CommandFailure failure) {
+  private static int report(CommandException failure) {
     System.err.println("tidemark: " + failure.getMessage());
     return failure.exitCode();
   }

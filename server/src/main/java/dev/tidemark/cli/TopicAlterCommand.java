@@ -42,20 +42,20 @@ final class TopicAlterCommand extends AdminCommand {
   @Nullable Integer partitions;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     Topics.requireName(name);
     if (commit == null && partitions == null) {
-      throw CommandFailure.usage("give --partitions or --commit; 'config set' changes configs");
+      throw CommandException.usage("give --partitions or --commit; 'config set' changes configs");
     }
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     TopicDescription topic = Topics.describe(admin, name);
     if (partitions != null) {
       addPartitions(admin, topic, partitions);
@@ -66,16 +66,16 @@ final class TopicAlterCommand extends AdminCommand {
   }
 
   private void addPartitions(Admin admin, TopicDescription topic, int total)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     int before = topic.partitions().size();
     if (total < before) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "topic %s has %d partitions, and none can be removed; --partitions is the new total"
               .formatted(name, before));
     }
     if (total > before) {
       if (topic.isInternal()) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             name + " is internal: with more partitions, its coordinators would lose their state");
       }
       await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all());
@@ -84,7 +84,7 @@ final class TopicAlterCommand extends AdminCommand {
   }
 
   private void switchRule(Admin admin, CommitRule commit, int replicas)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     Map<String, String> configs = commit.isQuorum() ? commit.configs(replicas) : Map.of();
     List<AlterConfigOp> changes = new ArrayList<>();
     configs.forEach(
@@ -104,12 +104,12 @@ final class TopicAlterCommand extends AdminCommand {
     System.out.println("The commit rule of " + name + " is " + commit.name() + ".");
   }
 
-  private void awaitRule(Admin admin, CommitConfig wanted)
-      throws CommandFailure, InterruptedException {
+  private void awaitRule(Admin admin, CommitConfig expected)
+      throws CommandException, InterruptedException {
     long startNs = System.nanoTime();
-    while (!CommitConfig.of(Topics.ownConfigs(admin, name)).equals(wanted)) {
+    while (!CommitConfig.of(Topics.ownConfigs(admin, name)).equals(expected)) {
       if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             "the switch has not finished after %d s. It continues in the background, and needs a leader and min ISR caught-up replicas in every partition; see '%s'"
                 .formatted(TIMEOUT.toSeconds(), SuggestedCommand.of("topic describe", name, "")));
       }

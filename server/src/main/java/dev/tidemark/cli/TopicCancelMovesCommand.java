@@ -33,9 +33,9 @@ final class TopicCancelMovesCommand extends AdminCommand {
   @Nullable Integer partition;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     if (all == (name != null) || (all && partition != null)) {
-      throw CommandFailure.usage("give a topic, optionally with --partition, or --all");
+      throw CommandException.usage("give a topic, optionally with --partition, or --all");
     }
     if (name != null) {
       Topics.requireName(name);
@@ -43,13 +43,13 @@ final class TopicCancelMovesCommand extends AdminCommand {
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    Map<TopicPartition, PartitionReassignment> moves = Reassignments.underWay(admin);
+  void run(Admin admin) throws CommandException, InterruptedException {
+    Map<TopicPartition, PartitionReassignment> moves = Reassignments.inProgress(admin);
     if (name != null) {
       int count = Topics.describe(admin, name).partitions().size();
       moves.keySet().removeIf(one -> !one.topic().equals(name));
@@ -69,14 +69,14 @@ final class TopicCancelMovesCommand extends AdminCommand {
       try {
         await(Objects.requireNonNull(results.get(one)));
         System.out.println(one + "  cancelled");
-      } catch (CommandFailure e) {
+      } catch (CommandException e) {
         boolean hasEnded = e.getCause() instanceof NoReassignmentInProgressException;
         System.out.println(one + (hasEnded ? "  has already moved" : "  " + e.getMessage()));
         failed += hasEnded ? 0 : 1;
       }
     }
     if (failed > 0) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           failed + " moves could not be cancelled; see 'tidemark topic moves'");
     }
   }

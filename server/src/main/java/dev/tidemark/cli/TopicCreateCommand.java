@@ -47,29 +47,29 @@ final class TopicCreateCommand extends AdminCommand {
   @Nullable CommitRule commit;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     Topics.requireName(name);
     if (commit != null) {
-      refuseConfig(CommitConfig.SLACK);
+      rejectConfig(CommitConfig.SLACK);
       if (commit.isQuorum()) {
-        refuseConfig(CommitRule.MIN_ISR);
+        rejectConfig(CommitRule.MIN_ISR);
       }
     }
   }
 
-  private void refuseConfig(String key) throws CommandFailure {
+  private void rejectConfig(String key) throws CommandException {
     if (configs.containsKey(key)) {
-      throw CommandFailure.usage("--commit determines " + key + "; give only one of them");
+      throw CommandException.usage("--commit determines " + key + "; give only one of them");
     }
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     NewTopic topic =
         new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor))
             .configs(configs);
@@ -91,7 +91,7 @@ final class TopicCreateCommand extends AdminCommand {
     try {
       ConfigWarnings.ofTopic(configs, await(created.replicationFactor(name)))
           .forEach(System.err::println);
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       // The response has the replication factor only for a user who may describe configs.
       if (!(e.getCause() instanceof TopicAuthorizationException)) {
         throw e;

@@ -23,11 +23,11 @@ final class TopicDeleteCommand extends AdminCommand {
   boolean internal;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     for (String name : names) {
       Topics.requireName(name);
       if (Topic.isInternal(name) && !internal) {
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             name
                 + " is an internal topic with broker state, such as the committed offsets of all groups; nothing was deleted; give --internal to delete it");
       }
@@ -35,33 +35,33 @@ final class TopicDeleteCommand extends AdminCommand {
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    Map<String, KafkaFuture<Void>> answers = admin.deleteTopics(names).topicNameValues();
+  void run(Admin admin) throws CommandException, InterruptedException {
+    Map<String, KafkaFuture<Void>> results = admin.deleteTopics(names).topicNameValues();
     List<String> deleted = new ArrayList<>();
-    List<String> refused = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
-      KafkaFuture<Void> answer = answers.get(name);
-      if (answer == null) {
-        refused.add(name + ": the broker returned no result");
+      KafkaFuture<Void> result = results.get(name);
+      if (result == null) {
+        errors.add(name + ": the broker returned no result");
         continue;
       }
       try {
-        await(answer);
+        await(result);
         deleted.add(name);
-      } catch (CommandFailure e) {
-        refused.add(name + ": " + Topics.explained(e, name).getMessage());
+      } catch (CommandException e) {
+        errors.add(name + ": " + Topics.withRemedy(e, name).getMessage());
       }
     }
     if (!deleted.isEmpty()) {
       System.out.println("Deleted " + String.join(", ", deleted) + ".");
     }
-    if (!refused.isEmpty()) {
-      throw CommandFailure.failed("not deleted: " + String.join("; ", refused));
+    if (!errors.isEmpty()) {
+      throw CommandException.failed("not deleted: " + String.join("; ", errors));
     }
   }
 }

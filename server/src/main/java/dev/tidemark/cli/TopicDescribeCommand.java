@@ -18,9 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic describe}. */
-@Command(
-    name = "describe",
-    description = "Prints a topic's partitions and config overrides.")
+@Command(name = "describe", description = "Prints a topic's partitions and config overrides.")
 final class TopicDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -36,14 +34,14 @@ final class TopicDescribeCommand extends AdminCommand {
   boolean underReplicated;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     if (name != null) {
       Topics.requireName(name);
     }
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     Map<TopicDescription, Map<String, String>> topics = new LinkedHashMap<>();
     for (TopicDescription topic :
         name == null ? Topics.describeAll(admin) : List.of(Topics.describe(admin, name))) {
@@ -53,7 +51,7 @@ final class TopicDescribeCommand extends AdminCommand {
     }
     boolean isPartial = name == null && Topics.areSomeHidden(bootstrap.calls());
     List<Object> documents = new ArrayList<>();
-    topics.forEach((topic, settings) -> documents.add(document(topic, settings)));
+    topics.forEach((topic, configs) -> documents.add(document(topic, configs)));
     output.print(
         name == null ? documents : documents.get(0),
         () -> {
@@ -64,7 +62,7 @@ final class TopicDescribeCommand extends AdminCommand {
           }
         });
     if (isPartial && underReplicated) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           HiddenTopics.CAUSE + ", which may be under-replicated; " + HiddenTopics.REMEDY);
     }
     if (isPartial) {
@@ -82,12 +80,12 @@ final class TopicDescribeCommand extends AdminCommand {
         .toList();
   }
 
-  private Map<String, Object> document(TopicDescription topic, Map<String, String> settings) {
+  private Map<String, Object> document(TopicDescription topic, Map<String, String> configs) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("name", topic.name());
     document.put("id", topic.topicId().toString());
-    document.put("configs", settings);
-    document.put("commit", commitRule(topic, settings).name());
+    document.put("configs", configs);
+    document.put("commit", commitRule(topic, configs).name());
     document.put("partitions", selected(topic).stream().map(this::document).toList());
     return document;
   }
@@ -101,19 +99,19 @@ final class TopicDescribeCommand extends AdminCommand {
     return document;
   }
 
-  private void printText(TopicDescription topic, Map<String, String> settings) {
+  private void printText(TopicDescription topic, Map<String, String> configs) {
     System.out.printf(
         "%s  id %s  partitions %d%s%n",
         topic.name(),
         topic.topicId(),
         topic.partitions().size(),
-        settings.isEmpty() ? "" : "  " + settings);
-    CommitRule commit = commitRule(topic, settings);
+        configs.isEmpty() ? "" : "  " + configs);
+    CommitRule commit = commitRule(topic, configs);
     if (commit.isQuorum()) {
       System.out.println(
           "  commit "
               + commit.name()
-              + (CommitConfig.of(settings).draining() ? ", switching to isr" : ""));
+              + (CommitConfig.of(configs).draining() ? ", switching to isr" : ""));
     }
     for (TopicPartitionInfo partition : selected(topic)) {
       System.out.printf(
@@ -125,8 +123,8 @@ final class TopicDescribeCommand extends AdminCommand {
     }
   }
 
-  private static CommitRule commitRule(TopicDescription topic, Map<String, String> settings) {
-    return CommitRule.of(settings, Topics.replicationFactor(topic));
+  private static CommitRule commitRule(TopicDescription topic, Map<String, String> configs) {
+    return CommitRule.of(configs, Topics.replicationFactor(topic));
   }
 
   private static String ids(List<Node> nodes) {

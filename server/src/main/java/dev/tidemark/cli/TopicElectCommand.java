@@ -19,12 +19,10 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic elect}. */
 @Command(
     name = "elect",
-    description = "Moves leadership back to the preferred leader, the first replica of each partition.")
+    description =
+        "Moves leadership back to the preferred leader, the first replica of each partition.")
 final class TopicElectCommand extends AdminCommand {
-  @Parameters(
-      paramLabel = "NAME",
-      arity = "0..*",
-      description = "Only these topics. Default: all.")
+  @Parameters(paramLabel = "NAME", arity = "0..*", description = "Only these topics. Default: all.")
   List<String> names = new ArrayList<>();
 
   @Option(
@@ -34,54 +32,55 @@ final class TopicElectCommand extends AdminCommand {
   boolean unclean;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     for (String name : names) {
       Topics.requireName(name);
     }
     if (unclean && names.isEmpty()) {
-      throw CommandFailure.usage("--unclean loses records; name the topics explicitly");
+      throw CommandException.usage("--unclean loses records; name the topics explicitly");
     }
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    Set<TopicPartition> wanted = new HashSet<>();
+  void run(Admin admin) throws CommandException, InterruptedException {
+    Set<TopicPartition> partitions = new HashSet<>();
     for (String name : names) {
       for (TopicPartitionInfo one : Topics.describe(admin, name).partitions()) {
-        wanted.add(new TopicPartition(name, one.partition()));
+        partitions.add(new TopicPartition(name, one.partition()));
       }
     }
     ElectionType type = unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
-    Map<TopicPartition, Optional<Throwable>> answers = new TreeMap<>(ClusterState.ORDER);
-    answers.putAll(await(admin.electLeaders(type, names.isEmpty() ? null : wanted).partitions()));
-    answers.values().removeIf(TopicElectCommand::isNotNeeded);
-    report(answers);
+    Map<TopicPartition, Optional<Throwable>> results = new TreeMap<>(ClusterState.ORDER);
+    results.putAll(
+        await(admin.electLeaders(type, names.isEmpty() ? null : partitions).partitions()));
+    results.values().removeIf(TopicElectCommand::isNotNeeded);
+    report(results);
   }
 
-  private static boolean isNotNeeded(Optional<Throwable> answer) {
-    return answer.isPresent() && answer.get() instanceof ElectionNotNeededException;
+  private static boolean isNotNeeded(Optional<Throwable> result) {
+    return result.isPresent() && result.get() instanceof ElectionNotNeededException;
   }
 
-  private static void report(Map<TopicPartition, Optional<Throwable>> answers)
-      throws CommandFailure {
-    List<String> refused = new ArrayList<>();
-    answers.forEach(
+  private static void report(Map<TopicPartition, Optional<Throwable>> results)
+      throws CommandException {
+    List<String> errors = new ArrayList<>();
+    results.forEach(
         (partition, failure) -> {
           if (failure.isPresent()) {
-            refused.add(partition + ": " + FailureText.of(failure.get()));
+            errors.add(partition + ": " + FailureText.of(failure.get()));
           } else {
             System.out.println("Elected a leader of " + partition + ".");
           }
         });
-    if (!refused.isEmpty()) {
-      throw CommandFailure.failed(String.join("; ", refused));
+    if (!errors.isEmpty()) {
+      throw CommandException.failed(String.join("; ", errors));
     }
-    if (answers.isEmpty()) {
+    if (results.isEmpty()) {
       System.out.println("No election was needed.");
     }
   }

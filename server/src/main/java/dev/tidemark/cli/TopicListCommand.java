@@ -16,7 +16,7 @@ final class TopicListCommand extends AdminCommand {
   boolean internal;
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     ListTopicsOptions options = new ListTopicsOptions().listInternal(internal);
     TreeSet<String> names = new TreeSet<>(await(admin.listTopics(options).names()));
     output.print(names, () -> names.forEach(System.out::println));

@@ -15,15 +15,17 @@ import picocli.CommandLine.Mixin;
 final class TopicMovesCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  /** Only the controller lists reassignments. Without one, the request would fail after 30 seconds. */
+  /**
+   * Only the controller lists reassignments. Without one, the request would fail after 30 seconds.
+   */
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    Map<TopicPartition, PartitionReassignment> moves = Reassignments.underWay(admin);
+  void run(Admin admin) throws CommandException, InterruptedException {
+    Map<TopicPartition, PartitionReassignment> moves = Reassignments.inProgress(admin);
     List<Object> documents = new ArrayList<>();
     moves.forEach((partition, move) -> documents.add(document(partition, move)));
     output.print(documents, () -> printText(moves));

@@ -51,25 +51,25 @@ final class TopicReassignCommand extends AdminCommand {
   boolean dryRun;
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     Topics.requireName(name);
     if (brokers.isEmpty() == replicas.isEmpty() || replicas.isEmpty() != (partition == null)) {
-      throw CommandFailure.usage("give --brokers, or --partition with --replicas");
+      throw CommandException.usage("give --brokers, or --partition with --replicas");
     }
     if (replicationFactor != null
         && (brokers.isEmpty() || replicationFactor > brokers.stream().distinct().count())) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--replication-factor needs --brokers with at least that many brokers");
     }
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     Brokers.requireAll(admin, brokers.isEmpty() ? replicas : brokers);
     Map<TopicPartition, List<Integer>> before = new TreeMap<>(ClusterState.ORDER);
     for (TopicPartitionInfo one : Topics.describe(admin, name).partitions()) {
@@ -77,34 +77,34 @@ final class TopicReassignCommand extends AdminCommand {
     }
     Map<TopicPartition, List<Integer>> changes =
         brokers.isEmpty() ? exactly(before) : spread(before);
-    Reassignments.begin(admin, before, changes, dryRun);
+    Reassignments.start(admin, before, changes, dryRun);
   }
 
   private Map<TopicPartition, List<Integer>> exactly(Map<TopicPartition, List<Integer>> before)
-      throws CommandFailure {
+      throws CommandException {
     TopicPartition one =
         Topics.requirePartition(name, partition == null ? 0 : partition, before.size());
     return replicas.equals(before.get(one)) ? Map.of() : Map.of(one, replicas);
   }
 
   private Map<TopicPartition, List<Integer>> spread(Map<TopicPartition, List<Integer>> before)
-      throws CommandFailure {
+      throws CommandException {
     ReplicaSpread spread = new ReplicaSpread(before, brokers, before);
     if (!spread.vacate(id -> !brokers.contains(id))) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "a partition of %s has %d replicas, but --brokers names fewer brokers; name at least that many"
               .formatted(name, before.values().stream().mapToInt(List::size).max().orElse(0)));
     }
     if (replicationFactor != null) {
-      int wanted = replicationFactor;
-      if (before.values().stream().anyMatch(ids -> ids.size() > wanted)) {
-        throw CommandFailure.failed(
+      int target = replicationFactor;
+      if (before.values().stream().anyMatch(ids -> ids.size() > target)) {
+        throw CommandException.failed(
             "a partition of %s has more than %d replicas, and --replication-factor can only add replicas; choose those to keep with --partition and --replicas"
-                .formatted(name, wanted));
+                .formatted(name, target));
       }
-      spread.raiseTo(wanted);
+      spread.raiseTo(target);
     }
-    spread.even();
+    spread.balance();
     return spread.changes();
   }
 }

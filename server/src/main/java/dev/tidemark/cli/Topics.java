@@ -27,33 +27,33 @@ final class Topics {
   private Topics() {}
 
   /** Rejects an invalid topic name without contacting a broker. */
-  static void requireName(String name) throws CommandFailure {
+  static void requireName(String name) throws CommandException {
     try {
       Topic.validate(name);
     } catch (InvalidTopicException e) {
-      String why = FailureText.of(e).replaceFirst("^Topic name is invalid: ", "");
-      throw CommandFailure.usage("the topic name is invalid: " + why + "; correct it");
+      String reason = FailureText.of(e).replaceFirst("^Topic name is invalid: ", "");
+      throw CommandException.usage("the topic name is invalid: " + reason + "; correct it");
     }
   }
 
   /** Describes a topic. Fails with a remedy if it does not exist. */
   static TopicDescription describe(Admin admin, String name)
-      throws CommandFailure, InterruptedException {
-    KafkaFuture<TopicDescription> answer =
+      throws CommandException, InterruptedException {
+    KafkaFuture<TopicDescription> result =
         admin.describeTopics(List.of(name)).topicNameValues().get(name);
-    if (answer == null) {
-      throw CommandFailure.failed("the broker returned no result for topic " + name);
+    if (result == null) {
+      throw CommandException.failed("the broker returned no result for topic " + name);
     }
     try {
-      return AdminCommand.await(answer);
-    } catch (CommandFailure e) {
-      throw explained(e, name);
+      return AdminCommand.await(result);
+    } catch (CommandException e) {
+      throw withRemedy(e, name);
     }
   }
 
   /** Describes all topics, including internal ones, sorted by name. */
   static List<TopicDescription> describeAll(Admin admin)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     Collection<String> names =
         AdminCommand.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
     return List.copyOf(
@@ -61,19 +61,19 @@ final class Topics {
   }
 
   /** Whether {@link #describeAll} leaves out topics that the caller may not describe. */
-  static boolean areSomeHidden(ClusterCalls calls) throws CommandFailure {
+  static boolean areSomeHidden(ClusterCalls calls) throws CommandException {
     try {
       return HiddenTopics.areReported(calls);
     } catch (IOException e) {
-      throw CommandFailure.failed(e);
+      throw CommandException.failed(e);
     }
   }
 
-  static boolean exists(Admin admin, String name) throws CommandFailure, InterruptedException {
+  static boolean exists(Admin admin, String name) throws CommandException, InterruptedException {
     try {
       TopicDescription unused = describe(admin, name);
       return true;
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       if (isUnknown(e)) {
         return false;
       }
@@ -83,45 +83,45 @@ final class Topics {
 
   /** Fails unless all of these topics exist. */
   static void requireAll(Admin admin, Collection<String> names)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     for (String name : names) {
       TopicDescription unused = describe(admin, name);
     }
   }
 
   /** Adds a remedy if the failure is that the topic does not exist. */
-  static CommandFailure explained(CommandFailure e, String name) {
+  static CommandException withRemedy(CommandException e, String name) {
     return isUnknown(e) ? unknown(name, e.getCause()) : e;
   }
 
   /** Fails unless a topic with {@code count} partitions has this one. */
   static TopicPartition requirePartition(String name, int partition, int count)
-      throws CommandFailure {
+      throws CommandException {
     if (partition < 0 || partition >= count) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "topic %s has no partition %d; it has 0 to %d".formatted(name, partition, count - 1));
     }
     return new TopicPartition(name, partition);
   }
 
-  static CommandFailure unknown(String name) {
+  static CommandException unknown(String name) {
     return unknown(name, null);
   }
 
-  private static CommandFailure unknown(String name, @Nullable Throwable cause) {
-    return CommandFailure.failed(
+  private static CommandException unknown(String name, @Nullable Throwable cause) {
+    return CommandException.failed(
         "there is no topic " + name + "; see 'tidemark topic list'", cause);
   }
 
-  private static boolean isUnknown(CommandFailure e) {
+  private static boolean isUnknown(CommandException e) {
     return e.getCause() instanceof UnknownTopicOrPartitionException;
   }
 
   static void createIfAbsent(Admin admin, NewTopic topic)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     try {
       AdminCommand.await(admin.createTopics(List.of(topic)).all());
-    } catch (CommandFailure e) {
+    } catch (CommandException e) {
       if (!(e.getCause() instanceof TopicExistsException)) {
         throw e;
       }
@@ -130,7 +130,7 @@ final class Topics {
 
   /** The configs that are set on the topic itself, by name. */
   static Map<String, String> ownConfigs(Admin admin, String name)
-      throws CommandFailure, InterruptedException {
+      throws CommandException, InterruptedException {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
     Map<String, String> own = new TreeMap<>();
     for (Config config :

@@ -24,7 +24,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** The training run for the JVM's class archive: starts brokers and clients once, so that their classes are loaded. It runs at package time, and once for each other JDK. On Java 25 the archive also stores method profiles (JEP 515). {@code --load} runs enough traffic to collect them, so that later runs compile hot code early. */
+/**
+ * The training run for the JVM's class archive: starts brokers and clients once, so that their
+ * classes are loaded. It runs at package time, and once for each other JDK. On Java 25 the archive
+ * also stores method profiles (JEP 515). {@code --load} runs enough traffic to collect them, so
+ * that later runs compile hot code early.
+ */
 final class Training {
   private static final String TOPIC = "training";
   private static final int RECORDS = 100;
@@ -39,9 +44,9 @@ final class Training {
 
   /** Accepts {@code --load}. Exits with 1 on a failure or timeout. */
   public static void main(String[] args) {
-    Thread watch = new Thread(Training::endAtTimeout, "watch");
-    watch.setDaemon(true);
-    watch.start();
+    Thread watchdog = new Thread(Training::haltAtTimeout, "watch");
+    watchdog.setDaemon(true);
+    watchdog.start();
     try {
       roundTrips(List.of(args).contains("--load"));
       System.exit(ExitCodes.OK);
@@ -51,7 +56,7 @@ final class Training {
     }
   }
 
-  private static void endAtTimeout() {
+  private static void haltAtTimeout() {
     try {
       Thread.sleep(TIMEOUT_MS);
     } catch (InterruptedException e) {
@@ -63,12 +68,13 @@ final class Training {
   /** Runs a standalone broker and then a cluster, which load different classes. */
   private static void roundTrips(boolean load) throws Exception {
     ServerLogging.dev();
-    Path folder = Files.createTempDirectory("tidemark-training-");
-    BrokerProcess alone = BrokerProcess.start(DevRun.settings(0, 0, folder.resolve("alone")), true);
-    roundTrip("127.0.0.1:" + alone.port(), (short) 1, load);
-    alone.stop();
+    Path dir = Files.createTempDirectory("tidemark-training-");
+    BrokerProcess standalone =
+        BrokerProcess.start(DevRun.configs(0, 0, dir.resolve("alone")), true);
+    roundTrip("127.0.0.1:" + standalone.port(), (short) 1, load);
+    standalone.stop();
     List<BrokerProcess> cluster = new ArrayList<>();
-    for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.one(), 0, 0, folder)) {
+    for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.single(), 0, 0, dir)) {
       cluster.add(0, node.start());
     }
     roundTrip("127.0.0.1:" + cluster.get(0).port(), BROKERS, load);
@@ -76,7 +82,7 @@ final class Training {
     for (BrokerProcess broker : cluster) {
       broker.stop();
     }
-    FileDirectory.deleteAll(folder);
+    FileDirectory.deleteAll(dir);
     int unused = Tidemark.run(List.of("--help"));
   }
 
@@ -97,7 +103,7 @@ final class Training {
       read(client);
       admin.listTopics().names().get(30, TimeUnit.SECONDS);
       if (load) {
-        TrainingLoad.carry(admin, bootstrap, replicationFactor);
+        TrainingLoad.run(admin, bootstrap, replicationFactor);
       }
     }
   }

@@ -16,7 +16,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Sends a few thousand Produce and Fetch requests, enough for the JVM's C2 compiler to treat their code as hot. */
+/**
+ * Sends a few thousand Produce and Fetch requests, enough for the JVM's C2 compiler to treat their
+ * code as hot.
+ */
 final class TrainingLoad {
   private static final String TOPIC = "training-load";
   private static final int PARTITIONS = 6;
@@ -30,7 +33,7 @@ final class TrainingLoad {
 
   private TrainingLoad() {}
 
-  static void carry(Admin admin, String bootstrap, short replicationFactor) throws Exception {
+  static void run(Admin admin, String bootstrap, short replicationFactor) throws Exception {
     NewTopic topic = new NewTopic(TOPIC, PARTITIONS, replicationFactor);
     admin.createTopics(List.of(topic)).all().get(30, TimeUnit.SECONDS);
     Properties client = new Properties();

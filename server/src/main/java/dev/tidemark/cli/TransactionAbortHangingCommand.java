@@ -23,7 +23,7 @@ final class TransactionAbortHangingCommand extends AdminCommand {
   boolean dryRun;
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<HangingTransaction> hanging = find();
     TextTable table = new TextTable("PARTITION", "START-OFFSET", "PRODUCER-ID", "RESULT");
     for (HangingTransaction one : hanging) {
@@ -44,17 +44,20 @@ final class TransactionAbortHangingCommand extends AdminCommand {
     }
     output.print(
         hanging,
-        hanging.isEmpty() ? () -> System.out.println("There are no hanging transactions.") : table::print);
+        hanging.isEmpty()
+            ? () -> System.out.println("There are no hanging transactions.")
+            : table::print);
   }
 
-  private List<HangingTransaction> find() throws CommandFailure {
+  private List<HangingTransaction> find() throws CommandException {
     try {
       ClusterCalls calls = bootstrap.calls();
       Survey survey = Survey.take(calls);
       survey.requireSnapshots("transaction abort-hanging");
       return HangingTransaction.findAll(calls, survey);
     } catch (IOException e) {
-      throw CommandFailure.failed("cannot determine which transactions are hanging: " + FailureText.of(e));
+      throw CommandException.failed(
+          "cannot determine which transactions are hanging: " + FailureText.of(e));
     }
   }
 }

@@ -17,7 +17,7 @@ final class TransactionListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<Row> rows =
         await(admin.listTransactions().all()).stream()
             .sorted(Comparator.comparing(TransactionListing::transactionalId))

@@ -19,18 +19,18 @@ final class UserDeleteCommand extends AdminCommand {
   private List<ScramMechanism> mechanisms = List.of();
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     mechanisms = user.mechanisms();
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   /** Sends a deletion for each mechanism, because a broker's list of users may be stale. */
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     boolean deleted = false;
     for (ScramMechanism mechanism : mechanisms) {
       try {
@@ -42,14 +42,14 @@ final class UserDeleteCommand extends AdminCommand {
         deleted = true;
         System.out.println(
             "Deleted the " + mechanism.mechanismName() + " credential of " + user.name + ".");
-      } catch (CommandFailure e) {
+      } catch (CommandException e) {
         if (!(e.getCause() instanceof ResourceNotFoundException)) {
           throw e;
         }
       }
     }
     if (!deleted) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           user.name + " has no such credential; 'tidemark user list' shows the users");
     }
   }

@@ -17,7 +17,7 @@ final class UserListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
+  void run(Admin admin) throws CommandException, InterruptedException {
     List<Map<String, Object>> documents = new ArrayList<>();
     TextTable table = new TextTable("USER", "MECHANISM", "ITERATIONS");
     for (var user : new TreeMap<>(await(admin.describeUserScramCredentials().all())).values()) {

@@ -18,13 +18,13 @@ final class UserOptions {
       description = "SCRAM-SHA-256 or SCRAM-SHA-512. Default: both.")
   @Nullable String mechanism;
 
-  List<ScramMechanism> mechanisms() throws CommandFailure {
+  List<ScramMechanism> mechanisms() throws CommandException {
     if (mechanism == null) {
       return List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
     }
     ScramMechanism named = ScramMechanism.fromMechanismName(mechanism.toUpperCase(Locale.ROOT));
     if (named == ScramMechanism.UNKNOWN) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "--mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512; PLAIN users are set in server.properties");
     }
     return List.of(named);

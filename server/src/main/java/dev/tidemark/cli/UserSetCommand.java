@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark user set}. The password is not an argument, because other users could read it in the process list. */
+/**
+ * {@code tidemark user set}. The password is not an argument, because other users could read it in
+ * the process list.
+ */
 @Command(
     name = "set",
     description =
@@ -47,23 +50,23 @@ final class UserSetCommand extends AdminCommand {
   private String password = "";
 
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     mechanisms = user.mechanisms();
     if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
-      throw CommandFailure.usage("--iterations must be from 4096 to 16384");
+      throw CommandException.usage("--iterations must be from 4096 to 16384");
     }
     // Kafka's SCRAM messages allow only ASCII names, so any other user could never log in.
     if (!user.name.matches("\\p{ASCII}+") || user.name.startsWith("User:")) {
-      throw CommandFailure.usage("give the user's name in ASCII, without the prefix User:");
+      throw CommandException.usage("give the user's name in ASCII, without the prefix User:");
     }
     String read;
     try {
       read = readPassword();
     } catch (IOException e) {
-      throw CommandFailure.failed("the password cannot be read: " + e);
+      throw CommandException.failed("the password cannot be read: " + e);
     }
     if (read == null || read.isEmpty()) {
-      throw CommandFailure.usage(
+      throw CommandException.usage(
           "the password is empty; type it, pipe it to standard input, or give --password-file");
     }
     if (!read.equals(read.strip())) {
@@ -73,7 +76,7 @@ final class UserSetCommand extends AdminCommand {
   }
 
   @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on Java 17 and 25
-  private @Nullable String readPassword() throws IOException, CommandFailure {
+  private @Nullable String readPassword() throws IOException, CommandException {
     if (passwordFile != null) {
       return EditedText.decode(Files.readAllBytes(passwordFile)).lines().findFirst().orElse(null);
     }
@@ -83,19 +86,20 @@ final class UserSetCommand extends AdminCommand {
     }
     char[] typed = terminal.readPassword("Password for %s: ", user.name);
     if (typed != null && !Arrays.equals(typed, terminal.readPassword("Again: "))) {
-      throw CommandFailure.failed("the passwords differ; nothing was changed");
+      throw CommandException.failed("the passwords differ; nothing was changed");
     }
     return typed == null ? null : new String(typed);
   }
 
   @Override
-  boolean isDecidedByController() {
+  boolean needsController() {
     return true;
   }
 
   @Override
-  void run(Admin admin) throws CommandFailure, InterruptedException {
-    for (ScramMechanism mechanism : mechanisms) { // a request can change only one credential per user
+  void run(Admin admin) throws CommandException, InterruptedException {
+    for (ScramMechanism mechanism :
+        mechanisms) { // a request can change only one credential per user
       var info = new ScramCredentialInfo(mechanism, iterations);
       await(
           admin

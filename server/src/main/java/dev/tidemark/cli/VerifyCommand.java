@@ -54,20 +54,20 @@ final class VerifyCommand implements Callable<Integer> {
   double bytesPerSecond;
 
   @Override
-  public Integer call() throws CommandFailure, IOException, InterruptedException {
+  public Integer call() throws CommandException, IOException, InterruptedException {
     for (String topic : topics) {
       Topics.requireName(topic);
     }
     if (partition != null && topics.size() != 1) {
-      throw CommandFailure.usage("--partition needs exactly one topic");
+      throw CommandException.usage("--partition needs exactly one topic");
     }
     if (bytesPerSecond <= 0) {
-      throw CommandFailure.usage("--max-rate must be above 0, such as 20MB/s");
+      throw CommandException.usage("--max-rate must be above 0, such as 20MB/s");
     }
     Survey survey = Survey.take(bootstrap.calls());
     survey.requireSnapshots("verify");
     if (topics.isEmpty() && survey.hidesTopics()) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           HiddenTopics.CAUSE + "; name the topics, or " + HiddenTopics.REMEDY);
     }
     List<TopicPartition> selected = select(survey);
@@ -88,7 +88,7 @@ final class VerifyCommand implements Callable<Integer> {
     return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 
-  private List<TopicPartition> select(Survey survey) throws CommandFailure {
+  private List<TopicPartition> select(Survey survey) throws CommandException {
     for (String topic : topics) {
       if (!survey.topicConfigs().containsKey(topic)) {
         throw Topics.unknown(topic);

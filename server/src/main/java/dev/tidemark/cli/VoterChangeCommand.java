@@ -15,17 +15,20 @@ abstract class VoterChangeCommand extends AdminCommand {
 
   @Spec @Nullable CommandSpec spec;
 
-  /** Rejects options on the parent command: they would be ignored, and the default cluster would be changed. */
+  /**
+   * Rejects options on the parent command: they would be ignored, and the default cluster would be
+   * changed.
+   */
   @Override
-  void refuseMistakes() throws CommandFailure {
+  void validateArguments() throws CommandException {
     CommandSpec self = requireNonNull(spec);
     if (!self.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
-      throw CommandFailure.failed("put the options after '" + self.name() + "'");
+      throw CommandException.failed("put the options after '" + self.name() + "'");
     }
   }
 
   @Override
-  final boolean isDecidedByController() {
+  final boolean needsController() {
     return true;
   }
 

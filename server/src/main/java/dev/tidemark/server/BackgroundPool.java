@@ -9,14 +9,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread pool for blocking work, shared by all shards. Tasks of one queue run one at a time, in submission order. Threads start on demand and exit when idle, so an idle broker has none. Tasks are never interrupted, because an interrupt would close the file channel in use. */
+/**
+ * A thread pool for blocking work, shared by all shards. Tasks of one queue run one at a time, in
+ * submission order. Threads start on demand and exit when idle, so an idle broker has none. Tasks
+ * are never interrupted, because an interrupt would close the file channel in use.
+ */
 public final class BackgroundPool {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundPool.class);
 
   private static final long NS_PER_MS = 1_000_000;
   private static final long THREAD_IDLE_MS = 10_000;
 
-  /** Shutdown stops waiting when no task has completed for this long. A busy disk stays below it. */
+  /**
+   * Shutdown stops waiting when no task has completed for this long. A busy disk stays below it.
+   */
   private static final long MAX_STOP_MS = 30_000;
 
   private final int maxThreads;
@@ -24,7 +30,7 @@ public final class BackgroundPool {
   private final Map<Object, ArrayDeque<Runnable>> queues = new HashMap<>();
   private final ArrayDeque<Object> ready = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final Map<Thread, Object> atWork = new HashMap<>();
+  private final Map<Thread, Object> runningQueues = new HashMap<>();
   private long tasksDone;
   private int idleThreads;
   private int threadCounter;
@@ -39,7 +45,10 @@ public final class BackgroundPool {
     this.maxStopMs = maxStopMs;
   }
 
-  /** Runs {@code task} after all tasks submitted earlier with an equal {@code queue}. The task must not throw. Has no effect after {@link #stop} or {@link #crash}. */
+  /**
+   * Runs {@code task} after all tasks submitted earlier with an equal {@code queue}. The task must
+   * not throw. Has no effect after {@link #stop} or {@link #crash}.
+   */
   void submit(Object queue, Runnable task) {
     synchronized (this) {
       if (closed) {
@@ -64,41 +73,44 @@ public final class BackgroundPool {
     }
   }
 
-  /** Runs the submitted tasks and waits for the threads to exit. A hung disk blocks its thread forever, so this gives up once no task has completed for {@code maxStopMs}. */
+  /**
+   * Runs the submitted tasks and waits for the threads to exit. A hung disk blocks its thread
+   * forever, so this gives up once no task has completed for {@code maxStopMs}.
+   */
   public void stop() throws InterruptedException {
     List<Thread> all;
     synchronized (this) {
       closed = true;
       notifyAll();
       all = new ArrayList<>(threads);
-      awaitEnds();
+      awaitThreadsExit();
       threads.forEach(
           thread ->
               LOG.error(
                   "{} has been running '{}' for more than {} ms; its disk may be hung. Shutdown continues without it",
                   thread.getName(),
-                  atWork.get(thread),
+                  runningQueues.get(thread),
                   maxStopMs));
       all.removeAll(threads);
     }
-    for (Thread ended : all) {
-      ended.join();
+    for (Thread thread : all) {
+      thread.join();
     }
   }
 
-  private void awaitEnds() throws InterruptedException {
+  private void awaitThreadsExit() throws InterruptedException {
     long seen = tasksDone;
-    long endNs = System.nanoTime() + maxStopMs * NS_PER_MS;
+    long deadlineNs = System.nanoTime() + maxStopMs * NS_PER_MS;
     while (!threads.isEmpty()) {
       if (seen != tasksDone) {
         seen = tasksDone;
-        endNs = System.nanoTime() + maxStopMs * NS_PER_MS;
+        deadlineNs = System.nanoTime() + maxStopMs * NS_PER_MS;
       }
-      long leftMs = (endNs - System.nanoTime()) / NS_PER_MS;
-      if (leftMs <= 0) {
+      long remainingMs = (deadlineNs - System.nanoTime()) / NS_PER_MS;
+      if (remainingMs <= 0) {
         return;
       }
-      wait(leftMs);
+      wait(remainingMs);
     }
   }
 
@@ -116,7 +128,7 @@ public final class BackgroundPool {
 
   private void work() {
     for (Object queue = nextQueue(); queue != null; queue = nextQueue()) {
-      Runnable task = firstOf(queue);
+      Runnable task = pollTask(queue);
       if (task != null) {
         task.run();
       }
@@ -126,17 +138,17 @@ public final class BackgroundPool {
 
   /** Waits for a queue with work; returns null when this thread should exit. */
   private synchronized @Nullable Object nextQueue() {
-    long giveUpNs = System.nanoTime() + THREAD_IDLE_MS * NS_PER_MS;
+    long deadlineNs = System.nanoTime() + THREAD_IDLE_MS * NS_PER_MS;
     while (ready.isEmpty()) {
-      long leftMs = (giveUpNs - System.nanoTime()) / NS_PER_MS;
-      if (closed || leftMs <= 0) {
+      long remainingMs = (deadlineNs - System.nanoTime()) / NS_PER_MS;
+      if (closed || remainingMs <= 0) {
         threads.remove(Thread.currentThread());
         notifyAll(); // stop() may be waiting
         return null;
       }
       idleThreads++;
       try {
-        wait(leftMs);
+        wait(remainingMs);
       } catch (InterruptedException e) {
         LOG.debug("Ignoring an interrupt of a background thread.", e);
       } finally {
@@ -146,14 +158,14 @@ public final class BackgroundPool {
     return ready.poll();
   }
 
-  private synchronized @Nullable Runnable firstOf(Object queue) {
-    atWork.put(Thread.currentThread(), queue);
+  private synchronized @Nullable Runnable pollTask(Object queue) {
+    runningQueues.put(Thread.currentThread(), queue);
     ArrayDeque<Runnable> tasks = queues.get(queue);
     return tasks == null ? null : tasks.poll();
   }
 
   private synchronized void finished(Object queue) {
-    atWork.remove(Thread.currentThread());
+    runningQueues.remove(Thread.currentThread());
     tasksDone++;
     if (closed) {
       notifyAll();

@@ -56,7 +56,10 @@ final class BootId {
     return found;
   }
 
-  /** Returns the empty string if the system has no boot id. Recovery after a crash then takes longer. */
+  /**
+   * Returns the empty string if the system has no boot id. Recovery after a crash then takes
+   * longer.
+   */
   static String read() {
     try {
       return Files.readString(FILE).trim();

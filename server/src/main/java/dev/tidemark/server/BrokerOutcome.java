@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets a thread outside the shards wait for a broker's startup or shutdown. */
 final class BrokerOutcome implements Broker.Outcome {
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final CountDownLatch completed = new CountDownLatch(1);
   private volatile @Nullable Throwable failure;
 
   /**
- * Runs {@code action}, waits for it to complete, and rethrows its failure.
- *
- * @param what names the action in the timeout message
- */
-  static void await(String what, long timeoutMs, Consumer<Broker.Outcome> action)
+   * Runs {@code action}, waits for it to complete, and rethrows its failure.
+   *
+   * @param description names the action in the timeout message
+   */
+  static void await(String description, long timeoutMs, Consumer<Broker.Outcome> action)
       throws IOException, InterruptedException {
     BrokerOutcome outcome = new BrokerOutcome();
     action.accept(outcome);
-    outcome.await(what, timeoutMs);
+    outcome.await(description, timeoutMs);
   }
 
   boolean isPending() {
-    return ended.getCount() > 0;
+    return completed.getCount() > 0;
   }
 
-  void await(String what, long timeoutMs) throws IOException, InterruptedException {
-    if (!ended.await(timeoutMs, TimeUnit.MILLISECONDS)) {
-      throw new IOException("the " + what + " did not complete within " + timeoutMs + " ms");
+  void await(String description, long timeoutMs) throws IOException, InterruptedException {
+    if (!completed.await(timeoutMs, TimeUnit.MILLISECONDS)) {
+      throw new IOException("the " + description + " did not complete within " + timeoutMs + " ms");
     }
     Throwable failure = this.failure;
     if (failure instanceof IOException exception) {
@@ -46,12 +46,12 @@ final class BrokerOutcome implements Broker.Outcome {
 
   @Override
   public void onDone() {
-    ended.countDown();
+    completed.countDown();
   }
 
   @Override
   public void onFailed(Throwable cause) {
     failure = cause;
-    ended.countDown();
+    completed.countDown();
   }
 }

@@ -10,7 +10,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
-import dev.tidemark.metadata.MetadataNotApplied;
+import dev.tidemark.metadata.MetadataApplyException;
 import dev.tidemark.monitor.EventFailures;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
@@ -47,10 +47,12 @@ public final class BrokerProcess {
   private static final int BACKGROUND_THREADS = 4;
 
   /** For reads that miss the page cache, and for other work that each shard does separately. */
-  private static final int THREADS_OF_A_SHARD = 2;
+  private static final int THREADS_PER_SHARD = 2;
 
-  /** Per additional log directory: if it hangs, it blocks one thread for each kind of work on it. */
-  private static final int THREADS_OF_A_FURTHER_FOLDER = 8;
+  /**
+   * Per additional log directory: if it hangs, it blocks one thread for each kind of work on it.
+   */
+  private static final int THREADS_PER_EXTRA_LOG_DIR = 8;
 
   /** Recovery after an unclean shutdown may have to read a lot. */
   private static final long START_TIMEOUT_MS = 3_600_000;
@@ -58,16 +60,16 @@ public final class BrokerProcess {
   /** After this timeout the shutdown is unclean, and the next startup recovers the logs. */
   private static final long STOP_TIMEOUT_MS = 30_000;
 
-  private static final long ASK_TIMEOUT_MS = 10_000;
+  private static final long QUERY_TIMEOUT_MS = 10_000;
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
 
-  private final List<FolderLock> locks = new ArrayList<>();
+  private final List<LogDirLock> locks = new ArrayList<>();
   private final Embedding embedding;
   private final OpenFiles files;
   private final CountDownLatch fatalFailure = new CountDownLatch(1);
   private final BrokerOutcome startOutcome = new BrokerOutcome();
   private final BackgroundPool pool;
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
   private final NodeTls tls;
   private final NodeCallers callers;
   private final List<NettyShard> data = new ArrayList<>();
@@ -76,55 +78,58 @@ public final class BrokerProcess {
   private final NodeSasl sasl;
   private @Nullable NodeHttp http;
   private volatile @Nullable Broker broker;
-  private boolean hasLeft;
+  private boolean controlledShutdownStarted;
   private volatile boolean stoppingShards;
   private @Nullable NodeNetwork network;
   private String clusterId = "";
 
-  private BrokerProcess(BrokerConfig settings, Embedding embedding) {
-    this.settings = settings;
+  private BrokerProcess(BrokerConfig config, Embedding embedding) {
+    this.config = config;
     this.embedding = embedding;
-    this.tls = new NodeTls(settings); // first, because it may reject the configs
-    this.callers = new NodeCallers(settings);
+    this.tls = new NodeTls(config); // first, because it may reject the configs
+    this.callers = new NodeCallers(config);
     this.files = new OpenFiles(embedding);
     // The testkit's network and clock hooks support only one data shard.
     int shards =
         embedding.equals(Embedding.NONE)
-            ? DataShardCount.of(settings, Runtime.getRuntime().availableProcessors())
+            ? DataShardCount.of(config, Runtime.getRuntime().availableProcessors())
             : 1;
-    this.sasl = new NodeSasl(settings, shards);
-    int furtherFolders = settings.logDirs().size() - 1;
+    this.sasl = new NodeSasl(config, shards);
+    int extraLogDirs = config.logDirs().size() - 1;
     this.pool =
         new BackgroundPool(
             BACKGROUND_THREADS
-                + shards * (THREADS_OF_A_SHARD + furtherFolders * THREADS_OF_A_FURTHER_FOLDER));
+                + shards * (THREADS_PER_SHARD + extraLogDirs * THREADS_PER_EXTRA_LOG_DIR));
     NettyIo io = NettyIo.choose();
     for (int i = 0; i < shards; i++) {
       data.add(newShard("shard-" + i, io));
     }
     this.control = newShard(CONTROL, io);
     this.probe =
-        new ProcessProbe(settings.cluster().isBroker() ? data : List.of(control), HEALTH_TIMEOUT);
+        new ProcessProbe(config.cluster().isBroker() ? data : List.of(control), HEALTH_TIMEOUT);
   }
 
   private NettyShard newShard(String name, NettyIo io) {
     return new NettyShard(name, io, pool, new SecureRandomness(), this::onFailure);
   }
 
-  /** Starts a broker; if {@code formatIfEmpty}, empty log directories are formatted for a new cluster. */
-  public static BrokerProcess start(Map<String, String> properties, boolean formats)
+  /**
+   * Starts a broker; if {@code formatIfEmpty}, empty log directories are formatted for a new
+   * cluster.
+   */
+  public static BrokerProcess start(Map<String, String> properties, boolean formatIfEmpty)
       throws IOException, InterruptedException {
-    return start(properties, formats ? FormatOptions.DEFAULTS : null);
+    return start(properties, formatIfEmpty ? FormatOptions.DEFAULTS : null);
   }
 
   /**
- * Starts a broker and returns once it serves clients.
- *
- * @param properties the contents of server.properties
- * @param format how to format empty log directories; null to reject them
- * @throws IOException if a file or socket operation fails; the message is one line
- * @throws dev.tidemark.config.InvalidConfigException for the first invalid config
- */
+   * Starts a broker and returns once it serves clients.
+   *
+   * @param properties the contents of server.properties
+   * @param format how to format empty log directories; null to reject them
+   * @throws IOException if a file or socket operation fails; the message is one line
+   * @throws dev.tidemark.config.InvalidConfigException for the first invalid config
+   */
   public static BrokerProcess start(Map<String, String> properties, @Nullable FormatOptions format)
       throws IOException, InterruptedException {
     return start(properties, format, Embedding.NONE);
@@ -134,10 +139,10 @@ public final class BrokerProcess {
   public static BrokerProcess start(
       Map<String, String> properties, @Nullable FormatOptions format, Embedding embedding)
       throws IOException, InterruptedException {
-    BrokerConfig settings =
+    BrokerConfig config =
         BrokerConfig.parse(properties, new HeapBudget(Runtime.getRuntime().maxMemory()));
-    settings.warnings().forEach(LOG::warn);
-    BrokerProcess process = new BrokerProcess(settings, embedding);
+    config.warnings().forEach(LOG::warn);
+    BrokerProcess process = new BrokerProcess(config, embedding);
     try {
       process.open(format);
       return process;
@@ -152,44 +157,45 @@ public final class BrokerProcess {
   }
 
   /**
- * Formats a node's empty log directories.
- *
- * @throws IllegalArgumentException if the options conflict with the configs; the message is one line
- */
-  public static Formatted format(Map<String, String> properties, FormatOptions options)
+   * Formats a node's empty log directories.
+   *
+   * @throws IllegalArgumentException if the options conflict with the configs; the message is one
+   *     line
+   */
+  public static FormatResult format(Map<String, String> properties, FormatOptions options)
       throws IOException {
-    BrokerConfig settings = BrokerConfig.parse(properties);
-    settings.warnings().forEach(LOG::warn);
-    List<Directory> folders = folders(settings);
-    List<FolderLock> locks = lock(folders);
+    BrokerConfig config = BrokerConfig.parse(properties);
+    config.warnings().forEach(LOG::warn);
+    List<Directory> logDirs = createLogDirs(config);
+    List<LogDirLock> locks = lock(logDirs);
     try {
-      return NodeFormat.run(settings, folders, options);
+      return NodeFormat.run(config, logDirs, options);
     } finally {
-      for (FolderLock lock : locks) {
+      for (LogDirLock lock : locks) {
         lock.close();
       }
     }
   }
 
-  private static List<Directory> folders(BrokerConfig settings) throws IOException {
-    List<Directory> folders = new ArrayList<>();
-    for (String dir : settings.logDirs()) {
-      Directory folder = new FileDirectory(Path.of(dir));
-      folder.create();
-      folders.add(folder);
+  private static List<Directory> createLogDirs(BrokerConfig config) throws IOException {
+    List<Directory> logDirs = new ArrayList<>();
+    for (String dir : config.logDirs()) {
+      Directory logDir = new FileDirectory(Path.of(dir));
+      logDir.create();
+      logDirs.add(logDir);
     }
-    return folders;
+    return logDirs;
   }
 
-  private static List<FolderLock> lock(List<Directory> folders) throws IOException {
-    List<FolderLock> locks = new ArrayList<>();
+  private static List<LogDirLock> lock(List<Directory> logDirs) throws IOException {
+    List<LogDirLock> locks = new ArrayList<>();
     try {
-      for (Directory folder : folders) {
-        locks.add(FolderLock.take(Path.of(folder.path())));
+      for (Directory logDir : logDirs) {
+        locks.add(LogDirLock.acquire(Path.of(logDir.path())));
       }
       return locks;
     } catch (IOException e) {
-      for (FolderLock lock : locks) {
+      for (LogDirLock lock : locks) {
         lock.close();
       }
       throw e;
@@ -198,39 +204,39 @@ public final class BrokerProcess {
 
   private void open(@Nullable FormatOptions format) throws IOException, InterruptedException {
     sasl.open();
-    List<Directory> folders = UsableFolders.open(settings.logDirs(), files, locks);
+    List<Directory> logDirs = UsableLogDirs.open(config.logDirs(), files, locks);
     LOG.info(
         "Tidemark {} starts as node {} with data in {}",
         Version.current(),
-        settings.nodeId(),
-        String.join(", ", settings.logDirs()));
-    if (format != null && LogDirectories.areUnformatted(folders)) {
-      Formatted unused = NodeFormat.run(settings, folders, format);
+        config.nodeId(),
+        String.join(", ", config.logDirs()));
+    if (format != null && LogDirectories.areUnformatted(logDirs)) {
+      FormatResult unused = NodeFormat.run(config, logDirs, format);
     }
-    clusterId = LogDirIdentity.read(folders.get(0)).map(LogDirIdentity::clusterId).orElse("");
+    clusterId = LogDirIdentity.read(logDirs.get(0)).map(LogDirIdentity::clusterId).orElse("");
     if (embedding.equals(Embedding.NONE)) {
-      NativeLibraries.chooseDirectory(folders);
-      for (Directory folder : folders) {
-        DiskReserve reserve = new DiskReserve(Path.of(folder.path()));
+      NativeLibraries.chooseDirectory(logDirs);
+      for (Directory logDir : logDirs) {
+        DiskReserve reserve = new DiskReserve(Path.of(logDir.path()));
         files.addReserve(reserve);
         control.execute(() -> reserve.maintain(control));
       }
     }
     tls.watch(control);
     openHttp();
-    NodeNetwork sockets = new NodeNetwork(settings, data, control, tls, embedding);
+    NodeNetwork sockets = new NodeNetwork(config, data, control, tls, embedding);
     network = sockets;
     probe.explainWith(sockets::explain);
     List<Shard> dataShards = data.stream().map(embedding::dataShard).toList();
     Shard controlShard = embedding.controlShard(control);
     Broker started =
         new Broker(
-            settings,
+            config,
             dataShards,
             controlShard,
-            folders,
+            logDirs,
             this::onDiskFailure,
-            BootId.withMounts(embedding.bootId(), folders.stream().map(Directory::path).toList()),
+            BootId.withMounts(embedding.bootId(), logDirs.stream().map(Directory::path).toList()),
             new NodeControls(new JdkLogLevels(), sockets.bounds()),
             sasl.authenticating(sockets.dialers(), dataShards, controlShard));
     sasl.protect(started, dataShards, controlShard);
@@ -241,7 +247,7 @@ public final class BrokerProcess {
       http.advertised(endpoints.get(0).host()).ifPresent(endpoints::add);
     }
     started.start(endpoints, sockets.advertisedControllers(), startOutcome);
-    boolean isBroker = settings.cluster().isBroker();
+    boolean isBroker = config.cluster().isBroker();
     if (http != null) {
       http.onStarting(new NodeScraper(started, isBroker, List.of(), control, sockets));
     }
@@ -260,16 +266,18 @@ public final class BrokerProcess {
         () ->
             Optional.ofNullable(
                 isBroker
-                    ? started.metrics(0).whyNotServing()
-                    : started.controllerMetrics().whyNotReady()));
+                    ? started.metrics(0).notServingReason()
+                    : started.controllerMetrics().notReadyReason()));
   }
 
-  /** Opens the HTTP listener before the broker starts, so that health checks work during recovery. */
+  /**
+   * Opens the HTTP listener before the broker starts, so that health checks work during recovery.
+   */
   private void openHttp() throws IOException, InterruptedException {
-    if (settings.httpListener().isPresent()) {
+    if (config.httpListener().isPresent()) {
       http =
           new NodeHttp(
-              settings,
+              config,
               callers,
               sasl.http(),
               newShard("http", control.io()),
@@ -284,10 +292,10 @@ public final class BrokerProcess {
   public String description() {
     return "node %d of cluster %s, listening at %s, data in %s"
         .formatted(
-            settings.nodeId(),
+            config.nodeId(),
             clusterId,
             network().description() + (http == null ? "" : ", HTTP port " + http.port()),
-            String.join(", ", settings.logDirs()));
+            String.join(", ", config.logDirs()));
   }
 
   /** The port of the first listener. */
@@ -325,12 +333,12 @@ public final class BrokerProcess {
     fatalFailure.await();
   }
 
-  private void onDiskFailure(String why) {
+  private void onDiskFailure(String reason) {
     if (startOutcome.isPending()) {
-      startOutcome.onFailed(new IOException(why));
+      startOutcome.onFailed(new IOException(reason));
     }
-    LOG.error("Shutting down the broker: {}", why);
-    probe.onFatalFailure(why);
+    LOG.error("Shutting down the broker: {}", reason);
+    probe.onFatalFailure(reason);
     fatalFailure.countDown();
   }
 
@@ -343,7 +351,11 @@ public final class BrokerProcess {
       startOutcome.onFailed(new IOException("startup failed: " + failure, failure));
     }
     if (starting || isFatal(shard, failure)) {
-      LOG.error("Shutting down the broker: an event on {} failed: {}", shard, failure.toString(), failure);
+      LOG.error(
+          "Shutting down the broker: an event on {} failed: {}",
+          shard,
+          failure.toString(),
+          failure);
       probe.onFatalFailure("an event on " + shard + " failed: " + failure);
       fatalFailure.countDown();
       return;
@@ -367,20 +379,27 @@ public final class BrokerProcess {
     }
   }
 
-  /** Whether a failure leaves the process in an unknown state: it is out of memory, a class failed to load, or its state may differ from the metadata log, which only the control shard writes. After any other failure, the unaffected components still serve correctly. */
+  /**
+   * Whether a failure leaves the process in an unknown state: it is out of memory, a class failed
+   * to load, or its state may differ from the metadata log, which only the control shard writes.
+   * After any other failure, the unaffected components still serve correctly.
+   */
   static boolean isFatal(String shard, Throwable failure) {
     if (failure instanceof ContainedException) {
       return false;
     }
     return (failure instanceof Error && !(failure instanceof StackOverflowError))
-        || failure instanceof MetadataNotApplied
+        || failure instanceof MetadataApplyException
         || shard.equals(CONTROL);
   }
 
-  /** Shuts down cleanly: acknowledged records are on disk, and the next startup needs no recovery. If a step fails, threads, ports and locks are still released before the failure is thrown. */
+  /**
+   * Shuts down cleanly: acknowledged records are on disk, and the next startup needs no recovery.
+   * If a step fails, threads, ports and locks are still released before the failure is thrown.
+   */
   public void stop() throws IOException, InterruptedException {
     List<StopStep> steps = new ArrayList<>();
-    steps.add(this::leave);
+    steps.add(this::controlledShutdown);
     if (http != null) {
       steps.add(http::closeClients);
     }
@@ -406,13 +425,16 @@ public final class BrokerProcess {
     runAll(steps.iterator());
   }
 
-  /** The first part of {@link #stop}: moves leaderships to other brokers while the listeners are still open. The node's controller keeps running. */
-  public void leave() throws IOException, InterruptedException {
+  /**
+   * The first part of {@link #stop}: moves leaderships to other brokers while the listeners are
+   * still open. The node's controller keeps running.
+   */
+  public void controlledShutdown() throws IOException, InterruptedException {
     probe.onStopping();
     Broker running = broker;
-    if (running != null && !hasLeft) {
-      hasLeft = true;
-      BrokerOutcome.await("controlled shutdown", STOP_TIMEOUT_MS, running::leave);
+    if (running != null && !controlledShutdownStarted) {
+      controlledShutdownStarted = true;
+      BrokerOutcome.await("controlled shutdown", STOP_TIMEOUT_MS, running::controlledShutdown);
     }
   }
 
@@ -439,7 +461,11 @@ public final class BrokerProcess {
     broker = null;
   }
 
-  /** Simulates a kill of the process: no peer is notified, nothing more is written, and no log directory is marked clean, but completed writes remain. Returns once threads, files, ports and locks are released, so that a new broker can use the directories. */
+  /**
+   * Simulates a kill of the process: no peer is notified, nothing more is written, and no log
+   * directory is marked clean, but completed writes remain. Returns once threads, files, ports and
+   * locks are released, so that a new broker can use the directories.
+   */
   public void kill() throws IOException, InterruptedException {
     crash();
     List<StopStep> steps = new ArrayList<>();
@@ -463,26 +489,26 @@ public final class BrokerProcess {
   }
 
   /**
- * Runs a query against the broker's state, as one event on its first data shard.
- *
- * @throws IOException if the broker does not respond in time
- */
-  public <T> T ask(Function<NodeInsight, T> question) throws IOException, InterruptedException {
+   * Runs a query against the broker's state, as one event on its first data shard.
+   *
+   * @throws IOException if the broker does not respond in time
+   */
+  public <T> T query(Function<NodeInsight, T> reader) throws IOException, InterruptedException {
     Broker running = requireNonNull(broker, "the broker is not running");
-    CompletableFuture<T> answer = new CompletableFuture<>();
+    CompletableFuture<T> result = new CompletableFuture<>();
     data.get(0)
         .execute(
             () -> {
               try {
-                answer.complete(question.apply(running.insight()));
+                result.complete(reader.apply(running.insight()));
               } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
+                result.completeExceptionally(e);
               }
             });
     try {
-      return answer.get(ASK_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      return result.get(QUERY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("the broker did not respond within " + ASK_TIMEOUT_MS + " ms", e);
+      throw new IOException("the broker did not respond within " + QUERY_TIMEOUT_MS + " ms", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException("the query of the broker's state failed", e.getCause());
     }

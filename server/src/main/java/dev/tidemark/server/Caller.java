@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
 public interface Caller extends AutoCloseable {
   int DEFAULT_TIMEOUT_MS = 10_000;
 
-  Caller PLAINTEXT = LoneCall::send;
+  Caller PLAINTEXT = PlaintextCaller::send;
 
   /** Returns a caller that connects like a Kafka client with these configs. */
   static Caller of(Map<String, String> clientConfigs) {
@@ -24,14 +24,14 @@ public interface Caller extends AutoCloseable {
   }
 
   /**
- * Sends a request and waits for its response.
- *
- * @param frame the request, with its size prefix
- * @return the response, without its size prefix
- * @throws java.io.EOFException if the broker closed the connection
- * @throws java.net.SocketTimeoutException if the broker did not respond in time
- * @throws javax.security.sasl.AuthenticationException if TLS or SASL authentication failed
- */
+   * Sends a request and waits for its response.
+   *
+   * @param frame the request, with its size prefix
+   * @return the response, without its size prefix
+   * @throws java.io.EOFException if the broker closed the connection
+   * @throws java.net.SocketTimeoutException if the broker did not respond in time
+   * @throws javax.security.sasl.AuthenticationException if TLS or SASL authentication failed
+   */
   ByteBuffer send(String host, int port, ByteBuffer frame, int timeoutMs) throws IOException;
 
   default ByteBuffer send(String host, int port, ByteBuffer frame) throws IOException {
@@ -44,7 +44,9 @@ public interface Caller extends AutoCloseable {
     return call(host, port, request, version, DEFAULT_TIMEOUT_MS);
   }
 
-  /** Sends a request and parses its response, with a timeout for connecting and for the response. */
+  /**
+   * Sends a request and parses its response, with a timeout for connecting and for the response.
+   */
   default ApiMessage call(String host, int port, ApiMessage request, int version, int timeoutMs)
       throws IOException {
     ApiKeys api = ApiKeys.forId(request.apiKey());

@@ -15,19 +15,21 @@ final class ChannelSlice implements FileSlice {
   /** Up to this size, copying costs less than opening the null device. */
   private static final int COPY_BYTES = 16 << 10;
 
-  /** Other systems, such as macOS, map the file and write it to the null device without reading it. */
+  /**
+   * Other systems, such as macOS, map the file and write it to the null device without reading it.
+   */
   private static final boolean LOADS_BY_SENDFILE = "Linux".equals(System.getProperty("os.name"));
 
   private final OpenFile file;
   private final long position;
   private final int length;
-  private final OpenFile.Cut nextCut;
+  private final OpenFile.Truncation nextTruncation;
 
   ChannelSlice(OpenFile file, long position, int length) {
     this.file = file;
     this.position = position;
     this.length = length;
-    this.nextCut = file.nextCut();
+    this.nextTruncation = file.nextTruncation();
   }
 
   OpenFile file() {
@@ -38,9 +40,11 @@ final class ChannelSlice implements FileSlice {
     return position;
   }
 
-  /** Whether the file has since been truncated below the slice's end, so that its bytes may differ. */
+  /**
+   * Whether the file has since been truncated below the slice's end, so that its bytes may differ.
+   */
   boolean wasTruncated() {
-    return nextCut.reachedBelow(position + length);
+    return nextTruncation.reachedBelow(position + length);
   }
 
   @Override

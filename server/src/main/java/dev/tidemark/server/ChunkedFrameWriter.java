@@ -10,7 +10,11 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link FrameWriter} for TLS, which cannot use sendfile. The next chunk is read from its file only after the socket has accepted the previous one, so a slow peer holds one chunk, however much it fetched. */
+/**
+ * The {@link FrameWriter} for TLS, which cannot use sendfile. The next chunk is read from its file
+ * only after the socket has accepted the previous one, so a slow peer holds one chunk, however much
+ * it fetched.
+ */
 final class ChunkedFrameWriter implements FrameWriter {
   /** Four TLS records. */
   static final int CHUNK_BYTES = 64 << 10;

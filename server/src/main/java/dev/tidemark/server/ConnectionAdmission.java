@@ -12,9 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which connections a listener keeps, and which limits apply to them. Used on the shard only.
+ * Decides which connections a listener keeps, and which limits apply to them. Used on the shard
+ * only.
  *
- * <p>A connection counts as a client's until its first request shows that it is from another node. On a listener that nodes use, a connection above the client limits therefore gets a short time to send that request.
+ * <p>A connection counts as a client's until its first request shows that it is from another node.
+ * On a listener that nodes use, a connection above the client limits therefore gets a short time to
+ * send that request.
  */
 final class ConnectionAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdmission.class);
@@ -23,7 +26,7 @@ final class ConnectionAdmission {
   private final ShardNetwork clients;
   private final @Nullable ShardNetwork nodes;
   private final boolean exempt;
-  private final ListenerLimit own;
+  private final ListenerLimit listenerLimit;
   private final Map<Connection, ConnectionLimits> admitted = new HashMap<>();
   private final Map<Connection, Pending> pending = new LinkedHashMap<>(); // oldest first
 
@@ -34,8 +37,11 @@ final class ConnectionAdmission {
    * @param exempt whether max.connections does not apply to this listener (KIP-402)
    */
   ConnectionAdmission(
-      ShardNetwork clients, @Nullable ShardNetwork nodes, boolean exempt, ListenerLimit own) {
-    this.own = own;
+      ShardNetwork clients,
+      @Nullable ShardNetwork nodes,
+      boolean exempt,
+      ListenerLimit listenerLimit) {
+    this.listenerLimit = listenerLimit;
     this.clients = clients;
     this.nodes = nodes;
     this.exempt = exempt;
@@ -55,7 +61,7 @@ final class ConnectionAdmission {
       reject(connection, exceeded);
       return false;
     }
-    int maxPending = nodes.settings().maxConnections() / 2;
+    int maxPending = nodes.config().maxConnections() / 2;
     if (pending.size() > maxPending) {
       rejectIfPending(pending.keySet().iterator().next());
     }
@@ -68,10 +74,13 @@ final class ConnectionAdmission {
     return true;
   }
 
-  /** Returns the network that the connection belongs to. Closes the connection if it exceeds that network's limits. */
+  /**
+   * Returns the network that the connection belongs to. Closes the connection if it exceeds that
+   * network's limits.
+   */
   ShardNetwork onFirstRead(Connection connection, ByteBuf bytes) {
     if (nodes != null
-        && nodes.connections().all() < nodes.settings().maxConnections()
+        && nodes.connections().total() < nodes.config().maxConnections()
         && NodeClientIds.isFromNode(bytes)) {
       release(connection);
       admit(connection, nodes.connections());
@@ -87,7 +96,7 @@ final class ConnectionAdmission {
     if (limits != null) {
       limits.remove(connection.remoteAddress());
       if (isForClients(limits)) {
-        own.remove();
+        listenerLimit.remove();
       }
     }
     Pending waiting = pending.remove(connection);
@@ -100,7 +109,7 @@ final class ConnectionAdmission {
   private @Nullable String admit(Connection connection, ConnectionLimits limits) {
     admitted.put(connection, limits);
     String exceeded = limits.add(connection.remoteAddress(), exempt);
-    String ofListener = isForClients(limits) ? own.add() : null;
+    String ofListener = isForClients(limits) ? listenerLimit.add() : null;
     exceeded = exceeded == null ? ofListener : exceeded;
     if (exceeded != null) {
       release(connection);
@@ -121,7 +130,7 @@ final class ConnectionAdmission {
   }
 
   private void reject(Connection connection, String limit) {
-    if (clients.mistakes().mayTell(ClientErrorLogLimiter.Kind.CONNECTION_REFUSED)) {
+    if (clients.errorLogLimiter().shouldLog(ClientErrorLogLimiter.Kind.CONNECTION_REJECTED)) {
       LOG.warn("Rejected connection {}: {} is reached.", connection.id(), limit);
     }
     connection.close();

@@ -10,18 +10,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts and limits a node's connections, in total and per address, across all listeners and shards. Thread-safe. */
+/**
+ * Counts and limits a node's connections, in total and per address, across all listeners and
+ * shards. Thread-safe.
+ */
 final class ConnectionLimits implements ConnectionBounds {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
   private final int descriptors = FileDescriptors.connections(Integer.MAX_VALUE);
   private int max;
   private int maxPerIp;
-  private final Map<InetAddress, Integer> ofFile;
+  private final Map<InetAddress, Integer> staticOverrides;
   private Map<InetAddress, Integer> overrides;
   private final Map<InetAddress, Integer> perIp = new HashMap<>();
   private final ConnectionRate rate = new ConnectionRate(Integer.MAX_VALUE);
-  private int all;
+  private int total;
 
   /**
    * @param max max.connections
@@ -31,8 +34,8 @@ final class ConnectionLimits implements ConnectionBounds {
   ConnectionLimits(int max, int maxPerIp, Map<InetAddress, Integer> overrides) {
     this.max = max;
     this.maxPerIp = maxPerIp;
-    this.ofFile = Map.copyOf(overrides);
-    this.overrides = ofFile;
+    this.staticOverrides = Map.copyOf(overrides);
+    this.overrides = staticOverrides;
   }
 
   @Override
@@ -48,7 +51,7 @@ final class ConnectionLimits implements ConnectionBounds {
   /** Runs on a shard and must not block, so only host names that were resolved at startup work. */
   @Override
   public synchronized void maxConnectionsPerIpOverrides(List<String> pairs) {
-    Map<InetAddress, Integer> now = new HashMap<>();
+    Map<InetAddress, Integer> updated = new HashMap<>();
     for (String pair : pairs) {
       int colon = pair.lastIndexOf(':');
       InetAddress address = addressOf(pair.substring(0, colon));
@@ -57,15 +60,15 @@ final class ConnectionLimits implements ConnectionBounds {
             "Ignoring {} in max.connections.per.ip.overrides: use an IP address, or put the host name in server.properties.",
             pair);
       } else {
-        now.put(address, Integer.parseInt(pair.substring(colon + 1)));
+        updated.put(address, Integer.parseInt(pair.substring(colon + 1)));
       }
     }
-    overrides = now;
+    overrides = updated;
   }
 
   private @Nullable InetAddress addressOf(String host) {
     // Unlike getHostName, toString never looks a name up.
-    return ofFile.keySet().stream()
+    return staticOverrides.keySet().stream()
         .filter(known -> known.toString().startsWith(host + "/"))
         .findFirst()
         .orElseGet(() -> NetUtil.createInetAddressFromIpAddressString(host));
@@ -80,26 +83,26 @@ final class ConnectionLimits implements ConnectionBounds {
     return rate;
   }
 
-  synchronized int all() {
-    return all;
+  synchronized int total() {
+    return total;
   }
 
   /**
- * Counts a connection, and returns the limit that it exceeds as key=value, or null.
- *
- * @param exempt whether max.connections is waived; the file descriptor limit still applies
- */
+   * Counts a connection, and returns the limit that it exceeds as key=value, or null.
+   *
+   * @param exempt whether max.connections is waived; the file descriptor limit still applies
+   */
   synchronized @Nullable String add(InetAddress ip, boolean exempt) {
-    all++;
-    int ofIp = perIp.merge(ip, 1, Integer::sum);
-    if (all > descriptors) {
+    total++;
+    int ipCount = perIp.merge(ip, 1, Integer::sum);
+    if (total > descriptors) {
       return "the limit of " + descriptors + " connections that follows from ulimit -n";
     }
-    if (all > max && !exempt) {
+    if (total > max && !exempt) {
       return "max.connections=" + max;
     }
     Integer override = overrides.get(ip);
-    if (ofIp > (override == null ? maxPerIp : override)) {
+    if (ipCount > (override == null ? maxPerIp : override)) {
       return override == null
           ? "max.connections.per.ip=" + maxPerIp
           : "max.connections.per.ip.overrides=" + ip.getHostAddress() + ":" + override;
@@ -109,7 +112,7 @@ final class ConnectionLimits implements ConnectionBounds {
 
   /** Reverses {@link #add}. */
   synchronized void remove(InetAddress ip) {
-    all--;
+    total--;
     perIp.computeIfPresent(ip, (unused, count) -> count == 1 ? null : count - 1);
   }
 }

@@ -3,7 +3,9 @@ package dev.tidemark.server;
 import dev.tidemark.env.Connection;
 import io.netty.buffer.ByteBuf;
 
-/** The listener that accepted a connection, or the dialer that opened it. Used on the shard only. */
+/**
+ * The listener that accepted a connection, or the dialer that opened it. Used on the shard only.
+ */
 interface ConnectionOwner {
   /** The listener's name, as {@link Connection#listenerName}. */
   String name();

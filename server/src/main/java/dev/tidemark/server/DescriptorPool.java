@@ -5,7 +5,11 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds the descriptors of all {@link OpenFile}s by closing those that were not used recently (second-chance eviction). Thread-safe; no system call runs under its lock, so a hung disk does not block the other disks. */
+/**
+ * Bounds the descriptors of all {@link OpenFile}s by closing those that were not used recently
+ * (second-chance eviction). Thread-safe; no system call runs under its lock, so a hung disk does
+ * not block the other disks.
+ */
 final class DescriptorPool {
   /** Nodes in one process share its limit. */
   static final DescriptorPool OF_PROCESS = new DescriptorPool(FileDescriptors.logFiles());
@@ -32,17 +36,19 @@ final class DescriptorPool {
   }
 
   /** Frees a descriptor for one more file, unless all are in use. */
-  void makeRoom() {
+  void evictIfFull() {
     boolean unused = shrinkTo(maxOpen - 1);
   }
 
-  /** Closes up to half of the descriptors after the process ran out; false if none could be closed. */
+  /**
+   * Closes up to half of the descriptors after the process ran out; false if none could be closed.
+   */
   boolean shed() {
     return shrinkTo(size() / 2);
   }
 
   /** Whether one more file may stay pinned until a peer has read from it. */
-  boolean tryBeginTransfer() {
+  boolean tryStartTransfer() {
     return transfers.tryAcquire();
   }
 

@@ -20,12 +20,12 @@ record DirectMemory(long maxBytes) {
   }
 
   /** The share for client requests. */
-  long requestBytes(BrokerConfig settings) {
-    long configured = settings.queuedMaxRequestBytes();
-    boolean explicit = settings.texts().containsKey(QUEUED_KEY);
+  long requestBytes(BrokerConfig config) {
+    long configured = config.queuedMaxRequestBytes();
+    boolean explicit = config.texts().containsKey(QUEUED_KEY);
     return explicit && configured > 0
         ? Math.min(configured, maxBytes / 2)
-        : Math.min(NetworkSettings.DEFAULT_MAX_QUEUED_BYTES, maxBytes / 4);
+        : Math.min(NetworkConfig.DEFAULT_MAX_QUEUED_BYTES, maxBytes / 4);
   }
 
   /** The share for requests from other nodes, which carry no records. */
@@ -40,37 +40,37 @@ record DirectMemory(long maxBytes) {
 
   /** One shard's share for responses that peers have not read yet. */
   long unsentBytes(int shards) {
-    return Math.min(UnsentAnswers.DEFAULT_MAX_BYTES, maxBytes / 8 / shards);
+    return Math.min(PendingResponses.DEFAULT_MAX_BYTES, maxBytes / 8 / shards);
   }
 
-  /** The maximum size of a client request. A follower also needs memory for an equally large Fetch response. */
-  int largestRequestBytes(BrokerConfig settings) {
-    long fits = maxBytes / 4 * 3 / largeFrames(settings);
-    return (int) Math.min(settings.socketRequestMaxBytes(), fits);
+  /**
+   * The maximum size of a client request. A follower also needs memory for an equally large Fetch
+   * response.
+   */
+  int largestRequestBytes(BrokerConfig config) {
+    long fits = maxBytes / 4 * 3 / largeFrames(config);
+    return (int) Math.min(config.socketRequestMaxBytes(), fits);
   }
 
-  private static int largeFrames(BrokerConfig settings) {
-    return settings.cluster().isAlone() ? 1 : 2;
+  private static int largeFrames(BrokerConfig config) {
+    return config.cluster().isStandalone() ? 1 : 2;
   }
 
   /** Returns a warning for each configured value that needs more direct memory. */
-  List<String> warnings(BrokerConfig settings) {
+  List<String> warnings(BrokerConfig config) {
     List<String> warnings = new ArrayList<>();
     String key = SupportedConfigs.SOCKET_REQUEST_MAX_BYTES.name();
-    long configured = settings.socketRequestMaxBytes();
-    int largest = largestRequestBytes(settings);
+    long configured = config.socketRequestMaxBytes();
+    int largest = largestRequestBytes(config);
     if (largest < configured
-        && (settings.texts().containsKey(key) || largest < settings.messageMaxBytes())) {
-      warnings.add(warning(key, configured, largest, configured * largeFrames(settings) * 4 / 3));
+        && (config.texts().containsKey(key) || largest < config.messageMaxBytes())) {
+      warnings.add(warning(key, configured, largest, configured * largeFrames(config) * 4 / 3));
     }
-    long queued = settings.queuedMaxRequestBytes();
-    if (requestBytes(settings) < queued && settings.texts().containsKey(QUEUED_KEY)) {
+    long queued = config.queuedMaxRequestBytes();
+    if (requestBytes(config) < queued && config.texts().containsKey(QUEUED_KEY)) {
       warnings.add(
           warning(
-              QUEUED_KEY,
-              queued,
-              requestBytes(settings),
-              2 * Math.min(queued, Long.MAX_VALUE / 2)));
+              QUEUED_KEY, queued, requestBytes(config), 2 * Math.min(queued, Long.MAX_VALUE / 2)));
     }
     return warnings;
   }

@@ -12,7 +12,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A file that reserves space in a log directory whose volume runs low. On a full volume it shrinks for any write other than of records, so that the node can still start, commit metadata and delete segments. Thread-safe. */
+/**
+ * A file that reserves space in a log directory whose volume runs low. On a full volume it shrinks
+ * for any write other than of records, so that the node can still start, commit metadata and delete
+ * segments. Thread-safe.
+ */
 final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final String FILE = "tidemark-reserve";
@@ -36,7 +40,10 @@ final class DiskReserve {
     this.file = directory.resolve(FILE);
   }
 
-  /** Whether the file holds records. Writes to it must not use the reserve, which they would exhaust. */
+  /**
+   * Whether the file holds records. Writes to it must not use the reserve, which they would
+   * exhaust.
+   */
   static boolean holdsRecords(Path path) {
     String name = String.valueOf(path.getFileName());
     return (name.contains(".log") || name.contains(".losttail")) && !OpenFiles.isMetadata(path);
@@ -63,9 +70,9 @@ final class DiskReserve {
     if (freeBytes < LOW_BYTES && Files.exists(directory.resolve(LogDirIdentity.FILE))) {
       long missingBytes =
           Math.min(MAX_BYTES, volume.getTotalSpace() / VOLUME_FRACTION) - file.toFile().length();
-      for (long left = Math.min(missingBytes, freeBytes - LEFT_FREE_BYTES);
-          left > 0;
-          left -= STEP_BYTES) {
+      for (long remaining = Math.min(missingBytes, freeBytes - LEFT_FREE_BYTES);
+          remaining > 0;
+          remaining -= STEP_BYTES) {
         appendStep();
       }
     }

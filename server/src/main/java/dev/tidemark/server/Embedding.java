@@ -18,8 +18,8 @@ public interface Embedding {
   }
 
   /** Syncs everything in a directory with one call; returns false if that is not possible. */
-  default boolean syncAll(Path folder) {
-    return VolumeSync.of(folder);
+  default boolean syncAll(Path dir) {
+    return VolumeSync.of(dir);
   }
 
   /** Called after a file or directory was renamed, replacing any existing target. */
@@ -44,12 +44,12 @@ public interface Embedding {
   }
 
   /** Wraps the dialer with which a shard connects to other nodes. */
-  default Dialer calls(Shard from, Dialer dialer) {
+  default Dialer wrapDialer(Shard from, Dialer dialer) {
     return dialer;
   }
 
   /** Wraps the acceptor of a listener's connections on a shard. */
-  default Connection.Acceptor accepts(Shard on, Connection.Acceptor acceptor) {
+  default Connection.Acceptor wrapAcceptor(Shard on, Connection.Acceptor acceptor) {
     return acceptor;
   }
 }

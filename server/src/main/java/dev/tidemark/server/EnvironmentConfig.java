@@ -18,10 +18,12 @@ public final class EnvironmentConfig {
 
   /** In a name, one underscore stands for a dot, two for an underscore and three for a dash. */
   public static Map<String, String> read(Map<String, String> environment) {
-    return SettingsFile.values(entries(environment));
+    return ConfigFile.values(entries(environment));
   }
 
-  /** Like {@link #read}, with each variable's name. {@code KAFKA_CFG_X} overrides {@code KAFKA_X}. */
+  /**
+   * Like {@link #read}, with each variable's name. {@code KAFKA_CFG_X} overrides {@code KAFKA_X}.
+   */
   static Map<String, ConfigEntry> entries(Map<String, String> environment) {
     Map<String, ConfigEntry> configs = new TreeMap<>();
     environment.forEach(
@@ -44,7 +46,10 @@ public final class EnvironmentConfig {
         .replace(".scram.sha.", ".scram-sha-");
   }
 
-  /** Restores the underscores and dashes in a listener's name, which a variable spells as single underscores. */
+  /**
+   * Restores the underscores and dashes in a listener's name, which a variable spells as single
+   * underscores.
+   */
   static String withListenerName(String key, Collection<String> listeners) {
     String prefix = "listener.name.";
     String best = "";
@@ -58,18 +63,22 @@ public final class EnvironmentConfig {
     return best.isEmpty() ? key : prefix + best + key.substring(prefix.length() + best.length());
   }
 
-  /** Applies the escapes of a properties file, because the images write each value into one. Text that such a file would only lose is kept: a line break, and the backslash in a pattern's {@code \.}. */
+  /**
+   * Applies the escapes of a properties file, because the images write each value into one. Text
+   * that such a file would only lose is kept: a line break, and the backslash in a pattern's {@code
+   * \.}.
+   */
   private static String unescape(String value) {
     if (value.indexOf('\\') < 0) {
       return value.strip();
     }
     return Pattern.compile("\\\\(\\R[ \\t]*|u\\p{XDigit}{4}|[nrtf\\\\\"':=#! ])")
         .matcher(value)
-        .replaceAll(escape -> Matcher.quoteReplacement(meaning(escape)))
+        .replaceAll(escape -> Matcher.quoteReplacement(decodeEscape(escape)))
         .strip();
   }
 
-  private static String meaning(MatchResult escape) {
+  private static String decodeEscape(MatchResult escape) {
     String text = escape.group(1);
     return switch (text.charAt(0)) {
       case '\r', '\n' -> "";

@@ -9,7 +9,10 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Creates a node's files and directories without access for other users, since they hold records and SCRAM keys. The umask determines group access. Existing files keep their permissions. */
+/**
+ * Creates a node's files and directories without access for other users, since they hold records
+ * and SCRAM keys. The umask determines group access. Existing files keep their permissions.
+ */
 final class FileAccess {
   private static final FileAttribute<?> FILE = permissions("rw-rw----");
   private static final FileAttribute<?> DIRECTORY = permissions("rwxrwx---");

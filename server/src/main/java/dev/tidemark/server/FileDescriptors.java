@@ -9,15 +9,18 @@ import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Divides the process's file descriptor limit between connections and files, so that a flood of connections cannot keep the broker from opening a segment. */
+/**
+ * Divides the process's file descriptor limit between connections and files, so that a flood of
+ * connections cannot keep the broker from opening a segment.
+ */
 final class FileDescriptors {
   private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
   private static final Path LIMITS = Path.of("/proc/self/limits");
   private static final String LINE = "Max open files";
-  private static final int KEPT_FOR_FILES = 512;
+  private static final int RESERVED_FOR_FILES = 512;
 
   /** Jars, selectors, and files that are open only during one call. */
-  private static final int KEPT_FOR_THE_JVM = 128;
+  private static final int RESERVED_FOR_JVM = 128;
 
   /** Read only once, because reading it needs a descriptor. */
   private static final OptionalInt LIMIT = readLimit(LIMITS);
@@ -25,35 +28,35 @@ final class FileDescriptors {
   private FileDescriptors() {}
 
   /** Returns how many connections the limit allows, at most {@code requested}. */
-  static int connections(int asked) {
+  static int connections(int requested) {
     OptionalInt limit = LIMIT;
     if (limit.isEmpty()) {
-      return asked;
+      return requested;
     }
-    int room = connections(asked, limit.getAsInt());
-    if (room < asked && asked != Integer.MAX_VALUE) {
+    int allowed = connections(requested, limit.getAsInt());
+    if (allowed < requested && requested != Integer.MAX_VALUE) {
       LOG.warn(
           "max.connections={} is too high for this process's limit of {} open files; using {}. Raise the limit (ulimit -n).",
-          asked,
+          requested,
           limit.getAsInt(),
-          room);
+          allowed);
     }
-    return room;
+    return allowed;
   }
 
-  static int connections(int asked, int limit) {
-    return Math.min(asked, limit - kept(limit));
+  static int connections(int requested, int limit) {
+    return Math.min(requested, limit - reserved(limit));
   }
 
   /** How many connections from other nodes a listener accepts in addition to those of clients. */
   static int nodeConnections() {
-    return kept(LIMIT.orElse(Integer.MAX_VALUE)) / 8;
+    return reserved(LIMIT.orElse(Integer.MAX_VALUE)) / 8;
   }
 
   /** How many segments, indexes and other files of logs may hold a descriptor. */
   static int logFiles() {
-    int kept = kept(LIMIT.orElse(Integer.MAX_VALUE));
-    return Math.max(kept / 4, kept - kept / 4 - KEPT_FOR_THE_JVM);
+    int reserved = reserved(LIMIT.orElse(Integer.MAX_VALUE));
+    return Math.max(reserved / 4, reserved - reserved / 4 - RESERVED_FOR_JVM);
   }
 
   /** Returns the text to append to an error that was caused by a lack of descriptors. */
@@ -63,8 +66,8 @@ final class FileDescriptors {
   }
 
   /** Clients leave a quarter of the limit free: at least 512 descriptors, at most half. */
-  private static int kept(int limit) {
-    return Math.min(limit / 2, Math.max(limit / 4, KEPT_FOR_FILES));
+  private static int reserved(int limit) {
+    return Math.min(limit / 2, Math.max(limit / 4, RESERVED_FOR_FILES));
   }
 
   /** Prefers Linux's limits file, because loading the management classes delays startup. */
@@ -80,11 +83,11 @@ final class FileDescriptors {
     } catch (NumberFormatException e) {
       return OptionalInt.empty(); // "unlimited"
     } catch (IOException e) {
-      return askTheJvm();
+      return limitFromJvm();
     }
   }
 
-  private static OptionalInt askTheJvm() {
+  private static OptionalInt limitFromJvm() {
     long limit =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? unix.getMaxFileDescriptorCount()

@@ -25,23 +25,23 @@ public final class FileDirectory implements Directory {
   private final Path root;
 
   /** Shared by all directories with the same root. */
-  private final OpenFiles open;
+  private final OpenFiles openFiles;
 
   /** The directory need not exist. */
   public FileDirectory(Path path) {
     this(path, new OpenFiles(Embedding.NONE));
   }
 
-  FileDirectory(Path path, OpenFiles open) {
+  FileDirectory(Path path, OpenFiles openFiles) {
     this.path = path.toAbsolutePath().normalize();
     this.root = this.path;
-    this.open = open;
+    this.openFiles = openFiles;
   }
 
   private FileDirectory(FileDirectory parent, String name) {
     this.path = parent.resolve(name);
     this.root = parent.root;
-    this.open = parent.open;
+    this.openFiles = parent.openFiles;
   }
 
   @Override
@@ -52,9 +52,9 @@ public final class FileDirectory implements Directory {
   @Override
   public List<String> list() throws IOException {
     try {
-      return open.retrying(path, this::readNames);
+      return openFiles.retrying(path, this::readNames);
     } catch (IOException e) {
-      throw FileFailure.of("list", path, e);
+      throw FileOperationException.of("list", path, e);
     }
   }
 
@@ -87,9 +87,9 @@ public final class FileDirectory implements Directory {
   @Override
   public void create() throws IOException {
     try {
-      open.retrying(path, () -> FileAccess.createDirectories(path));
+      openFiles.retrying(path, () -> FileAccess.createDirectories(path));
     } catch (IOException e) {
-      throw FileFailure.of("create the directory", path, e);
+      throw FileOperationException.of("create the directory", path, e);
     }
   }
 
@@ -97,9 +97,9 @@ public final class FileDirectory implements Directory {
   public LogFile open(String name, OpenMode mode) throws IOException {
     Path file = resolve(name);
     try {
-      return new ChannelLogFile(OpenFile.open(file, mode, open));
+      return new ChannelLogFile(OpenFile.open(file, mode, openFiles));
     } catch (IOException e) {
-      throw FileFailure.of("open", file, e);
+      throw FileOperationException.of("open", file, e);
     }
   }
 
@@ -109,7 +109,7 @@ public final class FileDirectory implements Directory {
     try {
       return Files.size(file);
     } catch (IOException e) {
-      throw FileFailure.of("measure", file, e);
+      throw FileOperationException.of("measure", file, e);
     }
   }
 
@@ -119,7 +119,7 @@ public final class FileDirectory implements Directory {
     try {
       return Files.getLastModifiedTime(file).toMillis();
     } catch (IOException e) {
-      throw FileFailure.of("examine", file, e);
+      throw FileOperationException.of("examine", file, e);
     }
   }
 
@@ -133,7 +133,7 @@ public final class FileDirectory implements Directory {
       // Inode numbers are reused at once, but no copying tool can preserve the change time.
       return Files.getAttribute(file, "unix:ctime").toString();
     } catch (IOException e) {
-      throw FileFailure.of("examine", file, e);
+      throw FileOperationException.of("examine", file, e);
     }
   }
 
@@ -141,9 +141,9 @@ public final class FileDirectory implements Directory {
   public byte[] readAll(String name) throws IOException {
     Path file = resolve(name);
     try {
-      return open.retrying(path, () -> Files.readAllBytes(file));
+      return openFiles.retrying(path, () -> Files.readAllBytes(file));
     } catch (IOException e) {
-      throw FileFailure.of("read", file, e);
+      throw FileOperationException.of("read", file, e);
     }
   }
 
@@ -153,7 +153,7 @@ public final class FileDirectory implements Directory {
     Path temporary = resolve(name + TEMPORARY_SUFFIX);
     try {
       try (FileChannel channel =
-          open.retrying(
+          openFiles.retrying(
               temporary,
               () ->
                   FileAccess.open(
@@ -163,13 +163,13 @@ public final class FileDirectory implements Directory {
                       StandardOpenOption.TRUNCATE_EXISTING))) {
         ByteBuffer source = ByteBuffer.wrap(content);
         while (source.hasRemaining()) {
-          open.retrying(temporary, () -> channel.write(source));
+          openFiles.retrying(temporary, () -> channel.write(source));
         }
-        open.sync(temporary, channel);
+        openFiles.sync(temporary, channel);
       }
-      open.move(root, temporary, target);
+      openFiles.move(root, temporary, target);
     } catch (IOException e) {
-      throw FileFailure.of("write", target, e);
+      throw FileOperationException.of("write", target, e);
     }
     sync();
   }
@@ -179,9 +179,9 @@ public final class FileDirectory implements Directory {
     Path source = resolve(from);
     Path target = resolve(to);
     try {
-      open.move(root, source, target);
+      openFiles.move(root, source, target);
     } catch (IOException e) {
-      throw FileFailure.of("rename to " + target.getFileName(), source, e);
+      throw FileOperationException.of("rename to " + target.getFileName(), source, e);
     }
   }
 
@@ -189,9 +189,9 @@ public final class FileDirectory implements Directory {
   public void delete(String name) throws IOException {
     Path victim = resolve(name);
     try {
-      open.delete(root, victim);
+      openFiles.delete(root, victim);
     } catch (IOException e) {
-      throw FileFailure.of("delete", victim, e);
+      throw FileOperationException.of("delete", victim, e);
     }
   }
 
@@ -200,7 +200,7 @@ public final class FileDirectory implements Directory {
     try {
       WindowsFiles.whenUnused(victim, () -> FileTrees.delete(victim));
     } catch (IOException e) {
-      throw FileFailure.of("delete", victim, e);
+      throw FileOperationException.of("delete", victim, e);
     }
   }
 
@@ -209,21 +209,21 @@ public final class FileDirectory implements Directory {
     Path file = resolve(name);
     StandardOpenOption access = // Windows syncs only what is open for writing
         WindowsFiles.isOnWindows(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ;
-    try (FileChannel channel = open.retrying(file, () -> FileChannel.open(file, access))) {
-      open.sync(file, channel);
+    try (FileChannel channel = openFiles.retrying(file, () -> FileChannel.open(file, access))) {
+      openFiles.sync(file, channel);
     } catch (NoSuchFileException e) {
       return; // a deleted file needs no sync
     } catch (IOException e) {
-      throw FileFailure.of("sync", file, e);
+      throw FileOperationException.of("sync", file, e);
     }
   }
 
   @Override
   public void sync() throws IOException {
     try {
-      open.syncDirectory(path);
+      openFiles.syncDirectory(path);
     } catch (IOException e) {
-      throw FileFailure.of("sync the directory", path, e);
+      throw FileOperationException.of("sync the directory", path, e);
     }
   }
 
@@ -232,13 +232,13 @@ public final class FileDirectory implements Directory {
     try {
       return Files.getFileStore(path).getTotalSpace();
     } catch (IOException e) {
-      throw FileFailure.of("examine the volume of", path, e);
+      throw FileOperationException.of("examine the volume of", path, e);
     }
   }
 
   @Override
   public boolean syncAll() {
-    return open.syncAll(path);
+    return openFiles.syncAll(path);
   }
 
   @Override
@@ -250,13 +250,14 @@ public final class FileDirectory implements Directory {
           ? volume.getUsableSpace()
           : Files.getFileStore(path).getUsableSpace();
     } catch (IOException e) {
-      throw FileFailure.of("examine the volume of", path, e);
+      throw FileOperationException.of("examine the volume of", path, e);
     }
   }
 
   private Path resolve(String name) {
     if (name.isEmpty() || name.indexOf('/') >= 0 || name.equals(".") || name.equals("..")) {
-      throw new IllegalArgumentException("'" + name + "' is not a valid name for an entry of " + path);
+      throw new IllegalArgumentException(
+          "'" + name + "' is not a valid name for an entry of " + path);
     }
     return path.resolve(name);
   }

@@ -40,12 +40,12 @@ final class FileTrees {
     }
 
     @Override
-    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
+    public FileVisitResult postVisitDirectory(Path dir, @Nullable IOException failure)
         throws IOException {
       if (failure != null) {
         throw failure;
       }
-      Files.deleteIfExists(folder);
+      Files.deleteIfExists(dir);
       return FileVisitResult.CONTINUE;
     }
   }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId null to use the id in the formatted directories, or else a new one
  * @param voters how the initial voters are chosen
- * @param initialControllers {@code ID@HOST:PORT:DIRECTORY_ID,…}; empty unless {@code voters} is {@link Voters#LISTED}
+ * @param initialControllers {@code ID@HOST:PORT:DIRECTORY_ID,…}; empty unless {@code voters} is
+ *     {@link Voters#LISTED}
  * @param scram the initial SCRAM users of a new cluster, in the syntax of {@code --add-scram}
  */
 public record FormatOptions(

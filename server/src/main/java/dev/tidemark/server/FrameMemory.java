@@ -11,14 +11,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the memory for received frames. Used on the shard only.
  *
- * <p>A frame is charged its announced size when it starts, and waits if it does not fit. The limit is therefore exceeded by at most one frame, plus small frames that arrived whole in one read, which never wait. A big frame (above {@link #BIG_ABOVE_BYTES}) may start whenever there is no other, or a frame above the limit could never be received; with several shards, such a frame also needs the {@link OversizePermit}.
+ * <p>A frame is charged its announced size when it starts, and waits if it does not fit. The limit
+ * is therefore exceeded by at most one frame, plus small frames that arrived whole in one read,
+ * which never wait. A big frame (above {@link #BIG_ABOVE_BYTES}) may start whenever there is no
+ * other, or a frame above the limit could never be received; with several shards, such a frame also
+ * needs the {@link OversizePermit}.
  *
- * <p>Big frames leave a quarter of the limit to small ones, so that peers that never finish theirs cannot lock out all others. {@link HeldFrames} closes stalled connections while others wait.
+ * <p>Big frames leave a quarter of the limit to small ones, so that peers that never finish theirs
+ * cannot lock out all others. {@link HeldFrames} closes stalled connections while others wait.
  */
 final class FrameMemory {
   static final int BIG_ABOVE_BYTES = 1 << 20;
 
-  /** One arena, since one thread allocates; caches would hold memory that no other thread can use. */
+  /**
+   * One arena, since one thread allocates; caches would hold memory that no other thread can use.
+   */
   private static final int DIRECT_ARENAS = 1;
 
   private static final int PAGE_BYTES = 8192;
@@ -27,7 +34,7 @@ final class FrameMemory {
   private static final int MAX_ORDER = 9;
 
   /** The allocators of stopped shards. */
-  private static final Queue<ByteBufAllocator> LEFT = new ConcurrentLinkedQueue<>();
+  private static final Queue<ByteBufAllocator> SPARE_ALLOCATORS = new ConcurrentLinkedQueue<>();
 
   private final ByteBufAllocator allocator;
   private final Shard shard;
@@ -39,7 +46,7 @@ final class FrameMemory {
   private final ArrayDeque<NettyConnection> waitingForBig = new ArrayDeque<>();
   private long smallBytes;
   private long bigBytes;
-  private boolean wakes;
+  private boolean wakeScheduled;
 
   FrameMemory(long limitBytes, Shard shard, ByteBufAllocator allocator) {
     this(limitBytes, shard, allocator, new HeldFrames(shard.clock(), shard.timers()));
@@ -63,17 +70,23 @@ final class FrameMemory {
     this.allocator = allocator;
   }
 
-  /** Returns a shard's allocator. All networks of the shard share it, and so reuse each other's memory. */
+  /**
+   * Returns a shard's allocator. All networks of the shard share it, and so reuse each other's
+   * memory.
+   */
   static ByteBufAllocator pooled() {
-    ByteBufAllocator left = LEFT.poll();
-    return left != null
-        ? left
+    ByteBufAllocator spare = SPARE_ALLOCATORS.poll();
+    return spare != null
+        ? spare
         : new PooledByteBufAllocator(true, 0, DIRECT_ARENAS, PAGE_BYTES, MAX_ORDER, 64, 32, true);
   }
 
-  /** Keeps a stopped shard's allocator for the next shard, because a pool never frees all its memory. */
-  static void leave(ByteBufAllocator pooled) {
-    LEFT.add(pooled);
+  /**
+   * Keeps a stopped shard's allocator for the next shard, because a pool never frees all its
+   * memory.
+   */
+  static void recycle(ByteBufAllocator pooled) {
+    SPARE_ALLOCATORS.add(pooled);
   }
 
   ByteBufAllocator allocator() {
@@ -85,11 +98,11 @@ final class FrameMemory {
   }
 
   /** False if a frame of this size must wait, either for memory or behind earlier frames. */
-  boolean mayBegin(int frameBytes) {
-    return waitingFor(frameBytes).isEmpty() && hasRoom(frameBytes);
+  boolean canStart(int frameBytes) {
+    return waitingFor(frameBytes).isEmpty() && fits(frameBytes);
   }
 
-  private boolean hasRoom(int frameBytes) {
+  private boolean fits(int frameBytes) {
     if (frameBytes <= BIG_ABOVE_BYTES) {
       return smallBytes + Math.min(bigBytes, bigLimitBytes) < limitBytes;
     }
@@ -102,7 +115,7 @@ final class FrameMemory {
     return frameBytes <= BIG_ABOVE_BYTES ? waitingForSmall : waitingForBig;
   }
 
-  void take(int frameBytes) {
+  void acquire(int frameBytes) {
     if (frameBytes <= BIG_ABOVE_BYTES) {
       smallBytes += frameBytes;
     } else {
@@ -110,7 +123,7 @@ final class FrameMemory {
     }
   }
 
-  void giveBack(int frameBytes) {
+  void release(int frameBytes) {
     if (frameBytes <= BIG_ABOVE_BYTES) {
       smallBytes -= frameBytes;
     } else {
@@ -120,18 +133,20 @@ final class FrameMemory {
     wakeLater();
   }
 
-  /** Queues the connection, and calls {@link NettyConnection#onMemoryFree} once its frame may start. */
+  /**
+   * Queues the connection, and calls {@link NettyConnection#onMemoryFree} once its frame may start.
+   */
   void await(NettyConnection connection, int frameBytes) {
     waitingFor(frameBytes).add(connection);
     held.onPressure(this::isUnderPressure);
   }
 
-  private boolean isAwaited() {
+  private boolean hasWaiters() {
     return !(waitingForSmall.isEmpty() && waitingForBig.isEmpty());
   }
 
   private boolean isUnderPressure() {
-    return isAwaited() || permit.isWantedFrom(this);
+    return hasWaiters() || permit.isWantedFrom(this);
   }
 
   /** Another shard is waiting, so a peer that stalls its frame here must not keep the permit. */
@@ -161,8 +176,8 @@ final class FrameMemory {
     return held;
   }
 
-  void forget(NettyConnection connection) {
-    held.forget(connection);
+  void remove(NettyConnection connection) {
+    held.remove(connection);
     if (waitingForSmall.remove(connection) || waitingForBig.remove(connection)) {
       wakeLater();
     }
@@ -170,21 +185,21 @@ final class FrameMemory {
 
   /** Uses a separate event, because memory is released in the middle of handling another frame. */
   private void wakeLater() {
-    if (!wakes && isAwaited()) {
-      wakes = true;
+    if (!wakeScheduled && hasWaiters()) {
+      wakeScheduled = true;
       shard.execute(this::wake);
     }
   }
 
   /** Wakes connections one at a time, so that each takes its memory before the next is checked. */
   private void wake() {
-    wakes = false;
+    wakeScheduled = false;
     while (wakeFirst(waitingForSmall) || wakeFirst(waitingForBig)) {}
   }
 
   private boolean wakeFirst(ArrayDeque<NettyConnection> waiting) {
     @Nullable NettyConnection first = waiting.peek();
-    if (first == null || !hasRoom(first.reader().awaitedBytes())) {
+    if (first == null || !fits(first.reader().awaitedBytes())) {
       return false;
     }
     waiting.remove();

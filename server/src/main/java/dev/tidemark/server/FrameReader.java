@@ -10,16 +10,20 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a connection's byte stream into frames, with as few system calls and copies as possible. It chooses the buffer that Netty reads into:
+ * Splits a connection's byte stream into frames, with as few system calls and copies as possible.
+ * It chooses the buffer that Netty reads into:
  *
  * <ul>
- * <li>between frames, the shard's scratch buffer, so that one read can receive many small frames. Each is then copied to a buffer of its exact size;
- * <li>within an incomplete frame, that frame's own buffer.
+ *   <li>between frames, the shard's scratch buffer, so that one read can receive many small frames.
+ *       Each is then copied to a buffer of its exact size;
+ *   <li>within an incomplete frame, that frame's own buffer.
  * </ul>
  *
  * <p>With TLS, Netty reads into its own buffers, and decrypted bytes are copied to the same places.
  *
- * <p>A frame starts once all of it fits in {@link FrameMemory}. Until then, the bytes after its size prefix are held, and reading pauses. A big frame's full buffer is allocated only after the first {@link FrameMemory#BIG_ABOVE_BYTES} have arrived, so merely announcing a size costs little.
+ * <p>A frame starts once all of it fits in {@link FrameMemory}. Until then, the bytes after its
+ * size prefix are held, and reading pauses. A big frame's full buffer is allocated only after the
+ * first {@link FrameMemory#BIG_ABOVE_BYTES} have arrived, so merely announcing a size costs little.
  */
 final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.ExtendedHandle {
   /** The size of the shard's scratch buffer. */
@@ -67,7 +71,10 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     /** Takes ownership of a complete frame, whose size is charged to the frame memory. */
     void onFrame(ByteBuf frame);
 
-    /** The next frame waits for memory, so reading must pause until {@link FrameReader#onMemoryFree}. */
+    /**
+     * The next frame waits for memory, so reading must pause until {@link
+     * FrameReader#onMemoryFree}.
+     */
     void onNoMemory(int frameBytes);
 
     /** The peer announced an invalid frame size; nothing more can be read. */
@@ -75,7 +82,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   }
 
   /** Replaces the limits; only before the first {@link #onRead}. */
-  void limitBy(FrameMemory memory, int maxFrameBytes) {
+  void setLimits(FrameMemory memory, int maxFrameBytes) {
     this.memory = memory;
     this.maxFrameBytes = maxFrameBytes;
   }
@@ -106,16 +113,16 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   }
 
   private boolean isBehind() {
-    return held != null || hasRest();
+    return held != null || hasBuffered();
   }
 
   private void consume(ByteBuf buffer) {
     try {
-      ByteBuf begun = frame;
-      if (begun == null) {
+      ByteBuf current = frame;
+      if (current == null) {
         readFrames(scratch);
-      } else if (begun.writerIndex() == frameBytes) {
-        deliver(begun);
+      } else if (current.writerIndex() == frameBytes) {
+        deliver(current);
       }
     } finally {
       buffer.release();
@@ -141,14 +148,16 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     }
   }
 
-  /** Starts the frame that waited for memory, and continues with the bytes that were read after it. */
+  /**
+   * Starts the frame that waited for memory, and continues with the bytes that were read after it.
+   */
   void onMemoryFree() {
     ByteBuf rest = held;
     if (rest == null) {
       throw new IllegalStateException("no frame waits for memory");
     }
     held = null;
-    begin(rest);
+    startFrame(rest);
     readFrames(rest);
   }
 
@@ -163,11 +172,11 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
       }
       // A frame that has arrived whole is served even if stalled peers hold all the memory. It is
       // no larger than the scratch buffer, and is released promptly.
-      if (source.readableBytes() < sizePrefix && !memory.mayBegin(sizePrefix)) {
+      if (source.readableBytes() < sizePrefix && !memory.canStart(sizePrefix)) {
         hold(source);
         return;
       }
-      begin(source);
+      startFrame(source);
     }
   }
 
@@ -176,7 +185,9 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     sink.onNoMemory(sizePrefix);
   }
 
-  /** The scratch buffer is shared, so its unread bytes are copied to a buffer of their exact size. */
+  /**
+   * The scratch buffer is shared, so its unread bytes are copied to a buffer of their exact size.
+   */
   @SuppressWarnings("ReferenceEquality") // identity, not content
   private ByteBuf ownCopy(ByteBuf source) {
     return source == scratch
@@ -185,12 +196,12 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   }
 
   /** Whether bytes that were already read are waiting for the sink to resume. */
-  boolean hasRest() {
+  boolean hasBuffered() {
     return rest != null || !backlog.isEmpty();
   }
 
   /** Continues with the buffered bytes after the sink has resumed. */
-  void readRest() {
+  void readBuffered() {
     ByteBuf read = rest;
     if (read != null) {
       rest = null;
@@ -221,15 +232,15 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     return true;
   }
 
-  private void begin(ByteBuf source) {
+  private void startFrame(ByteBuf source) {
     frameBytes = sizePrefix;
     int initialBytes = Math.min(frameBytes, FrameMemory.BIG_ABOVE_BYTES);
-    ByteBuf begun = memory.allocator().directBuffer(initialBytes, frameBytes);
-    frame = begun;
-    memory.take(frameBytes);
-    begun.writeBytes(source, Math.min(begun.writableBytes(), source.readableBytes()));
-    if (begun.writerIndex() == frameBytes) {
-      deliver(begun);
+    ByteBuf current = memory.allocator().directBuffer(initialBytes, frameBytes);
+    frame = current;
+    memory.acquire(frameBytes);
+    current.writeBytes(source, Math.min(current.writableBytes(), source.readableBytes()));
+    if (current.writerIndex() == frameBytes) {
+      deliver(current);
     } else {
       sink.onUnfinished();
     }
@@ -255,11 +266,11 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     rest = null;
     backlog.forEach(ByteBuf::release);
     backlog.clear();
-    ByteBuf begun = frame;
-    if (begun != null) {
+    ByteBuf current = frame;
+    if (current != null) {
       frame = null;
-      begun.release();
-      memory.giveBack(frameBytes);
+      current.release();
+      memory.release(frameBytes);
     }
   }
 
@@ -274,14 +285,14 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   }
 
   private ByteBuf nextTarget() {
-    ByteBuf begun = frame;
-    if (begun == null) {
+    ByteBuf current = frame;
+    if (current == null) {
       return scratch.clear().retain();
     }
-    if (!begun.isWritable()) {
-      begun.capacity(frameBytes);
+    if (!current.isWritable()) {
+      current.capacity(frameBytes);
     }
-    return begun.retain();
+    return current.retain();
   }
 
   @Override

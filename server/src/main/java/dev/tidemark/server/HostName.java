@@ -11,11 +11,12 @@ final class HostName {
 
   private HostName() {}
 
-  static String ofThisMachine() {
+  static String local() {
     try {
       return InetAddress.getLocalHost().getCanonicalHostName();
     } catch (UnknownHostException e) {
-      LOG.warn("Cannot resolve this machine's host name ({}); advertising localhost.", e.getMessage());
+      LOG.warn(
+          "Cannot resolve this machine's host name ({}); advertising localhost.", e.getMessage());
       return "localhost";
     }
   }

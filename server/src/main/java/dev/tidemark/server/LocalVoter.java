@@ -15,22 +15,24 @@ import org.apache.kafka.common.Uuid;
 public record LocalVoter(
     String clusterId, int nodeId, Uuid directoryId, String listenerName, String host, int port) {
 
-  /** Reads the voter from server.properties and the first log directory; the node may be running. */
+  /**
+   * Reads the voter from server.properties and the first log directory; the node may be running.
+   */
   public static LocalVoter read(Map<String, String> properties) throws IOException {
-    BrokerConfig settings = BrokerConfig.parse(properties);
-    if (settings.allListeners().controllers().isEmpty()) {
+    BrokerConfig config = BrokerConfig.parse(properties);
+    if (config.allListeners().controllers().isEmpty()) {
       throw new IllegalArgumentException(
           "node %d cannot vote: it needs the controller role and a controller listener"
-              .formatted(settings.nodeId()));
+              .formatted(config.nodeId()));
     }
-    Directory directory = new FileDirectory(Path.of(settings.logDirs().get(0)));
-    LogDirIdentity identity = LogDirectories.load(List.of(directory), settings.nodeId()).get(0);
-    QuorumAddress address = NodeFormat.ownAddress(settings);
+    Directory directory = new FileDirectory(Path.of(config.logDirs().get(0)));
+    LogDirIdentity identity = LogDirectories.load(List.of(directory), config.nodeId()).get(0);
+    QuorumAddress address = NodeFormat.ownAddress(config);
     return new LocalVoter(
         identity.clusterId(),
-        settings.nodeId(),
+        config.nodeId(),
         identity.directoryId(),
-        settings.cluster().controllerListener(),
+        config.cluster().controllerListener(),
         address.host(),
         address.port());
   }

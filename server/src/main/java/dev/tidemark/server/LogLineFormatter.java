@@ -11,7 +11,11 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Formats one line per message, as Kafka does: {@code [2026-01-31 12:00:00,123] INFO text (logger)}. Messages quote user input, so control characters are escaped here, once for all loggers. */
+/**
+ * Formats one line per message, as Kafka does: {@code [2026-01-31 12:00:00,123] INFO text
+ * (logger)}. Messages quote user input, so control characters are escaped here, once for all
+ * loggers.
+ */
 final class LogLineFormatter extends Formatter {
   private static final int MAX_CHARS = 16 << 10;
 
@@ -61,7 +65,9 @@ final class LogLineFormatter extends Formatter {
     };
   }
 
-  /** Escapes each line of a stack trace. An exception's message is always printed within one line. */
+  /**
+   * Escapes each line of a stack trace. An exception's message is always printed within one line.
+   */
   private static final class EscapedLines extends PrintWriter {
     private final StringBuilder lines;
 

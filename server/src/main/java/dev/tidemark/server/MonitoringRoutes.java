@@ -20,7 +20,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** The routes for health checks and metrics. They respond even while the node starts, stops or hangs. */
+/**
+ * The routes for health checks and metrics. They respond even while the node starts, stops or
+ * hangs.
+ */
 record MonitoringRoutes(
     ProcessProbe probe,
     Supplier<Optional<NodeScraper>> scraper,
@@ -32,12 +35,12 @@ record MonitoringRoutes(
             "/livez",
             Route.Access.OPEN,
             RouteRule.PUBLIC,
-            (call, parameters) -> probe.whyDead().thenApply(MonitoringRoutes::health)),
+            (call, parameters) -> probe.checkLiveness().thenApply(MonitoringRoutes::health)),
         Route.get(
             "/readyz",
             Route.Access.OPEN,
             RouteRule.PUBLIC,
-            (call, parameters) -> probe.whyNotReady().thenApply(MonitoringRoutes::health)),
+            (call, parameters) -> probe.checkReadiness().thenApply(MonitoringRoutes::health)),
         Route.get(
             "/metrics",
             Route.Access.PRIVATE_NAME,
@@ -64,7 +67,8 @@ record MonitoringRoutes(
   private HttpReply metrics() {
     try {
       Scrape scrape = new Scrape();
-      boolean serving = probe.isServing(); // read first: the scraper is replaced before this flag is set
+      boolean serving =
+          probe.isServing(); // read first: the scraper is replaced before this flag is set
       Optional<NodeScraper> node = scraper.get();
       if (node.isPresent() && serving) {
         node.get().collect(scrape);

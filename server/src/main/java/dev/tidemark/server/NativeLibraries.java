@@ -42,7 +42,10 @@ final class NativeLibraries {
         temporary);
   }
 
-  /** Clears the directory, because each process unpacks under new names. An unformatted log directory must stay empty. */
+  /**
+   * Clears the directory, because each process unpacks under new names. An unformatted log
+   * directory must stay empty.
+   */
   private static boolean recreate(Directory logDirectory) {
     try {
       if (!logDirectory.exists(LogDirIdentity.FILE)) {

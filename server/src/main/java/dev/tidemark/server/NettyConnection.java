@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A peer's connection on its shard. Frames sent during a burst of reads are flushed together at the end of the burst. Other frames are flushed at the end of the event loop's turn, so that the responses completed by one high watermark advance share a write. */
+/**
+ * A peer's connection on its shard. Frames sent during a burst of reads are flushed together at the
+ * end of the burst. Other frames are flushed at the end of the event loop's turn, so that the
+ * responses completed by one high watermark advance share a write.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // see exceptionCaught and channelInactive
 final class NettyConnection extends ChannelInboundHandlerAdapter
     implements Connection, FrameReader.Sink, HeldFrames.Holder {
@@ -65,7 +69,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private @Nullable Future<?> idleTimer;
   private boolean isHolder;
   private int heldFrames;
-  private long doneFrames;
+  private long releasedFrames;
   private long lastActiveNs = System.nanoTime();
 
   NettyConnection(SocketChannel channel, ConnectionOwner owner, long number) {
@@ -77,7 +81,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     this.id = address(local) + "-" + address(remote) + "-0-" + number;
     this.reader =
         new FrameReader(
-            this, network.memory(), network.scratch(), network.settings().maxRequestBytes());
+            this, network.memory(), network.scratch(), network.config().maxRequestBytes());
     this.encrypted = ListenerProtocols.usesTls(owner.securityProtocol());
     if (encrypted) {
       this.writer = new ChunkedFrameWriter(channel, this::onUnwritable);
@@ -208,8 +212,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       return;
     }
     awaitsDrain = true;
-    ChannelPromise left = channel.newPromise();
-    left.addListener(
+    ChannelPromise drained = channel.newPromise();
+    drained.addListener(
         result -> {
           awaitsDrain = false;
           if (!result.isSuccess() || isClosed()) {
@@ -223,11 +227,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
             awaitDrain();
           }
         });
-    writer.awaitProgress(left);
+    writer.awaitProgress(drained);
   }
 
   private void onDrained() {
-    network.unsent().forget(this);
+    network.unsent().remove(this);
     resume(PAUSED_BY_UNSENT);
     if (closing) {
       channel.close();
@@ -276,10 +280,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private void resume(int reason) {
     if ((pauses & reason) != 0) {
       pauses &= ~reason;
-      if (pauses == 0 && (reader.hasRest() || inputEnded)) {
+      if (pauses == 0 && (reader.hasBuffered() || inputEnded)) {
         // Use a separate event: the caller may be in the middle of handling one of this peer's
         // frames.
-        channel.eventLoop().execute(this::readRest);
+        channel.eventLoop().execute(this::readBuffered);
       } else if (pauses == 0) {
         channel.config().setAutoRead(true);
       }
@@ -308,19 +312,19 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   }
 
   /** Continues with the frames that were already read when this connection was paused. */
-  private void readRest() {
+  private void readBuffered() {
     if (pauses != 0 || closing) {
       return;
     }
     inBurst = true;
     try {
-      reader.readRest();
+      reader.readBuffered();
     } catch (RuntimeException | OutOfMemoryError e) {
       channel.pipeline().fireExceptionCaught(e);
     }
     endBurst();
     if (inputEnded) {
-      closeIfAllIsDelivered();
+      closeIfAllDelivered();
     } else if (pauses == 0 && !closing) {
       channel.config().setAutoRead(true);
     }
@@ -331,12 +335,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       inputEnded = true;
-      closeIfAllIsDelivered();
+      closeIfAllDelivered();
     }
   }
 
-  private void closeIfAllIsDelivered() {
-    if (pauses == 0 && !reader.hasRest()) {
+  private void closeIfAllDelivered() {
+    if (pauses == 0 && !reader.hasBuffered()) {
       close();
     }
   }
@@ -351,10 +355,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     if (owner.admit(this) && !encrypted) {
       accept();
     }
-    armIdleTimer(network.settings().maxIdleMs());
+    armIdleTimer(network.config().maxIdleMs());
   }
 
-  /** Called when the TLS handshake is complete. Only then is the connection passed to its acceptor. */
+  /**
+   * Called when the TLS handshake is complete. Only then is the connection passed to its acceptor.
+   */
   void onSecured(Optional<String> principal) {
     tlsPrincipal = principal;
     if (!closing && !network.shard().hasCrashed()) {
@@ -370,10 +376,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  void onTlsFailure(String why) {
+  void onTlsFailure(String description) {
     closeFor(
         ClientErrorLogLimiter.Kind.TLS_FAILED,
-        "TLS failed on listener " + owner.name() + ": " + why);
+        "TLS failed on listener " + owner.name() + ": " + description);
   }
 
   @Override
@@ -382,7 +388,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     if (!classified) {
       classified = true;
       network = owner.classify(this, bytes);
-      reader.limitBy(network.memory(), network.settings().maxRequestBytes());
+      reader.setLimits(network.memory(), network.config().maxRequestBytes());
     }
     inBurst = true;
     if (encrypted) {
@@ -427,8 +433,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   /** Called when one of this connection's frames is released. */
   void onReleased(int frameBytes) {
     heldFrames--;
-    doneFrames++;
-    network.memory().giveBack(frameBytes);
+    releasedFrames++;
+    network.memory().release(frameBytes);
   }
 
   @Override
@@ -440,15 +446,17 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
               .formatted(owner.name(), owner.securityProtocol()));
       return;
     }
-    String why =
+    String description =
         owner.isOutbound()
             ? "the peer announced a response of %d bytes, but the allowed range is 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
             : "the peer announced a request of %d bytes, but the allowed range is 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
-    if (reader.maxFrameBytes() < network.settings().maxRequestBytes()) {
-      why =
+    if (reader.maxFrameBytes() < network.config().maxRequestBytes()) {
+      description =
           "the peer announced a frame of %d bytes, but the allowed range is 0 to %d before authentication (sasl.server.max.receive.size). Does the peer use this listener's security protocol?";
     }
-    closeFor(ClientErrorLogLimiter.Kind.REQUEST_SIZE, why.formatted(bytes, reader.maxFrameBytes()));
+    closeFor(
+        ClientErrorLogLimiter.Kind.REQUEST_SIZE,
+        description.formatted(bytes, reader.maxFrameBytes()));
   }
 
   @Override
@@ -487,45 +495,45 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public long doneFrames() {
-    return doneFrames;
+  public long releasedFrames() {
+    return releasedFrames;
   }
 
   @Override
-  public void letGoOfHolders() {
+  public void onUntracked() {
     isHolder = false;
   }
 
   @Override
-  public void endForHoldingMemory() {
+  public void closeForHoldingMemory() {
     int unfinished = reader.unfinishedBytes();
-    String what =
+    String problem =
         unfinished > 0
             ? "its request of %d bytes is arriving too slowly".formatted(unfinished)
             : "its queued requests make no progress";
     closeFor(
         ClientErrorLogLimiter.Kind.MEMORY_HELD,
-        what + " while other connections wait for memory (queued.max.request.bytes)");
+        problem + " while other connections wait for memory (queued.max.request.bytes)");
   }
 
-  void endForNotReading() {
+  void closeForNotReading() {
     closeFor(
-        ClientErrorLogLimiter.Kind.ANSWERS_NOT_READ,
+        ClientErrorLogLimiter.Kind.RESPONSES_NOT_READ,
         "the peer is not reading its responses, and unsent responses use too much memory");
   }
 
   // ---- closing
 
-  private void closeFor(ClientErrorLogLimiter.Kind kind, String why) {
-    if (!closing && network.mistakes().mayTell(kind)) {
-      LOG.warn("Closing connection {}: {}", id, why);
+  private void closeFor(ClientErrorLogLimiter.Kind kind, String description) {
+    if (!closing && network.errorLogLimiter().shouldLog(kind)) {
+      LOG.warn("Closing connection {}: {}", id, description);
     }
     close();
   }
 
   /** Uses one timer per connection, rescheduled when it fires, instead of one per message. */
   private void armIdleTimer(long delayMs) {
-    if (network.settings().maxIdleMs() > 0) {
+    if (network.config().maxIdleMs() > 0) {
       idleTimer = channel.eventLoop().schedule(this::checkIdle, delayMs, TimeUnit.MILLISECONDS);
     }
   }
@@ -534,7 +542,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     if (!channel.isOpen()) {
       return;
     }
-    long maxIdleMs = network.settings().maxIdleMs();
+    long maxIdleMs = network.config().maxIdleMs();
     long idleMs = (System.nanoTime() - lastActiveNs) / 1_000_000;
     if (idleMs >= maxIdleMs) {
       LOG.debug("Closing connection {}: idle for {} ms (connections.max.idle.ms).", id, idleMs);
@@ -552,8 +560,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
     reader.close();
     writer.close();
-    network.memory().forget(this);
-    network.unsent().forget(this);
+    network.memory().remove(this);
+    network.unsent().remove(this);
     owner.closed(this);
     Listener target = listener;
     listener = null;
@@ -566,7 +574,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Contains the failure of an inbound connection. On an outbound one, a component awaits the response. */
+  /**
+   * Contains the failure of an inbound connection. On an outbound one, a component awaits the
+   * response.
+   */
   private void onListenerFailure(Throwable cause) {
     close();
     network
@@ -589,7 +600,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
           cause.getMessage());
     } else if (cause instanceof IOException) {
       LOG.debug("Closing connection {}: {}", id, cause.getMessage());
-    } else if (network.mistakes().mayTell(ClientErrorLogLimiter.Kind.FAILED_REQUEST)) {
+    } else if (network.errorLogLimiter().shouldLog(ClientErrorLogLimiter.Kind.FAILED_REQUEST)) {
       LOG.error("Closing connection {} after an unexpected failure.", id, cause);
     }
     close();

@@ -30,9 +30,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens this node's connections to other nodes, on one shard. Their responses do not count against the memory for client requests, because those requests may be waiting for them.
+ * Opens this node's connections to other nodes, on one shard. Their responses do not count against
+ * the memory for client requests, because those requests may be waiting for them.
  *
- * <p>A TLS handshake outlives the attempt that started it, and serves the next attempt at the same address. On an overloaded machine a handshake takes longer than a Vote request's timeout, so nodes that restarted it each time would never connect.
+ * <p>A TLS handshake outlives the attempt that started it, and serves the next attempt at the same
+ * address. On an overloaded machine a handshake takes longer than a Vote request's timeout, so
+ * nodes that restarted it each time would never connect.
  */
 public final class NettyDialer implements Dialer {
 
@@ -44,14 +47,16 @@ public final class NettyDialer implements Dialer {
   /** While a connect is pending, the host name is resolved again at this interval. */
   private static final long LOOK_UP_INTERVAL_MS = 500;
 
-  /** How long a secured connection waits for a new attempt; less than the authentication timeout. */
+  /**
+   * How long a secured connection waits for a new attempt; less than the authentication timeout.
+   */
   private static final long SPARE_MS = 3_000;
 
   private final ShardNetwork network;
   private final UnreachablePeers unreachablePeers;
   private final Resolver resolver;
   private final Set<NettyConnection> connections = new LinkedHashSet<>();
-  private final Set<Calling> handshakes = new LinkedHashSet<>();
+  private final Set<ConnectHandler> handshakes = new LinkedHashSet<>();
   private final Map<String, InetAddress> lastConnected = new HashMap<>();
   private long connectionCounter;
   private boolean closed;
@@ -61,7 +66,9 @@ public final class NettyDialer implements Dialer {
     List<InetAddress> addressesOf(String host) throws UnknownHostException;
   }
 
-  /** @param network used only by these connections; its memory limits apply to their responses */
+  /**
+   * @param network used only by these connections; its memory limits apply to their responses
+   */
   public NettyDialer(ShardNetwork network) {
     this(network, new UnreachablePeers(SystemClock.INSTANCE), JVM_RESOLVER);
   }
@@ -104,9 +111,9 @@ public final class NettyDialer implements Dialer {
         .run("resolve " + host, () -> resolver.addressesOf(host), completion);
   }
 
-  private void onFailed(String host, int port, String why) {
+  private void onFailed(String host, int port, String reason) {
     if (!closed) {
-      unreachablePeers.onFailed(host, port, why);
+      unreachablePeers.onFailed(host, port, reason);
     }
   }
 
@@ -123,15 +130,19 @@ public final class NettyDialer implements Dialer {
     if (preferred != null && ordered.remove(preferred)) {
       ordered.addFirst(preferred);
     }
-    Call call = new Call(host, ordered, port, tls, nowMs() + timeoutMs, attempt);
+    ConnectAttempt call =
+        new ConnectAttempt(host, ordered, port, tls, nowMs() + timeoutMs, attempt);
     handshakes.stream()
         .filter(handshake -> handshake.isSpareFor(call))
         .findFirst()
         .ifPresentOrElse(handshake -> handshake.serve(call), call::tryNext);
   }
 
-  /** Reports a callback's exception to the shard. Netty would only log it, and the caller might wait forever. */
-  private void tell(Runnable outcome) {
+  /**
+   * Reports a callback's exception to the shard. Netty would only log it, and the caller might wait
+   * forever.
+   */
+  private void runCallback(Runnable outcome) {
     try {
       outcome.run();
     } catch (RuntimeException | StackOverflowError e) {
@@ -143,18 +154,21 @@ public final class NettyDialer implements Dialer {
     return network.shard().clock().monotonicMs();
   }
 
-  /** One connection attempt, which tries each address of the host in turn. The addresses share the timeout. */
-  private final class Call {
+  /**
+   * One connection attempt, which tries each address of the host in turn. The addresses share the
+   * timeout.
+   */
+  private final class ConnectAttempt {
     private final String host;
     private final ArrayDeque<InetAddress> addresses;
     private final int port;
     private final @Nullable ListenerTls tls;
     private final long deadlineMs;
     private final Attempt attempt;
-    private @Nullable String unreachable;
+    private @Nullable String unreachableReason;
     private Timers.@Nullable Timer lookUpTimer;
 
-    Call(
+    ConnectAttempt(
         String host,
         ArrayDeque<InetAddress> addresses,
         int port,
@@ -172,7 +186,7 @@ public final class NettyDialer implements Dialer {
     @SuppressWarnings("FutureReturnValueIgnored") // a listener handles the result
     void tryNext() {
       if (closed) {
-        tell(() -> attempt.onUnreachable("this node is shutting down"));
+        runCallback(() -> attempt.onUnreachable("this node is shutting down"));
         return;
       }
       NettyShard shard = network.shard();
@@ -192,11 +206,13 @@ public final class NettyDialer implements Dialer {
                   new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                      channel.pipeline().addLast(new Calling(channel, Call.this, address));
+                      channel
+                          .pipeline()
+                          .addLast(new ConnectHandler(channel, ConnectAttempt.this, address));
                     }
                   })
               .connect(new InetSocketAddress(address, port));
-      followName(connecting, address);
+      watchDns(connecting, address);
       connecting.addListener(
           result -> {
             if (lookUpTimer != null) {
@@ -209,15 +225,18 @@ public final class NettyDialer implements Dialer {
           });
     }
 
-    /** Switches addresses if DNS changes. A moved node's old address often drops packets, and the timeout can be 30 s. */
-    private void followName(ChannelFuture connecting, InetAddress address) {
+    /**
+     * Switches addresses if DNS changes. A moved node's old address often drops packets, and the
+     * timeout can be 30 s.
+     */
+    private void watchDns(ChannelFuture connecting, InetAddress address) {
       Background.Completion<List<InetAddress>> onLookedUp =
           (current, failure) -> {
             if (connecting.isDone()) {
               return;
             }
             if (current == null || current.contains(address)) {
-              followName(connecting, address);
+              watchDns(connecting, address);
             } else {
               addresses.clear();
               addresses.addAll(current);
@@ -233,28 +252,28 @@ public final class NettyDialer implements Dialer {
       if (network.shard().io().isRefusal(cause, elapsedMs)) {
         refused();
       } else {
-        unreachable =
+        unreachableReason =
             cause instanceof ConnectTimeoutException || cause instanceof ClosedChannelException
                 ? UnreachablePeers.TIMED_OUT
                 : String.valueOf(cause.getMessage());
-        goOn();
+        tryNextOrFail();
       }
     }
 
     void refused() {
-      goOn();
+      tryNextOrFail();
     }
 
-    private void goOn() {
+    private void tryNextOrFail() {
       if (!addresses.isEmpty()) {
         tryNext();
-      } else if (unreachable != null) {
-        String why = unreachable;
-        onFailed(host, port, why);
-        tell(() -> attempt.onUnreachable(why));
+      } else if (unreachableReason != null) {
+        String reason = unreachableReason;
+        onFailed(host, port, reason);
+        runCallback(() -> attempt.onUnreachable(reason));
       } else {
         onFailed(host, port, UnreachablePeers.REFUSED);
-        tell(attempt::onRefused);
+        runCallback(attempt::onRefused);
       }
     }
 
@@ -269,18 +288,21 @@ public final class NettyDialer implements Dialer {
   public void close() {
     network
         .shard()
-        .giveBack(
+        .executeCleanup(
             () -> {
               closed = true;
               new ArrayList<>(connections).forEach(NettyConnection::close);
             });
   }
 
-  /** Sits in the pipeline until the channel is connected, then replaces itself with the connection. */
-  private final class Calling extends ChannelInboundHandlerAdapter implements ConnectionOwner {
+  /**
+   * Sits in the pipeline until the channel is connected, then replaces itself with the connection.
+   */
+  private final class ConnectHandler extends ChannelInboundHandlerAdapter
+      implements ConnectionOwner {
     private final SocketChannel channel;
     private final InetAddress address;
-    private Call call;
+    private ConnectAttempt call;
 
     /** Whether the outcome of {@link #call} has been reported. */
     private boolean reported;
@@ -289,7 +311,7 @@ public final class NettyDialer implements Dialer {
     private Timers.@Nullable Timer timer;
     private @Nullable String failure;
 
-    Calling(SocketChannel channel, Call call, InetAddress address) {
+    ConnectHandler(SocketChannel channel, ConnectAttempt call, InetAddress address) {
       this.channel = channel;
       this.call = call;
       this.address = address;
@@ -297,7 +319,7 @@ public final class NettyDialer implements Dialer {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      if (isItsOwnPeer(channel)) {
+      if (isSelfConnected(channel)) {
         var unused = channel.close();
         call.refused();
         return;
@@ -314,11 +336,11 @@ public final class NettyDialer implements Dialer {
             call.port,
             Math.max(ListenerTls.HANDSHAKE_TIMEOUT_MS, call.deadlineMs - nowMs()),
             () -> onSecured(connection),
-            why -> failure = why);
+            reason -> failure = reason);
       }
     }
 
-    boolean isSpareFor(Call other) {
+    boolean isSpareFor(ConnectAttempt other) {
       return (reported || !call.attempt.isWanted())
           && channel.isActive()
           && Objects.equals(call.tls, other.tls)
@@ -327,7 +349,7 @@ public final class NettyDialer implements Dialer {
           && other.addresses.contains(address);
     }
 
-    void serve(Call next) {
+    void serve(ConnectAttempt next) {
       report("the attempt was abandoned");
       call = next;
       reported = false;
@@ -342,9 +364,9 @@ public final class NettyDialer implements Dialer {
       setTimer(
           Math.max(1, call.deadlineMs - nowMs()),
           () -> {
-            String why = "the TLS handshake is not complete yet; a machine may be overloaded";
-            onFailed(call.host, call.port, why);
-            report(why);
+            String reason = "the TLS handshake is not complete yet; a machine may be overloaded";
+            onFailed(call.host, call.port, reason);
+            report(reason);
           });
     }
 
@@ -373,17 +395,23 @@ public final class NettyDialer implements Dialer {
       }
     }
 
-    /** Reports the peer as unreachable, never as refusing: a process accepted the connection, and may still be serving. */
-    private void report(String why) {
+    /**
+     * Reports the peer as unreachable, never as refusing: a process accepted the connection, and
+     * may still be serving.
+     */
+    private void report(String reason) {
       if (!reported) {
         reported = true;
         Attempt attempt = call.attempt;
-        tell(() -> attempt.onUnreachable(why));
+        runCallback(() -> attempt.onUnreachable(reason));
       }
     }
 
-    /** Detects a TCP self-connect: a connect to a free local port may get that same port as its source. */
-    private static boolean isItsOwnPeer(Channel channel) {
+    /**
+     * Detects a TCP self-connect: a connect to a free local port may get that same port as its
+     * source.
+     */
+    private static boolean isSelfConnected(Channel channel) {
       return channel.localAddress().equals(channel.remoteAddress());
     }
 
@@ -424,16 +452,16 @@ public final class NettyDialer implements Dialer {
       connections.remove(connection);
       endHandshake();
       if (call.tls != null && !network.shard().hasCrashed()) {
-        String why =
+        String reason =
             "TLS failed: "
                 + Objects.requireNonNullElse(
                     failure,
                     "the peer closed the connection during the handshake. If it is running, check that its listener uses TLS");
         // In TLS 1.3 a peer rejects this node's certificate only after the handshake.
         if (failure != null || secured == null) {
-          onFailed(call.host, call.port, why.replaceFirst("\\.$", ""));
+          onFailed(call.host, call.port, reason.replaceFirst("\\.$", ""));
         }
-        report(why);
+        report(reason);
       }
     }
   }

@@ -83,13 +83,13 @@ public enum NettyIo {
   }
 
   /**
- * Returns the transport that {@code tidemark.transport} names, else epoll if available, else NIO.
- *
- * @throws IllegalArgumentException if the property names an unknown or unavailable transport
- */
+   * Returns the transport that {@code tidemark.transport} names, else epoll if available, else NIO.
+   *
+   * @throws IllegalArgumentException if the property names an unknown or unavailable transport
+   */
   public static NettyIo choose() {
-    String wanted = System.getProperty(PROPERTY, "").trim().toLowerCase(Locale.ROOT);
-    return switch (wanted) {
+    String requested = System.getProperty(PROPERTY, "").trim().toLowerCase(Locale.ROOT);
+    return switch (requested) {
       case "nio" -> NIO;
       case "epoll" -> {
         if (!Epoll.isAvailable()) {
@@ -110,7 +110,7 @@ public enum NettyIo {
       }
       default ->
           throw new IllegalArgumentException(
-              PROPERTY + "=" + wanted + " is unknown; use epoll or nio, or remove the property");
+              PROPERTY + "=" + requested + " is unknown; use epoll or nio, or remove the property");
     };
   }
 }

@@ -29,13 +29,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A listening socket. The first shard accepts connections, and assigns each permanently to the shard that has the fewest. */
+/**
+ * A listening socket. The first shard accepts connections, and assigns each permanently to the
+ * shard that has the fewest.
+ */
 public final class NettyListener {
   private final ShardNetwork network;
   private final @Nullable ListenerTls tls;
   private final String name;
   private final String securityProtocol;
-  private final List<Accepted> shards = new ArrayList<>();
+  private final List<ShardConnections> shards = new ArrayList<>();
   private final AtomicLong connectionCounter = new AtomicLong();
   private final List<ConnectionRate> rates = new ArrayList<>();
   private volatile int shardsInUse;
@@ -43,11 +46,11 @@ public final class NettyListener {
   private @Nullable Future<?> resumption;
 
   /**
- * A listener's part on one shard.
- *
- * @param admission decides which connections are kept
- * @param onAccept returns the listener for a new connection's events; called on the shard
- */
+   * A listener's part on one shard.
+   *
+   * @param admission decides which connections are kept
+   * @param onAccept returns the listener for a new connection's events; called on the shard
+   */
   record OnShard(ConnectionAdmission admission, Connection.Acceptor onAccept) {}
 
   NettyListener(
@@ -59,25 +62,26 @@ public final class NettyListener {
     this.tls = tls;
     this.name = name;
     this.securityProtocol = securityProtocol;
-    parts.forEach(part -> shards.add(new Accepted(part.admission(), part.onAccept())));
+    parts.forEach(part -> shards.add(new ShardConnections(part.admission(), part.onAccept())));
   }
 
   /**
- * Binds {@code address}; port 0 picks a free port. Connections wait in the backlog until {@link #accept}. Must not be called on the shard.
- *
- * @return the address with the actual port
- * @throws IOException if the port is in use or not permitted
- */
+   * Binds {@code address}; port 0 picks a free port. Connections wait in the backlog until {@link
+   * #accept}. Must not be called on the shard.
+   *
+   * @return the address with the actual port
+   * @throws IOException if the port is in use or not permitted
+   */
   public InetSocketAddress bind(InetSocketAddress address)
       throws IOException, InterruptedException {
-    NetworkSettings settings = network.settings();
+    NetworkConfig limits = network.config();
     NettyShard shard = network.shard();
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(shard.loop())
             .channelFactory(() -> shard.io().newServerChannel())
             .option(ChannelOption.AUTO_READ, false)
-            .option(ChannelOption.SO_BACKLOG, settings.backlog())
+            .option(ChannelOption.SO_BACKLOG, limits.backlog())
             .option(ChannelOption.SO_REUSEADDR, true)
             .handler(
                 new ChannelInboundHandlerAdapter() {
@@ -88,12 +92,12 @@ public final class NettyListener {
                   }
                 })
             .childHandler(new ChannelInboundHandlerAdapter()); // required, but never reached
-    if (settings.receiveBufferBytes() >= 0) {
-      bootstrap.option(ChannelOption.SO_RCVBUF, settings.receiveBufferBytes());
+    if (limits.receiveBufferBytes() >= 0) {
+      bootstrap.option(ChannelOption.SO_RCVBUF, limits.receiveBufferBytes());
     }
     ChannelFuture bound = bootstrap.bind(address).await();
     if (!bound.isSuccess()) {
-      throw new BindFailure(name, address, bound.cause());
+      throw new BindFailedException(name, address, bound.cause());
     }
     server = (ServerChannel) bound.channel();
     return (InetSocketAddress) bound.channel().localAddress();
@@ -137,12 +141,12 @@ public final class NettyListener {
   }
 
   /** Ties are broken at random: clients that connect in pairs must not all load one shard. */
-  private Accepted leastBusy() {
+  private ShardConnections leastBusy() {
     int count = shardsInUse;
     int first = count == 1 ? 0 : ThreadLocalRandom.current().nextInt(count);
-    Accepted least = shards.get(first);
+    ShardConnections least = shards.get(first);
     for (int i = 1; i < count; i++) {
-      Accepted other = shards.get((first + i) % count);
+      ShardConnections other = shards.get((first + i) % count);
       if (other.sockets.get() < least.sockets.get()) {
         least = other;
       }
@@ -158,7 +162,7 @@ public final class NettyListener {
         open.close().await();
       }
     } finally {
-      shards.forEach(one -> one.network().shard().giveBack(one::closeConnections));
+      shards.forEach(one -> one.network().shard().executeCleanup(one::closeConnections));
     }
   }
 
@@ -174,7 +178,7 @@ public final class NettyListener {
   }
 
   /** The connections on one shard. */
-  private final class Accepted implements ConnectionOwner {
+  private final class ShardConnections implements ConnectionOwner {
     private final ConnectionAdmission admission;
     private final Connection.Acceptor onAccept;
     private final Set<NettyConnection> connections = ConcurrentHashMap.newKeySet();
@@ -182,7 +186,7 @@ public final class NettyListener {
     /** Includes sockets that the shard has not registered yet. */
     private final AtomicInteger sockets = new AtomicInteger();
 
-    Accepted(ConnectionAdmission admission, Connection.Acceptor onAccept) {
+    ShardConnections(ConnectionAdmission admission, Connection.Acceptor onAccept) {
       this.admission = admission;
       this.onAccept = onAccept;
     }
@@ -196,24 +200,24 @@ public final class NettyListener {
               new ChannelInitializer<SocketChannel>() {
                 @Override
                 protected void initChannel(SocketChannel registered) {
-                  initialise(registered);
+                  initialize(registered);
                 }
               });
       EventLoop loop = network().shard().loop();
       unused = loop.register(channel);
     }
 
-    private void initialise(SocketChannel channel) {
-      NetworkSettings settings = network().settings();
+    private void initialize(SocketChannel channel) {
+      NetworkConfig limits = network().config();
       SocketChannelConfig config = channel.config();
       config.setTcpNoDelay(true).setAllowHalfClosure(true);
       config.setAllocator(network().memory().allocator());
       config.setMessageSizeEstimator(WholeSizeEstimator.INSTANCE);
-      if (settings.receiveBufferBytes() >= 0) {
-        config.setReceiveBufferSize(settings.receiveBufferBytes());
+      if (limits.receiveBufferBytes() >= 0) {
+        config.setReceiveBufferSize(limits.receiveBufferBytes());
       }
-      if (settings.sendBufferBytes() >= 0) {
-        config.setSendBufferSize(settings.sendBufferBytes());
+      if (limits.sendBufferBytes() >= 0) {
+        config.setSendBufferSize(limits.sendBufferBytes());
       }
       NettyConnection connection =
           new NettyConnection(channel, this, connectionCounter.getAndIncrement());

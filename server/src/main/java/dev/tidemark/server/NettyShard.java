@@ -34,10 +34,10 @@ public final class NettyShard implements Shard {
   private volatile boolean crashed;
 
   /**
- * Creates a shard; its thread starts with its first event.
- *
- * @param onFailure called on the shard with the shard's name and an event's exception
- */
+   * Creates a shard; its thread starts with its first event.
+   *
+   * @param onFailure called on the shard with the shard's name and an event's exception
+   */
   public NettyShard(
       String name,
       NettyIo io,
@@ -65,7 +65,7 @@ public final class NettyShard implements Shard {
   }
 
   /** Like {@link #execute}, but also runs after a crash. For releasing sockets and memory. */
-  void giveBack(Runnable event) {
+  void executeCleanup(Runnable event) {
     loop.execute(() -> runAnyway(event));
   }
 
@@ -144,11 +144,12 @@ public final class NettyShard implements Shard {
   public void stop() throws InterruptedException {
     Future<?> stopped = loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
     if (!stopped.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-      onFailure.accept(name, new IllegalStateException("an event has not finished; shutting down anyway"));
+      onFailure.accept(
+          name, new IllegalStateException("an event has not finished; shutting down anyway"));
       return;
     }
     threads.join();
-    FrameMemory.leave(frames);
+    FrameMemory.recycle(frames);
   }
 
   private final class LoopTimers implements Timers {

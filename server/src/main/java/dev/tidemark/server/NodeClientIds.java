@@ -4,7 +4,11 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Recognizes another node of the cluster by the client id in its first request, so that client limits do not apply to it even on a shared listener. This is not authentication: connections that claim such an id have limits of their own. */
+/**
+ * Recognizes another node of the cluster by the client id in its first request, so that client
+ * limits do not apply to it even on a shared listener. This is not authentication: connections that
+ * claim such an id have limits of their own.
+ */
 final class NodeClientIds {
   /** After the frame size, API key, API version and correlation id. */
   private static final int LENGTH_POSITION = 12;

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * overrides both; then config providers resolve the placeholders.
  */
 public final class NodeConfigs {
-  /** Synonyms of one config. A source that sets one of them replaces all of them from weaker sources. */
+  /**
+   * Synonyms of one config. A source that sets one of them replaces all of them from weaker
+   * sources.
+   */
   private static final List<List<String>> SYNONYMS =
       List.of(
           List.of("node.id", "broker.id"),
@@ -45,19 +48,19 @@ public final class NodeConfigs {
   private final BitnamiVariables bitnami;
 
   /**
- * Reads and validates the configs.
- *
- * @param environment empty to ignore environment variables
- * @param root the file system's root, below which the images' scripts look for secrets
- * @throws InvalidConfigException naming the variable, or the file and line
- */
+   * Reads and validates the configs.
+   *
+   * @param environment empty to ignore environment variables
+   * @param root the file system's root, below which the images' scripts look for secrets
+   * @throws InvalidConfigException naming the variable, or the file and line
+   */
   public NodeConfigs(
       Path file, Map<String, String> environment, Map<String, String> overrides, Path root)
       throws IOException {
     Variables variables = new Variables(environment);
     this.apache = new ApacheVariables(variables, root, warnings);
     this.bitnami = new BitnamiVariables(variables, root);
-    all.putAll(SettingsFile.entries(file, warnings::add));
+    all.putAll(ConfigFile.entries(file, warnings::add));
     ConfigEntry logDirsOfFile = logDirs();
     override(bitnami.clientAuth());
     override(EnvironmentConfig.entries(variables.rest()));
@@ -101,7 +104,7 @@ public final class NodeConfigs {
 
   private void override(Map<String, ConfigEntry> stronger) {
     for (List<String> names : SYNONYMS) {
-      if (names.stream().anyMatch(name -> isChosen(name, stronger.get(name)))) {
+      if (names.stream().anyMatch(name -> isSet(name, stronger.get(name)))) {
         all.keySet().removeAll(replaced(names, stronger));
       }
     }
@@ -113,7 +116,10 @@ public final class NodeConfigs {
     all.putAll(stronger);
   }
 
-  /** Keeps a retention config in a finer unit, as Kafka does: replacing it could delete records on an upgrade. */
+  /**
+   * Keeps a retention config in a finer unit, as Kafka does: replacing it could delete records on
+   * an upgrade.
+   */
   private List<String> replaced(List<String> names, Map<String, ConfigEntry> stronger) {
     String finest = names.stream().filter(stronger::containsKey).findFirst().orElseThrow();
     if (!finest.startsWith("log.retention.")) {
@@ -130,7 +136,7 @@ public final class NodeConfigs {
   }
 
   /** A broker.id of -1 is Kafka's way to leave it unset. */
-  private static boolean isChosen(String key, @Nullable ConfigEntry entry) {
+  private static boolean isSet(String key, @Nullable ConfigEntry entry) {
     return entry != null
         && !entry.value().isEmpty()
         && !(key.equals("broker.id") && entry.value().startsWith("-"));
@@ -157,7 +163,7 @@ public final class NodeConfigs {
         throw e;
       }
       // The key may be unused on this node. If it is used, the parser rejects the placeholder.
-      origins.note(key, String.valueOf(e.getMessage()));
+      origins.recordUnresolved(key, String.valueOf(e.getMessage()));
       return entry;
     }
   }
@@ -195,7 +201,7 @@ public final class NodeConfigs {
 
   /** The configs by key. PEM text keeps its placeholders, see {@link Placeholders#PEM_KEYS}. */
   public Map<String, String> values() {
-    return SettingsFile.values(all);
+    return ConfigFile.values(all);
   }
 
   /** One warning for each variable or line that has no effect. */

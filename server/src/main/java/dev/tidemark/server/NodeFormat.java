@@ -20,43 +20,44 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats a node's log directories, after choosing the cluster id and the initial voters. */
 final class NodeFormat {
-  private static final String CHOICE =
+  private static final String MISSING_VOTERS_OPTION =
       "specify how this controller joins: --no-initial-controllers if the cluster exists (after a disk loss, "
           + QuorumBootstrap.SEE_RUNBOOK
           + "); for a new cluster, --initial-controllers ID@HOST:PORT:DIRECTORY_ID,... or --standalone";
 
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
   private final ClusterConfig cluster;
   private final FormatOptions options;
 
-  private NodeFormat(BrokerConfig settings, FormatOptions options) {
-    this.settings = settings;
-    this.cluster = settings.cluster();
+  private NodeFormat(BrokerConfig config, FormatOptions options) {
+    this.config = config;
+    this.cluster = config.cluster();
     this.options = options;
   }
 
   /**
- * Formats the log directories that are empty.
- *
- * @throws IllegalArgumentException if the options conflict with the configs; the message is one line
- */
-  static Formatted run(BrokerConfig settings, List<Directory> folders, FormatOptions options)
+   * Formats the log directories that are empty.
+   *
+   * @throws IllegalArgumentException if the options conflict with the configs; the message is one
+   *     line
+   */
+  static FormatResult run(BrokerConfig config, List<Directory> logDirs, FormatOptions options)
       throws IOException {
-    return new NodeFormat(settings, options).run(folders);
+    return new NodeFormat(config, options).run(logDirs);
   }
 
-  private Formatted run(List<Directory> folders) throws IOException {
+  private FormatResult run(List<Directory> logDirs) throws IOException {
     InitialVoters voters = voters();
-    List<ApiMessageAndVersion> users = users(folders.get(0));
+    List<ApiMessageAndVersion> users = users(logDirs.get(0));
     Randomness randomness = new SecureRandomness();
     String id = options.clusterId();
-    boolean already = true;
+    boolean alreadyFormatted = true;
     List<String> paths = new ArrayList<>();
-    for (Directory folder : folders) {
-      paths.add(folder.path());
-      LogDirIdentity identity = LogDirIdentity.read(folder).orElse(null);
+    for (Directory logDir : logDirs) {
+      paths.add(logDir.path());
+      LogDirIdentity identity = LogDirIdentity.read(logDir).orElse(null);
       if (identity == null) {
-        already = false;
+        alreadyFormatted = false;
       } else if (id == null) {
         id = identity.clusterId();
       }
@@ -64,9 +65,9 @@ final class NodeFormat {
     if (id == null) {
       requireNewCluster(voters);
       id = LogDirectories.newClusterId(randomness);
-    } else if (voters instanceof InitialVoters.Itself self
-        && LogDirectories.areUnformatted(folders.subList(0, 1))) {
-      try (NodeCallers callers = new NodeCallers(settings)) {
+    } else if (voters instanceof InitialVoters.SelfOnly self
+        && LogDirectories.areUnformatted(logDirs.subList(0, 1))) {
+      try (NodeCallers callers = new NodeCallers(config)) {
         StandaloneFormatCheck.run(
             callers.controllers(),
             id,
@@ -76,11 +77,14 @@ final class NodeFormat {
       }
     }
     LogDirectories.format(
-        folders, id, settings.nodeId(), voters, users, randomness, SystemClock.INSTANCE);
-    return new Formatted(id, List.copyOf(paths), already, users.size());
+        logDirs, id, config.nodeId(), voters, users, randomness, SystemClock.INSTANCE);
+    return new FormatResult(id, List.copyOf(paths), alreadyFormatted, users.size());
   }
 
-  /** Returns the initial SCRAM users, which only an initial controller stores, when it is first formatted. */
+  /**
+   * Returns the initial SCRAM users, which only an initial controller stores, when it is first
+   * formatted.
+   */
   private List<ApiMessageAndVersion> users(Directory metadataDir) throws IOException {
     if (options.scram().isEmpty()) {
       return List.of();
@@ -104,48 +108,48 @@ final class NodeFormat {
 
   private InitialVoters voters() {
     if (options.voters() == FormatOptions.Voters.DEFAULT) {
-      return byDefault();
+      return defaultVoters();
     }
     if (!cluster.isController()) {
       throw new IllegalArgumentException(
           "node %d is only a broker (process.roles), so it names no voters: omit --standalone, --initial-controllers and --no-initial-controllers"
-              .formatted(settings.nodeId()));
+              .formatted(config.nodeId()));
     }
-    if (cluster.isAlone()) {
+    if (cluster.isStandalone()) {
       if (options.voters() == FormatOptions.Voters.STANDALONE) {
-        return new InitialVoters.Alone(settings.texts());
+        return new InitialVoters.Standalone(config.texts());
       }
       throw new IllegalArgumentException(
           "node %d has no controller listener, so it is a standalone node: add one to controller.listener.names and listeners"
-              .formatted(settings.nodeId()));
+              .formatted(config.nodeId()));
     }
     if (!cluster.staticVoters().isEmpty() && options.voters() != FormatOptions.Voters.NONE) {
       throw new IllegalArgumentException(
           "controller.quorum.voters already names the voters: omit --standalone and --initial-controllers");
     }
     return switch (options.voters()) {
-      case STANDALONE -> itself();
+      case STANDALONE -> selfOnly();
       case LISTED -> listed();
       case NONE, DEFAULT -> new InitialVoters.Unknown();
     };
   }
 
-  private InitialVoters byDefault() {
-    if (cluster.isAlone()) {
-      return new InitialVoters.Alone(settings.texts());
+  private InitialVoters defaultVoters() {
+    if (cluster.isStandalone()) {
+      return new InitialVoters.Standalone(config.texts());
     }
     if (!cluster.isController() || !cluster.staticVoters().isEmpty()) {
       return new InitialVoters.Unknown();
     }
     List<QuorumAddress> servers = cluster.bootstrapServers();
-    if (servers.isEmpty() || servers.equals(List.of(ownAddress(settings)))) {
-      return itself();
+    if (servers.isEmpty() || servers.equals(List.of(ownAddress(config)))) {
+      return selfOnly();
     }
-    throw new IllegalArgumentException(CHOICE);
+    throw new IllegalArgumentException(MISSING_VOTERS_OPTION);
   }
 
-  private InitialVoters itself() {
-    return new InitialVoters.Itself(cluster.controllerListener(), ownAddress(settings));
+  private InitialVoters selfOnly() {
+    return new InitialVoters.SelfOnly(cluster.controllerListener(), ownAddress(config));
   }
 
   private InitialVoters listed() {
@@ -153,7 +157,7 @@ final class NodeFormat {
         InitialVoters.parse(cluster.controllerListener(), options.initialControllers());
     QuorumVoter self =
         list.voters().stream()
-            .filter(voter -> voter.nodeId() == settings.nodeId())
+            .filter(voter -> voter.nodeId() == config.nodeId())
             .findFirst()
             .orElse(null);
     requireSelf(self);
@@ -164,18 +168,18 @@ final class NodeFormat {
     if (self == null) {
       throw new IllegalArgumentException(
           "--initial-controllers does not name node %d, which is being formatted; use --no-initial-controllers if it joins later"
-              .formatted(settings.nodeId()));
+              .formatted(config.nodeId()));
     }
   }
 
-  static QuorumAddress ownAddress(BrokerConfig settings) {
-    ListenerAddress told = settings.allListeners().advertisedControllers().get(0);
-    String host = told.host().isEmpty() ? HostName.ofThisMachine() : told.host();
-    if (told.port() == 0) {
+  static QuorumAddress ownAddress(BrokerConfig config) {
+    ListenerAddress advertised = config.allListeners().advertisedControllers().get(0);
+    String host = advertised.host().isEmpty() ? HostName.local() : advertised.host();
+    if (advertised.port() == 0) {
       throw new IllegalArgumentException(
           "the controller listener %s has no fixed port, so other nodes could not find this controller: set a port in listeners"
-              .formatted(told));
+              .formatted(advertised));
     }
-    return new QuorumAddress(host, told.port());
+    return new QuorumAddress(host, advertised.port());
   }
 }

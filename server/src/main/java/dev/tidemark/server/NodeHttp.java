@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires a node's HTTP listener. It has its own event loop, so that it responds even if the shards hang. */
+/**
+ * Wires a node's HTTP listener. It has its own event loop, so that it responds even if the shards
+ * hang.
+ */
 final class NodeHttp {
   private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
   private static final int WORKER_IDLE_SECONDS = 60;
@@ -64,11 +67,11 @@ final class NodeHttp {
       Shard data,
       Shard control,
       ProcessProbe probe) {
-    HostPort where = config.httpListener().orElseThrow();
+    HostPort configured = config.httpListener().orElseThrow();
     this.address =
-        where.host().isEmpty()
-            ? new InetSocketAddress(where.port())
-            : new InetSocketAddress(where.host(), where.port());
+        configured.host().isEmpty()
+            ? new InetSocketAddress(configured.port())
+            : new InetSocketAddress(configured.host(), configured.port());
     this.loop = loop;
     this.probe = probe;
     this.local = new LocalBroker(config, callers, data, loop.loop());
@@ -90,7 +93,8 @@ final class NodeHttp {
             .bind(bootstrap, address)
             .await();
     if (!bound.isSuccess()) {
-      throw new BindFailure(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
+      throw new BindFailedException(
+          SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
     }
     port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
     if (security.requiresAuthentication()
@@ -151,10 +155,10 @@ final class NodeHttp {
   }
 
   /**
- * The endpoint that other brokers redirect to, if this listener serves records.
- *
- * @param brokerHost advertised in place of a wildcard address
- */
+   * The endpoint that other brokers redirect to, if this listener serves records.
+   *
+   * @param brokerHost advertised in place of a wildcard address
+   */
   Optional<BrokerIncarnation.Listener> advertised(String brokerHost) {
     InetAddress bound = address.getAddress();
     if (!bound.isLoopbackAddress() && !security.requiresAuthentication()) {

@@ -22,16 +22,19 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's sockets: client listeners on the data shards, controller listeners on the control shard, and outbound connections from both. */
+/**
+ * A node's sockets: client listeners on the data shards, controller listeners on the control shard,
+ * and outbound connections from both.
+ */
 final class NodeNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetwork.class);
 
-  private final BrokerConfig settings;
+  private final BrokerConfig config;
   private final List<NettyShard> data;
   private final NettyShard control;
   private final NodeTls tls;
   private final Embedding embedding;
-  private final NetworkSettings limits;
+  private final NetworkConfig limits;
   private final UnreachablePeers unreachable = new UnreachablePeers(SystemClock.INSTANCE);
   private final List<ShardNetwork> clients;
   private final List<ShardNetwork> others = new ArrayList<>();
@@ -42,20 +45,20 @@ final class NodeNetwork {
   private final List<InetSocketAddress> controllerAddresses = new ArrayList<>();
 
   NodeNetwork(
-      BrokerConfig settings,
+      BrokerConfig config,
       List<NettyShard> data,
       NettyShard control,
       NodeTls tls,
       Embedding embedding) {
     this.tls = tls;
     this.embedding = embedding;
-    this.settings = settings;
+    this.config = config;
     this.data = data;
     this.control = control;
-    this.limits = NetworkSettings.of(settings);
+    this.limits = NetworkConfig.of(config);
     this.clients = ShardNetwork.across(data, limits);
-    bounds().maxConnectionCreationRate(settings.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
-    DirectMemory.ofProcess().warnings(settings).forEach(LOG::warn);
+    bounds().maxConnectionCreationRate(config.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
+    DirectMemory.ofProcess().warnings(config).forEach(LOG::warn);
   }
 
   ConnectionBounds bounds() {
@@ -74,36 +77,39 @@ final class NodeNetwork {
     return explained.equals(reason) ? failure : new IOException(explained, failure);
   }
 
-  /** Creates the dialers for connections to other nodes. A standalone node makes no such connections. */
+  /**
+   * Creates the dialers for connections to other nodes. A standalone node makes no such
+   * connections.
+   */
   NodeDialers dialers() {
-    if (settings.cluster().isAlone()) {
+    if (config.cluster().isStandalone()) {
       return NodeDialers.none(List.copyOf(data), control);
     }
     List<NettyDialer> ofData = dialers(data);
     NettyDialer ofControl = dialers(List.of(control)).get(0);
-    ListenerTls toBrokers = tls.of(settings.cluster().interBrokerListener());
-    ListenerTls toControllers = tls.of(settings.cluster().controllerListener());
+    ListenerTls toBrokers = tls.of(config.cluster().interBrokerListener());
+    ListenerTls toControllers = tls.of(config.cluster().controllerListener());
     return new NodeDialers(
         IntStream.range(0, data.size())
-            .mapToObj(i -> embedding.calls(data.get(i), ofData.get(i).with(toBrokers)))
+            .mapToObj(i -> embedding.wrapDialer(data.get(i), ofData.get(i).with(toBrokers)))
             .toList(),
-        embedding.calls(data.get(0), ofData.get(0).with(toControllers)),
-        embedding.calls(control, ofControl.with(toControllers)),
-        embedding.calls(control, ofControl));
+        embedding.wrapDialer(data.get(0), ofData.get(0).with(toControllers)),
+        embedding.wrapDialer(control, ofControl.with(toControllers)),
+        embedding.wrapDialer(control, ofControl));
   }
 
   /** Dialers have their own memory, because client requests may be waiting for the responses. */
   private List<NettyDialer> dialers(List<NettyShard> shards) {
-    List<NettyDialer> made =
+    List<NettyDialer> created =
         networks(shards, limits.forResponses()).stream()
             .map(network -> new NettyDialer(network, unreachable, NettyDialer.JVM_RESOLVER))
             .toList();
-    dialers.addAll(made);
-    return made;
+    dialers.addAll(created);
+    return created;
   }
 
-  private List<ShardNetwork> networks(List<NettyShard> shards, NetworkSettings theirLimits) {
-    List<ShardNetwork> networks = ShardNetwork.across(shards, theirLimits);
+  private List<ShardNetwork> networks(List<NettyShard> shards, NetworkConfig networkLimits) {
+    List<ShardNetwork> networks = ShardNetwork.across(shards, networkLimits);
     others.addAll(networks);
     return networks;
   }
@@ -112,12 +118,12 @@ final class NodeNetwork {
   void bind(Broker broker) throws IOException, InterruptedException {
     List<Connection.Acceptor> acceptors =
         IntStream.range(0, data.size())
-            .mapToObj(i -> embedding.accepts(data.get(i), broker.acceptor(i)))
+            .mapToObj(i -> embedding.wrapAcceptor(data.get(i), broker.acceptor(i)))
             .toList();
-    for (ListenerAddress address : settings.listeners()) {
+    for (ListenerAddress address : config.listeners()) {
       bind(address, onDataShards(address, acceptors), listeners, addresses);
     }
-    List<ListenerAddress> controllers = settings.allListeners().controllers();
+    List<ListenerAddress> controllers = config.allListeners().controllers();
     ShardNetwork network =
         (controllers.isEmpty() ? clients : networks(List.of(control), limits)).get(0);
     for (ListenerAddress address : controllers) {
@@ -125,7 +131,7 @@ final class NodeNetwork {
       OnShard onControl =
           new OnShard(
               new ConnectionAdmission(
-                  network, nodes, false, ListenerLimit.of(settings, address.name())),
+                  network, nodes, false, ListenerLimit.of(config, address.name())),
               broker.controllerAcceptor());
       bind(address, List.of(onControl), controllerListeners, controllerAddresses);
     }
@@ -136,25 +142,25 @@ final class NodeNetwork {
     boolean hasNodes = hasNodes(address);
     List<ShardNetwork> nodes = hasNodes ? networks(data, limits.forNodeRequests()) : List.of();
     boolean exempt = isExempt(address);
-    ListenerLimit own = ListenerLimit.of(settings, address.name());
+    ListenerLimit listenerLimit = ListenerLimit.of(config, address.name());
     return IntStream.range(0, data.size())
         .mapToObj(
             i ->
                 new OnShard(
                     new ConnectionAdmission(
-                        clients.get(i), hasNodes ? nodes.get(i) : null, exempt, own),
+                        clients.get(i), hasNodes ? nodes.get(i) : null, exempt, listenerLimit),
                     acceptors.get(i)))
         .toList();
   }
 
   private boolean hasNodes(ListenerAddress address) {
-    return address.name().equals(settings.cluster().interBrokerListener())
-        && !settings.cluster().isAlone();
+    return address.name().equals(config.cluster().interBrokerListener())
+        && !config.cluster().isStandalone();
   }
 
   /** Clients on other listeners must not use up the node's limits for replication (KIP-402). */
   private boolean isExempt(ListenerAddress address) {
-    return hasNodes(address) && settings.listeners().size() > 1;
+    return hasNodes(address) && config.listeners().size() > 1;
   }
 
   private void bind(
@@ -168,10 +174,10 @@ final class NodeNetwork {
             parts, address.name(), address.securityProtocol(), tls.of(address.name()));
     listener.limitTo(
         new ConnectionRate(
-            settings
+            config
                 .security()
                 .limitOf(address.name(), SupportedConfigs.MAX_CONNECTION_CREATION_RATE)));
-    if (settings.listeners().contains(address) && !isExempt(address)) {
+    if (config.listeners().contains(address) && !isExempt(address)) {
       listener.limitTo(clients.get(0).connections().rate());
     }
     to.add(listener);
@@ -209,32 +215,32 @@ final class NodeNetwork {
 
   /** The advertised client listeners, with port 0 replaced by the bound port. */
   List<BrokerIncarnation.Listener> advertised() {
-    return told(settings.advertisedListeners(), addresses);
+    return withBoundPorts(config.advertisedListeners(), addresses);
   }
 
   /** The advertised controller listeners, with port 0 replaced by the bound port. */
   List<BrokerIncarnation.Listener> advertisedControllers() {
-    return told(settings.allListeners().advertisedControllers(), controllerAddresses);
+    return withBoundPorts(config.allListeners().advertisedControllers(), controllerAddresses);
   }
 
-  private static List<BrokerIncarnation.Listener> told(
+  private static List<BrokerIncarnation.Listener> withBoundPorts(
       List<ListenerAddress> advertised, List<InetSocketAddress> bound) {
-    List<BrokerIncarnation.Listener> told = new ArrayList<>();
+    List<BrokerIncarnation.Listener> endpoints = new ArrayList<>();
     for (int i = 0; i < bound.size(); i++) {
       ListenerAddress address = advertised.get(i);
       int port = address.port() == 0 ? bound.get(i).getPort() : address.port();
-      String host = address.host().isEmpty() ? HostName.ofThisMachine() : address.host();
+      String host = address.host().isEmpty() ? HostName.local() : address.host();
       short protocol = SecurityProtocol.forName(address.securityProtocol()).id;
-      told.add(new BrokerIncarnation.Listener(address.name(), host, port, protocol));
+      endpoints.add(new BrokerIncarnation.Listener(address.name(), host, port, protocol));
     }
-    return told;
+    return endpoints;
   }
 
   /** Lists the listeners' addresses, for log messages. */
   String description() {
     List<String> where = new ArrayList<>();
-    describe(where, settings.listeners(), addresses);
-    describe(where, settings.allListeners().controllers(), controllerAddresses);
+    describe(where, config.listeners(), addresses);
+    describe(where, config.allListeners().controllers(), controllerAddresses);
     return String.join(", ", where);
   }
 

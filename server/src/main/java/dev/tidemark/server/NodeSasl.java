@@ -36,10 +36,12 @@ final class NodeSasl {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSasl.class);
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
-  /** A mechanism that blocks occupies one thread per shard; the remaining threads serve the others. */
+  /**
+   * A mechanism that blocks occupies one thread per shard; the remaining threads serve the others.
+   */
   private static final int THREADS_PER_SHARD = 3;
 
-  private final BrokerConfig settings;
+  private final BrokerConfig brokerConfig;
   private final BackgroundPool pool;
   private final Map<String, ListenerMechanisms> listeners = new LinkedHashMap<>();
   private @Nullable SaslLogin interBroker;
@@ -47,23 +49,23 @@ final class NodeSasl {
   private @Nullable HttpAuthenticator http;
   private volatile @Nullable Broker broker;
 
-  NodeSasl(BrokerConfig settings, int dataShards) {
+  NodeSasl(BrokerConfig brokerConfig, int dataShards) {
     this.pool = new BackgroundPool(THREADS_PER_SHARD * (dataShards + 1));
-    this.settings = settings;
+    this.brokerConfig = brokerConfig;
   }
 
   /** Validates the configs and logs in; throws InvalidConfigException. */
   void open() {
-    List<ListenerAddress> own = new ArrayList<>(settings.listeners());
-    own.addAll(settings.allListeners().controllers());
+    List<ListenerAddress> own = new ArrayList<>(brokerConfig.listeners());
+    own.addAll(brokerConfig.allListeners().controllers());
     own.stream().map(ListenerAddress::name).filter(this::usesSasl).forEach(this::openListener);
-    if (settings.httpListener().isPresent()
+    if (brokerConfig.httpListener().isPresent()
         && !listeners.containsKey(HTTP)
-        && ListenerSaslConfig.namesMechanisms(HTTP, settings.security())) {
+        && ListenerSaslConfig.namesMechanisms(HTTP, brokerConfig.security())) {
       openListener(HTTP);
     }
-    var cluster = settings.cluster();
-    if (cluster.isAlone()) {
+    var cluster = brokerConfig.cluster();
+    if (cluster.isStandalone()) {
       return;
     }
     if (usesSasl(cluster.controllerListener())) {
@@ -76,11 +78,11 @@ final class NodeSasl {
   }
 
   private boolean usesSasl(String listener) {
-    return ListenerProtocols.usesSasl(settings.allListeners().protocolOf(listener));
+    return ListenerProtocols.usesSasl(brokerConfig.allListeners().protocolOf(listener));
   }
 
   private ListenerSaslConfig config(String listener) {
-    return new ListenerSaslConfig(listener, settings.security());
+    return new ListenerSaslConfig(listener, brokerConfig.security());
   }
 
   private void openListener(String name) {
@@ -112,8 +114,8 @@ final class NodeSasl {
   /** Makes the node authenticate the connections of its SASL listeners. Call before it starts. */
   void protect(Broker node, List<Shard> data, Shard control) {
     broker = node;
-    settings.listeners().forEach(address -> protect(node, address.name(), data));
-    settings
+    brokerConfig.listeners().forEach(address -> protect(node, address.name(), data));
+    brokerConfig
         .allListeners()
         .controllers()
         .forEach(one -> protect(node, one.name(), List.of(control)));
@@ -125,9 +127,9 @@ final class NodeSasl {
       SaslListener.Limits limits =
           new SaslListener.Limits(
               config(listener).maxFrameBytes(),
-              settings.get(SaslConfigs.HANDSHAKE_TIMEOUT_MS),
-              Math.max(1, settings.get(SaslConfigs.MAX_PENDING_CONNECTIONS) / shards.size()),
-              settings.get(SaslConfigs.FAILURE_DELAY_MS));
+              brokerConfig.get(SaslConfigs.HANDSHAKE_TIMEOUT_MS),
+              Math.max(1, brokerConfig.get(SaslConfigs.MAX_PENDING_CONNECTIONS) / shards.size()),
+              brokerConfig.get(SaslConfigs.FAILURE_DELAY_MS));
       node.requireSasl(
           listener,
           shards.stream()
@@ -144,24 +146,27 @@ final class NodeSasl {
               httpMechanisms(),
               this::credentials,
               task -> pool.submit(HTTP, task),
-              settings.get(SaslConfigs.FAILURE_DELAY_MS));
+              brokerConfig.get(SaslConfigs.FAILURE_DELAY_MS));
     }
     return http;
   }
 
-  /** Returns the HTTP listener's own mechanisms, else those of the client listeners. Inter-node credentials are the last resort. */
+  /**
+   * Returns the HTTP listener's own mechanisms, else those of the client listeners. Inter-node
+   * credentials are the last resort.
+   */
   private List<SaslMechanisms> httpMechanisms() {
     Map<String, SaslMechanisms> chosen = new LinkedHashMap<>(listeners);
     if (chosen.containsKey(HTTP)) {
       return List.of(chosen.get(HTTP));
     }
-    if (settings.cluster().isBroker()) {
-      settings.allListeners().controllers().forEach(one -> chosen.remove(one.name()));
+    if (brokerConfig.cluster().isBroker()) {
+      brokerConfig.allListeners().controllers().forEach(one -> chosen.remove(one.name()));
     }
-    String interBrokerListener = settings.cluster().interBrokerListener();
+    String interBrokerListener = brokerConfig.cluster().interBrokerListener();
     if (chosen.size() > 1
         && chosen.remove(interBrokerListener) != null
-        && settings.httpListener().isPresent()) {
+        && brokerConfig.httpListener().isPresent()) {
       LOG.info(
           "HTTP accepts the users of {}, not those of the inter-broker listener {}. To change that, set listener.name.http.sasl.enabled.mechanisms.",
           chosen.keySet(),

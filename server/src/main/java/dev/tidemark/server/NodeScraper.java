@@ -48,7 +48,10 @@ record NodeScraper(
         .ifPresent(state -> ReplicationMetrics.addQuorumLag(scrape, state));
   }
 
-  /** Collects the metrics that are available during startup and shutdown. Without a quorum, startup never completes, and alerts must still see that no controller is active. */
+  /**
+   * Collects the metrics that are available during startup and shutdown. Without a quorum, startup
+   * never completes, and alerts must still see that no controller is active.
+   */
   void collectController(Scrape scrape) throws InterruptedException, ExecutionException {
     CompletableFuture.supplyAsync(
             () -> {

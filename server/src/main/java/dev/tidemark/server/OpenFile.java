@@ -35,13 +35,13 @@ final class OpenFile {
   private final AtomicInteger users = new AtomicInteger(1);
   private final ReentrantLock lock = new ReentrantLock();
   private final ResidentRanges resident = new ResidentRanges();
-  private volatile Cut nextCut = new Cut();
+  private volatile Truncation nextTruncation = new Truncation();
   private volatile Path path;
   private @Nullable FileChannel channel;
   private @Nullable Object inode;
   private @Nullable Condition unpinned;
   private int pins;
-  private boolean usedLately;
+  private boolean recentlyUsed;
   private boolean closed;
 
   private OpenFile(Path path, OpenFiles files) {
@@ -81,15 +81,15 @@ final class OpenFile {
   }
 
   /** A link in the chain of a file's truncations. Only slices keep past ones alive. */
-  static final class Cut {
+  static final class Truncation {
     private long size;
-    private volatile @Nullable Cut next;
+    private volatile @Nullable Truncation next;
 
     /** Whether this truncation has happened, and it or a later one went below {@code end}. */
     boolean reachedBelow(long end) {
-      Cut cut = this;
-      for (Cut later = next; later != null; cut = later, later = cut.next) {
-        if (cut.size < end) {
+      Truncation truncation = this;
+      for (Truncation later = next; later != null; truncation = later, later = truncation.next) {
+        if (truncation.size < end) {
           return true;
         }
       }
@@ -98,17 +98,17 @@ final class OpenFile {
   }
 
   /** The truncation that has not happened yet. */
-  Cut nextCut() {
-    return nextCut;
+  Truncation nextTruncation() {
+    return nextTruncation;
   }
 
   /** Called before the file is truncated, so that a reader of the changed bytes can detect it. */
   void beforeTruncation(long size) {
-    Cut cut = nextCut;
-    Cut next = new Cut();
-    cut.size = size;
-    cut.next = next;
-    nextCut = next;
+    Truncation truncation = nextTruncation;
+    Truncation next = new Truncation();
+    truncation.size = size;
+    truncation.next = next;
+    nextTruncation = next;
   }
 
   /** Held to keep the file from being reopened during a rename. */
@@ -132,7 +132,7 @@ final class OpenFile {
         unpin();
       }
     } catch (IOException e) {
-      throw FileFailure.of(action, path, e);
+      throw FileOperationException.of(action, path, e);
     }
   }
 
@@ -145,7 +145,7 @@ final class OpenFile {
       }
       FileChannel pinned = channel == null ? openChannel() : channel;
       pins++;
-      usedLately = true;
+      recentlyUsed = true;
       return pinned;
     } finally {
       lock.unlock();
@@ -168,7 +168,7 @@ final class OpenFile {
     if (inode != null && !inode.equals(readInode())) {
       throw new IOException("another program has replaced it");
     }
-    files.descriptors().makeRoom();
+    files.descriptors().evictIfFull();
     FileChannel opened = files.retrying(path, () -> FileAccess.open(path, options));
     try {
       inode = readInode();
@@ -191,8 +191,8 @@ final class OpenFile {
       return false;
     }
     try {
-      boolean idle = pins == 0 && !usedLately;
-      usedLately = false;
+      boolean idle = pins == 0 && !recentlyUsed;
+      recentlyUsed = false;
       if (idle) {
         closeChannel();
       }
@@ -232,11 +232,11 @@ final class OpenFile {
 
   /** Closes the channel when the last user releases the file. */
   void release() throws IOException {
-    int left = users.decrementAndGet();
-    if (left < 0) {
+    int remaining = users.decrementAndGet();
+    if (remaining < 0) {
       throw new IllegalStateException(path + " was released more often than it was retained");
     }
-    if (left == 0) {
+    if (remaining == 0) {
       close();
     }
   }
@@ -248,7 +248,7 @@ final class OpenFile {
       closed = true;
       closeChannel();
     } catch (IOException e) {
-      throw FileFailure.of("close", path, e);
+      throw FileOperationException.of("close", path, e);
     } finally {
       files.remove(this);
       lock.unlock();

@@ -63,7 +63,7 @@ final class OpenFiles {
 
   static boolean isMetadata(Path file) {
     Path parent = file.getParent();
-    return parent != null && parent.endsWith(SingleVoterLog.LOG_ID.folderName());
+    return parent != null && parent.endsWith(SingleVoterLog.LOG_ID.dirName());
   }
 
   /** A file system call that can be repeated after a failure. */
@@ -78,18 +78,18 @@ final class OpenFiles {
       try {
         return call.run();
       } catch (IOException e) {
-        if (retries == MAX_RETRIES || !relieve(path, e, retries)) {
+        if (retries == MAX_RETRIES || !freeResources(path, e, retries)) {
           throw e;
         }
       }
     }
   }
 
-  private boolean relieve(Path path, IOException failure, int retries) {
-    if (Shortage.FILE_DESCRIPTORS.explains(failure.getMessage())) {
+  private boolean freeResources(Path path, IOException failure, int retries) {
+    if (Shortage.FILE_DESCRIPTORS.matches(failure.getMessage())) {
       return descriptors.shed();
     }
-    return Shortage.DISK_SPACE.explains(failure.getMessage())
+    return Shortage.DISK_SPACE.matches(failure.getMessage())
         && reserves.stream().anyMatch(reserve -> reserve.releaseFor(path, retries));
   }
 
@@ -145,7 +145,10 @@ final class OpenFiles {
     }
   }
 
-  /** Pins or renames the open files that are about to be unlinked, because they could not be reopened. */
+  /**
+   * Pins or renames the open files that are about to be unlinked, because they could not be
+   * reopened.
+   */
   private void keepUsable(Path root, Path doomed) throws IOException {
     for (OpenFile file : below(doomed)) {
       if (!WindowsFiles.isOnWindows(doomed)) {
@@ -198,8 +201,8 @@ final class OpenFiles {
   }
 
   /** Syncs everything in a directory with one call; returns false if that is not possible. */
-  boolean syncAll(Path folder) {
-    return embedding.syncAll(folder);
+  boolean syncAll(Path dir) {
+    return embedding.syncAll(dir);
   }
 
   /** Closes all files, as a process exit does. Any later use of them fails. */

@@ -4,7 +4,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lets one shard at a time receive a frame that is larger than its share of memory. Every shard can thus accept the largest request, while the node needs memory for only one. Thread-safe. */
+/**
+ * Lets one shard at a time receive a frame that is larger than its share of memory. Every shard can
+ * thus accept the largest request, while the node needs memory for only one. Thread-safe.
+ */
 final class OversizePermit {
   private final Set<FrameMemory> waiting = new LinkedHashSet<>();
   private @Nullable FrameMemory holder;

@@ -10,10 +10,14 @@ import io.netty.channel.ChannelPromise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The {@link FrameWriter} for unencrypted connections, which sends large file slices with sendfile. */
+/**
+ * The {@link FrameWriter} for unencrypted connections, which sends large file slices with sendfile.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // see exceptionCaught
 final class PlainFrameWriter implements FrameWriter {
-  /** A frame up to this size is copied into one buffer: one write instead of a sendfile per slice. */
+  /**
+   * A frame up to this size is copied into one buffer: one write instead of a sendfile per slice.
+   */
   private static final int GATHER_UP_TO_BYTES = 16 << 10;
 
   private final Channel channel;
@@ -56,19 +60,19 @@ final class PlainFrameWriter implements FrameWriter {
       return;
     }
     FileSlice slice = ((OutboundFrame.Slice) part).slice();
-    ByteBuffer room = target.internalNioBuffer(target.writerIndex(), length);
-    int count = slice.read(room, offset);
+    ByteBuffer destination = target.internalNioBuffer(target.writerIndex(), length);
+    int count = slice.read(destination, offset);
     if (count < length) {
       throw new IOException(
           "a slice of %d bytes ends after %d; the file was truncated concurrently"
               .formatted(slice.length(), offset + count));
     }
-    requireWhole(slice);
+    requireNotTruncated(slice);
     target.writerIndex(target.writerIndex() + length);
   }
 
   /** The log's shard may have truncated and appended since it made the slice. */
-  private static void requireWhole(FileSlice slice) throws IOException {
+  private static void requireNotTruncated(FileSlice slice) throws IOException {
     if (slice instanceof ChannelSlice ofFile && ofFile.wasTruncated()) {
       throw new IOException(ofFile.file().path() + " was truncated concurrently");
     }
@@ -78,7 +82,7 @@ final class PlainFrameWriter implements FrameWriter {
     try {
       for (OutboundFrame.Part part : frame.parts()) {
         if (part instanceof OutboundFrame.Slice slice) {
-          requireWhole(slice.slice());
+          requireNotTruncated(slice.slice());
         }
       }
     } catch (IOException e) {

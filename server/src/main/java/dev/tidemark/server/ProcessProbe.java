@@ -10,7 +10,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a node's health from outside its shards. A check is one small event on each serving shard, and blocks no thread. */
+/**
+ * Checks a node's health from outside its shards. A check is one small event on each serving shard,
+ * and blocks no thread.
+ */
 final class ProcessProbe {
   private final List<? extends Shard> serving;
   private final Duration timeout;
@@ -21,37 +24,41 @@ final class ProcessProbe {
   private volatile @Nullable String internalError;
 
   /**
- * @param serving a broker's data shards, or the control shard of a controller-only node
- * @param timeout a shard that has not run the check after this long counts as hung
- */
+   * @param serving a broker's data shards, or the control shard of a controller-only node
+   * @param timeout a shard that has not run the check after this long counts as hung
+   */
   ProcessProbe(List<? extends Shard> serving, Duration timeout) {
     this.serving = serving;
     this.timeout = timeout;
   }
 
-  /** Called after startup. Readiness is then decided by the supplier, which runs on the first shard. */
-  void onServing(Supplier<Optional<String>> whyNotReady) {
-    readiness = whyNotReady;
+  /**
+   * Called after startup. Readiness is then decided by the supplier, which runs on the first shard.
+   */
+  void onServing(Supplier<Optional<String>> notReadyReason) {
+    readiness = notReadyReason;
     notServing = null;
   }
 
-  /** Sets a function that adds details to the reason for not being ready. It may run on any thread. */
-  void explainWith(UnaryOperator<String> more) {
-    explanation = more;
+  /**
+   * Sets a function that adds details to the reason for not being ready. It may run on any thread.
+   */
+  void explainWith(UnaryOperator<String> addDetails) {
+    explanation = addDetails;
   }
 
   void onStopping() {
     notServing = "the broker is shutting down";
   }
 
-  void onFatalFailure(String why) {
-    fatalFailure = why;
+  void onFatalFailure(String problem) {
+    fatalFailure = problem;
   }
 
   /** The node keeps serving what it can, but is not ready until it is restarted. */
-  void onInternalError(String why) {
+  void onInternalError(String problem) {
     if (internalError == null) {
-      internalError = why;
+      internalError = problem;
     }
   }
 
@@ -60,15 +67,17 @@ final class ProcessProbe {
   }
 
   /** Returns the reason to restart the process; empty if it is alive. */
-  CompletableFuture<Optional<String>> whyDead() {
+  CompletableFuture<Optional<String>> checkLiveness() {
     return check(Optional::empty);
   }
 
   /** Returns the reason why the node is not ready for clients; empty if it is ready. */
-  CompletableFuture<Optional<String>> whyNotReady() {
-    String why = notServing;
-    why = why == null ? internalError : why;
-    return (why == null ? check(readiness) : CompletableFuture.completedFuture(Optional.of(why)))
+  CompletableFuture<Optional<String>> checkReadiness() {
+    String problem = notServing;
+    problem = problem == null ? internalError : problem;
+    return (problem == null
+            ? check(readiness)
+            : CompletableFuture.completedFuture(Optional.of(problem)))
         .thenApply(reason -> reason.map(explanation));
   }
 
@@ -79,7 +88,9 @@ final class ProcessProbe {
     }
     CompletableFuture<Optional<String>> result = check(serving.get(0), onShard);
     for (Shard other : serving.subList(1, serving.size())) {
-      result = result.thenCombine(check(other, Optional::empty), (why, next) -> why.or(() -> next));
+      result =
+          result.thenCombine(
+              check(other, Optional::empty), (problem, next) -> problem.or(() -> next));
     }
     return result;
   }
@@ -89,7 +100,10 @@ final class ProcessProbe {
     return CompletableFuture.supplyAsync(onShard, shard::execute)
         .completeOnTimeout(
             Optional.of(
-                shard.name() + " has not responded for " + timeout.toMillis() + " ms; it may be hung"),
+                shard.name()
+                    + " has not responded for "
+                    + timeout.toMillis()
+                    + " ms; it may be hung"),
             timeout.toMillis(),
             TimeUnit.MILLISECONDS);
   }

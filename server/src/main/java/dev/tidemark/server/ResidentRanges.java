@@ -4,12 +4,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Estimates which ranges of a file are in the page cache: the tail that was written in the last seconds, and ranges that were just loaded. Java 17 cannot query the kernel without mapping the file. A false negative costs a reader one trip to a background thread; a false positive costs a disk read on the shard.
+ * Estimates which ranges of a file are in the page cache: the tail that was written in the last
+ * seconds, and ranges that were just loaded. Java 17 cannot query the kernel without mapping the
+ * file. A false negative costs a reader one trip to a background thread; a false positive costs a
+ * disk read on the shard.
  *
  * <p>Writes are reported by one thread at a time; everything else is thread-safe.
  */
 final class ResidentRanges {
-  /** Written bytes count as resident for one to two such periods. Linux starts writeback after 30 s. */
+  /**
+   * Written bytes count as resident for one to two such periods. Linux starts writeback after 30 s.
+   */
   static final long WRITE_PERIOD_NS = 10_000_000_000L;
 
   /** At most this much of a fast-growing file's tail counts as resident. */
@@ -22,7 +27,10 @@ final class ResidentRanges {
 
   private record Range(long start, long end, long sinceNs) {}
 
-  /** The first positions written in the previous and the current period, and the current period's start time. */
+  /**
+   * The first positions written in the previous and the current period, and the current period's
+   * start time.
+   */
   private record Written(long previousStart, long start, long sinceNs) {}
 
   private static final Written NOTHING = new Written(Long.MAX_VALUE, Long.MAX_VALUE, 0);

@@ -3,7 +3,10 @@ package dev.tidemark.server;
 import dev.tidemark.env.Randomness;
 import java.security.SecureRandom;
 
-/** Unpredictable values from the operating system. Every draw is independent, so a fork ignores its label. */
+/**
+ * Unpredictable values from the operating system. Every draw is independent, so a fork ignores its
+ * label.
+ */
 public final class SecureRandomness implements Randomness {
   private final SecureRandom random = new SecureRandom();
 

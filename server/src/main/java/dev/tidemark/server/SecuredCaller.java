@@ -58,7 +58,7 @@ final class SecuredCaller implements Caller {
     Connection connection = take(address);
     // Kafka loads classes through the thread's loader, which in the testkit has another version.
     Thread thread = Thread.currentThread();
-    ClassLoader callers = thread.getContextClassLoader();
+    ClassLoader previousLoader = thread.getContextClassLoader();
     thread.setContextClassLoader(SecuredCaller.class.getClassLoader());
     try {
       if (connection == null) {
@@ -69,7 +69,7 @@ final class SecuredCaller implements Caller {
       connection = keep(address, connection);
       return response;
     } finally {
-      thread.setContextClassLoader(callers);
+      thread.setContextClassLoader(previousLoader);
       if (connection != null) {
         connection.close();
       }
@@ -118,7 +118,7 @@ final class SecuredCaller implements Caller {
       this.metrics = new Metrics();
       this.selector =
           new Selector(
-              LoneCall.MAX_RESPONSE_BYTES,
+              PlaintextCaller.MAX_RESPONSE_BYTES,
               Selector.NO_IDLE_TIMEOUT_MS,
               metrics,
               Time.SYSTEM,
@@ -168,11 +168,11 @@ final class SecuredCaller implements Caller {
     private void await(BooleanSupplier done, int timeoutMs) throws IOException {
       long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
       while (true) {
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
-        if (leftMs <= 0 || Thread.currentThread().isInterrupted()) {
+        long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+        if (remainingMs <= 0 || Thread.currentThread().isInterrupted()) {
           throw new SocketTimeoutException("no response within " + timeoutMs + " ms");
         }
-        selector.poll(leftMs);
+        selector.poll(remainingMs);
         if (done.getAsBoolean()) {
           return;
         }

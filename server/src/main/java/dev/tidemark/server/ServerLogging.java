@@ -9,7 +9,10 @@ import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 
-/** Sets up logging to standard error. The level is INFO unless the system property {@code tidemark.log.level} is ERROR, WARN, INFO, DEBUG or TRACE. */
+/**
+ * Sets up logging to standard error. The level is INFO unless the system property {@code
+ * tidemark.log.level} is ERROR, WARN, INFO, DEBUG or TRACE.
+ */
 public final class ServerLogging {
   /** The system property with the level. */
   public static final String LEVEL_PROPERTY = "tidemark.log.level";
@@ -37,7 +40,9 @@ public final class ServerLogging {
     }
   }
 
-  /** For a development broker, which prints its status on standard output: warnings and errors only. */
+  /**
+   * For a development broker, which prints its status on standard output: warnings and errors only.
+   */
   public static void dev() {
     install(level(Level.WARNING));
   }
@@ -86,19 +91,22 @@ public final class ServerLogging {
     HELD.add(logger);
   }
 
-  private static Level level(Level usual) {
-    String asked = System.getProperty(LEVEL_PROPERTY, "").toUpperCase(Locale.ROOT);
-    return switch (asked) {
+  private static Level level(Level defaultLevel) {
+    String requested = System.getProperty(LEVEL_PROPERTY, "").toUpperCase(Locale.ROOT);
+    return switch (requested) {
       case "ERROR" -> Level.SEVERE;
       case "WARN" -> Level.WARNING;
       case "INFO" -> Level.INFO;
       case "DEBUG" -> Level.FINE;
       case "TRACE" -> Level.FINEST;
-      default -> usual;
+      default -> defaultLevel;
     };
   }
 
-  /** Keeps logging during shutdown. The JDK's manager closes its handlers as soon as the JVM starts to exit. */
+  /**
+   * Keeps logging during shutdown. The JDK's manager closes its handlers as soon as the JVM starts
+   * to exit.
+   */
   public static final class LastingLogManager extends LogManager {
     private volatile boolean installed;
 

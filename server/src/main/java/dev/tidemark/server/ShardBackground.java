@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One shard's view of the {@link BackgroundPool}: it has its own queues, and completions run on the shard. */
+/**
+ * One shard's view of the {@link BackgroundPool}: it has its own queues, and completions run on the
+ * shard.
+ */
 final class ShardBackground implements Background {
   private static final Logger LOG = LoggerFactory.getLogger(ShardBackground.class);
 

@@ -6,38 +6,41 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The resources that a shard's listeners share, and their common limits: memory for frames and unsent responses, the connection count, and the read buffer. */
+/**
+ * The resources that a shard's listeners share, and their common limits: memory for frames and
+ * unsent responses, the connection count, and the read buffer.
+ */
 public final class ShardNetwork {
   private final NettyShard shard;
-  private final NetworkSettings settings;
-  private final ClientErrorLogLimiter mistakes;
+  private final NetworkConfig config;
+  private final ClientErrorLogLimiter errorLogLimiter;
   private final ConnectionLimits connections;
   private final FrameMemory memory;
-  private final UnsentAnswers unsent;
+  private final PendingResponses unsent;
   private final ByteBuf scratch;
 
-  public ShardNetwork(NettyShard shard, NetworkSettings settings) {
+  public ShardNetwork(NettyShard shard, NetworkConfig config) {
     this(
         shard,
-        settings,
-        new FrameMemory(settings.maxQueuedBytes(), shard, shard.frames()),
-        new UnsentAnswers(DirectMemory.ofProcess().unsentBytes(1)));
+        config,
+        new FrameMemory(config.maxQueuedBytes(), shard, shard.frames()),
+        new PendingResponses(DirectMemory.ofProcess().unsentBytes(1)));
   }
 
   ShardNetwork(
-      NettyShard shard, NetworkSettings settings, FrameMemory memory, UnsentAnswers unsent) {
-    this(shard, settings, memory, unsent, connectionLimits(settings));
+      NettyShard shard, NetworkConfig config, FrameMemory memory, PendingResponses unsent) {
+    this(shard, config, memory, unsent, connectionLimits(config));
   }
 
   private ShardNetwork(
       NettyShard shard,
-      NetworkSettings settings,
+      NetworkConfig config,
       FrameMemory memory,
-      UnsentAnswers unsent,
+      PendingResponses unsent,
       ConnectionLimits connections) {
     this.shard = shard;
-    this.settings = settings;
-    this.mistakes = new ClientErrorLogLimiter(shard.clock(), shard.timers());
+    this.config = config;
+    this.errorLogLimiter = new ClientErrorLogLimiter(shard.clock(), shard.timers());
     this.connections = connections;
     this.memory = memory;
     this.unsent = unsent;
@@ -46,26 +49,26 @@ public final class ShardNetwork {
   }
 
   /** One network for each shard. They divide the memory, and count connections together. */
-  static List<ShardNetwork> across(List<NettyShard> shards, NetworkSettings settings) {
-    ConnectionLimits connections = connectionLimits(settings);
+  static List<ShardNetwork> across(List<NettyShard> shards, NetworkConfig config) {
+    ConnectionLimits connections = connectionLimits(config);
     OversizePermit permit = new OversizePermit();
-    long queuedBytes = Math.max(1, settings.maxQueuedBytes() / shards.size());
+    long queuedBytes = Math.max(1, config.maxQueuedBytes() / shards.size());
     long unsentBytes = DirectMemory.ofProcess().unsentBytes(shards.size());
     List<ShardNetwork> networks = new ArrayList<>();
     for (NettyShard shard : shards) {
       HeldFrames held = new HeldFrames(shard.clock(), shard.timers());
       FrameMemory memory = new FrameMemory(queuedBytes, shard, shard.frames(), held, permit);
       networks.add(
-          new ShardNetwork(shard, settings, memory, new UnsentAnswers(unsentBytes), connections));
+          new ShardNetwork(shard, config, memory, new PendingResponses(unsentBytes), connections));
     }
     return networks;
   }
 
-  private static ConnectionLimits connectionLimits(NetworkSettings settings) {
+  private static ConnectionLimits connectionLimits(NetworkConfig config) {
     return new ConnectionLimits(
-        settings.maxConnections(),
-        settings.maxConnectionsPerIp(),
-        settings.maxConnectionsPerIpOverrides());
+        config.maxConnections(),
+        config.maxConnectionsPerIp(),
+        config.maxConnectionsPerIpOverrides());
   }
 
   /** Reports the memory metrics. Called on the shard. */
@@ -76,19 +79,19 @@ public final class ShardNetwork {
 
   /** Releases the read buffer, once all listeners are closed. Callable on any thread. */
   public void close() {
-    shard.giveBack(scratch::release);
+    shard.executeCleanup(scratch::release);
   }
 
   NettyShard shard() {
     return shard;
   }
 
-  NetworkSettings settings() {
-    return settings;
+  NetworkConfig config() {
+    return config;
   }
 
-  ClientErrorLogLimiter mistakes() {
-    return mistakes;
+  ClientErrorLogLimiter errorLogLimiter() {
+    return errorLogLimiter;
   }
 
   ConnectionLimits connections() {
@@ -99,7 +102,7 @@ public final class ShardNetwork {
     return memory;
   }
 
-  UnsentAnswers unsent() {
+  PendingResponses unsent() {
     return unsent;
   }
 

@@ -10,17 +10,23 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps {@code format --standalone} from creating a second quorum for a running cluster. Naming other controllers is not an error by itself: they may be about to join (KIP-853). */
+/**
+ * Keeps {@code format --standalone} from creating a second quorum for a running cluster. Naming
+ * other controllers is not an error by itself: they may be about to join (KIP-853).
+ */
 final class StandaloneFormatCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneFormatCheck.class);
   private static final byte CONTROLLER_ENDPOINTS = 2;
 
   private StandaloneFormatCheck() {}
 
-  /** Throws {@link IllegalArgumentException} if one of the other controllers reports voters for this cluster. */
+  /**
+   * Throws {@link IllegalArgumentException} if one of the other controllers reports voters for this
+   * cluster.
+   */
   static void run(Caller caller, String clusterId, List<QuorumAddress> others) {
     for (QuorumAddress other : others) {
-      if (knowsVoters(caller, other, clusterId)) {
+      if (reportsVoters(caller, other, clusterId)) {
         throw new IllegalArgumentException(
             "cluster %s already has a quorum according to the controller at %s:%d, and --standalone would start a second one: use --no-initial-controllers; %s"
                 .formatted(clusterId, other.host(), other.port(), QuorumBootstrap.SEE_RUNBOOK));
@@ -33,7 +39,7 @@ final class StandaloneFormatCheck {
     }
   }
 
-  private static boolean knowsVoters(Caller caller, QuorumAddress controller, String clusterId) {
+  private static boolean reportsVoters(Caller caller, QuorumAddress controller, String clusterId) {
     try {
       ApiMessage response =
           caller.call(

@@ -30,20 +30,20 @@ final class UnreachablePeers {
   private final Map<String, Peer> peers = new TreeMap<>();
 
   private static final class Peer {
-    String why = "";
-    String loggedWhy = "";
+    String cause = "";
+    String loggedCause = "";
     long failingSinceMs;
     long failedMs;
     long loggedMs;
     boolean reached = true;
-    boolean owesRecoveryLine;
+    boolean logRecovery;
   }
 
   UnreachablePeers(Clock clock) {
     this.clock = clock;
   }
 
-  synchronized void onFailed(String host, int port, String why) {
+  synchronized void onFailed(String host, int port, String cause) {
     long nowMs = clock.monotonicMs();
     forgetOld(nowMs);
     String address = address(host, port);
@@ -52,15 +52,16 @@ final class UnreachablePeers {
       peer.reached = false;
       peer.failingSinceMs = nowMs;
     }
-    peer.why = why;
+    peer.cause = cause;
     peer.failedMs = nowMs;
-    long intervalMs = why.equals(peer.loggedWhy) ? SAME_CAUSE_INTERVAL_MS : NEW_CAUSE_INTERVAL_MS;
-    if ((peer.loggedWhy.isEmpty() || nowMs - peer.loggedMs >= intervalMs)
-        && (!why.equals(REFUSED) || nowMs - peer.failingSinceMs >= REFUSAL_GRACE_MS)) {
-      peer.loggedWhy = why;
+    long intervalMs =
+        cause.equals(peer.loggedCause) ? SAME_CAUSE_INTERVAL_MS : NEW_CAUSE_INTERVAL_MS;
+    if ((peer.loggedCause.isEmpty() || nowMs - peer.loggedMs >= intervalMs)
+        && (!cause.equals(REFUSED) || nowMs - peer.failingSinceMs >= REFUSAL_GRACE_MS)) {
+      peer.loggedCause = cause;
       peer.loggedMs = nowMs;
-      peer.owesRecoveryLine = true;
-      LOG.warn("Cannot reach the node at {} ({}).", address, why);
+      peer.logRecovery = true;
+      LOG.warn("Cannot reach the node at {} ({}).", address, cause);
     }
   }
 
@@ -69,21 +70,24 @@ final class UnreachablePeers {
     Peer peer = peers.get(address(host, port));
     if (peer != null) {
       peer.reached = true;
-      if (peer.owesRecoveryLine) {
-        peer.owesRecoveryLine = false;
+      if (peer.logRecovery) {
+        peer.logRecovery = false;
         LOG.info("Reached the node at {} again.", address(host, port));
       }
     }
   }
 
-  /** Appends the peers whose last connection attempt failed to the reason why this node is not serving. */
+  /**
+   * Appends the peers whose last connection attempt failed to the reason why this node is not
+   * serving.
+   */
   synchronized String explain(String reason) {
     forgetOld(clock.monotonicMs());
     String failing =
         peers.entrySet().stream()
             .filter(peer -> !peer.getValue().reached)
             .limit(MAX_DESCRIBED)
-            .map(peer -> peer.getKey() + " (" + peer.getValue().why + ")")
+            .map(peer -> peer.getKey() + " (" + peer.getValue().cause + ")")
             .collect(Collectors.joining(", "));
     return failing.isEmpty()
         ? reason

@@ -9,21 +9,29 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Syncs a whole volume with one syncfs(2) call, through the {@code sync -f} command. For thousands of files that is much faster than syncing each. It is used only where that command exists, and only since Linux 5.8, because older kernels do not report failed writes. */
+/**
+ * Syncs a whole volume with one syncfs(2) call, through the {@code sync -f} command. For thousands
+ * of files that is much faster than syncing each. It is used only where that command exists, and
+ * only since Linux 5.8, because older kernels do not report failed writes.
+ */
 final class VolumeSync {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSync.class);
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
   private static final int FIRST_MAJOR = 5;
   private static final int FIRST_MINOR = 8;
 
-  /** Other programs' writes to the volume may take long; after this timeout, files are synced one by one. */
+  /**
+   * Other programs' writes to the volume may take long; after this timeout, files are synced one by
+   * one.
+   */
   private static final long TIMEOUT_MS = 10_000;
 
   private VolumeSync() {}
 
   /** Returns true if everything written to the volume of {@code path} is durable. */
   static boolean of(Path path) {
-    if (!tellsFailures(System.getProperty("os.name", ""), System.getProperty("os.version", ""))) {
+    if (!reportsWriteErrors(
+        System.getProperty("os.name", ""), System.getProperty("os.version", ""))) {
       return false;
     }
     try {
@@ -46,7 +54,7 @@ final class VolumeSync {
     }
   }
 
-  static boolean tellsFailures(String system, String version) {
+  static boolean reportsWriteErrors(String system, String version) {
     Matcher matcher = VERSION.matcher(version);
     if (!system.equals("Linux") || !matcher.matches()) {
       return false;

@@ -7,7 +7,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** File handling for Windows, where the testkit has to run. There, a directory cannot be opened, nor renamed while a file below it is open, and an open file keeps its name when it is deleted or replaced. {@link OpenFiles} therefore pins a file only for one call, and closes descriptors before a rename. A file that is deleted or replaced while in use is set aside until it is closed. */
+/**
+ * File handling for Windows, where the testkit has to run. There, a directory cannot be opened, nor
+ * renamed while a file below it is open, and an open file keeps its name when it is deleted or
+ * replaced. {@link OpenFiles} therefore pins a file only for one call, and closes descriptors
+ * before a rename. A file that is deleted or replaced while in use is set aside until it is closed.
+ */
 final class WindowsFiles {
   private static final String SET_ASIDE = "tidemark-deleted.";
   private static final int MAX_ATTEMPTS = 50;
@@ -19,7 +24,9 @@ final class WindowsFiles {
     return !FileAccess.isPosix(path);
   }
 
-  /** The temporary name of a file that is still in use, outside any directory that may be deleted. */
+  /**
+   * The temporary name of a file that is still in use, outside any directory that may be deleted.
+   */
   static Path setAsideName(Path root, OpenFile file) {
     return root.resolve(SET_ASIDE + file.id());
   }

@@ -28,7 +28,10 @@ import org.apache.kafka.metadata.authorizer.StandardAclWithId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the decision cache and the audit log. It is in this module because the core's tests have no logging backend. */
+/**
+ * Tests the decision cache and the audit log. It is in this module because the core's tests have no
+ * logging backend.
+ */
 class AuthorizationTest {
   private final VirtualClock clock = new VirtualClock(0);
   private final CapturedLog log = new CapturedLog("kafka.authorizer.logger", Level.INFO);
@@ -115,7 +118,7 @@ class AuthorizationTest {
   }
 
   @Test
-  void aFloodOfDenialsIsBoundedAndSaysSo() throws Exception {
+  void aFloodOfDenialsIsRateLimitedAndTheSuppressionIsLogged() throws Exception {
     for (int i = 0; i < 2 * AuditLog.MAX_LINES_PER_WINDOW; i++) {
       user("bob", 1).allows(READ, TOPIC, "t" + i);
     }

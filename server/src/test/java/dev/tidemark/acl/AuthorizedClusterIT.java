@@ -149,7 +149,7 @@ class AuthorizedClusterIT {
     assertThat(nodes.run(other, "alice", "topic list").requireSuccess().out().strip())
         .isEqualTo("app-orders");
     assertThat(
-            other.<int[]>ask(
+            other.<int[]>query(
                 node -> node.applied().topics().getTopic("app-orders").partitions().get(0).isr))
         .hasSize(2);
   }
@@ -189,8 +189,7 @@ class AuthorizedClusterIT {
   }
 
   @Test
-  void aControllerWithoutAQuorumServesOnlySuperUsersThoughItKnowsNoAclThatForbidsIt(
-      @TempDir Path folder) throws Exception {
+  void aControllerWithoutAQuorumServesOnlySuperUsers(@TempDir Path folder) throws Exception {
     List<Integer> ports = FreePorts.take(2);
     BrokerProcess lone =
         BrokerProcess.start(

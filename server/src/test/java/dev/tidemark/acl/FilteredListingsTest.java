@@ -78,7 +78,7 @@ class FilteredListingsTest {
   }
 
   @Test
-  void noCommandActsOrReassuresWhileATopicIsHidden() throws Exception {
+  void noCommandActsOrReportsSuccessWhileATopicIsHidden() throws Exception {
     BrokerProcess second = nodes.start("broker", Map.of());
     nodes.run(node, "admin", "topic create secret").requireSuccess();
     nodes.run(node, "admin", "topic reassign secret --partition 0 --replicas 2").requireSuccess();
@@ -110,7 +110,7 @@ class FilteredListingsTest {
       assertThat(result.exitCode()).as(command).isZero();
     }
 
-    second.leave();
+    second.controlledShutdown();
     assertThat(alice("broker unregister 2").err()).contains("ACLs hide");
     assertThat(nodes.run(node, "admin", "broker unregister 2").err())
         .contains("still has replicas");

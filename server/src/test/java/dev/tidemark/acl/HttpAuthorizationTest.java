@@ -38,7 +38,10 @@ class HttpAuthorizationTest {
   private static final String RECORDS = "/v1/topics/orders/partitions/0/records";
   private static final String CLUSTER_VIEW = "--cluster --operation describe";
 
-  /** The ACL that each route needs, as options of {@code acl add}, and the status that it then returns. */
+  /**
+   * The ACL that each route needs, as options of {@code acl add}, and the status that it then
+   * returns.
+   */
   private static final List<Expected> ROUTES =
       List.of(
           new Expected("GET /", "", 200),
@@ -186,7 +189,7 @@ class HttpAuthorizationTest {
   }
 
   @Test
-  void aClientCertificateNamesTheCaller() throws Exception {
+  void aClientCertificateIdentifiesTheCaller() throws Exception {
     Map<String, String> tls =
         TestCertificates.configs(TestCertificates.node(), TestCertificates.alice());
     tls.put("tidemark.http.ssl.enable", "true");
@@ -211,7 +214,7 @@ class HttpAuthorizationTest {
   }
 
   @Test
-  void aBearerTokenNamesTheCaller() throws Exception {
+  void aBearerTokenIdentifiesTheCaller() throws Exception {
     try (IdentityProvider provider = new IdentityProvider(folder)) {
       Map<String, String> oauth = new HashMap<>(provider.brokerConfigs());
       oauth.put("listener.name.users.sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER");

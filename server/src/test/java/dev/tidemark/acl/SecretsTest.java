@@ -120,7 +120,7 @@ class SecretsTest {
         "ssl.keystore.certificate.chain | %s",
         "ssl.key.password | ${%s}"
       })
-  void aStartThatFailsOverASecretDoesNotQuoteIt(String key, String value) throws Exception {
+  void aStartupErrorAboutASecretDoesNotQuoteIt(String key, String value) throws Exception {
     Map<String, String> configs = TestCertificates.configs(TestCertificates.node());
     configs.put("tidemark.http.ssl.enable", "true");
     configs.put(key, value.formatted(SECRET));

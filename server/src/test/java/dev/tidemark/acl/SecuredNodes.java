@@ -135,7 +135,7 @@ final class SecuredNodes implements AutoCloseable {
   }
 
   private static long appliedOffset(BrokerProcess node) throws Exception {
-    return node.ask(insight -> insight.applied().offset());
+    return node.query(insight -> insight.applied().offset());
   }
 
   /** {@code user} is null for no credentials. */

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Listing commands report which nodes are unavailable, and that the result is therefore incomplete. */
+/**
+ * Listing commands report which nodes are unavailable, and that the result is therefore incomplete.
+ */
 @Tag("slow")
 class AbsentNodesTest {
   @TempDir Path folder;
@@ -27,7 +29,7 @@ class AbsentNodesTest {
 
   @BeforeEach
   void start() throws Exception {
-    for (NodeStart node : DevCluster.nodes(3, DevVoters.one(), 0, 0, folder)) {
+    for (NodeStart node : DevCluster.nodes(3, DevVoters.single(), 0, 0, folder)) {
       running.add(node.start());
     }
   }
@@ -58,7 +60,7 @@ class AbsentNodesTest {
   }
 
   @Test
-  void lostTailsOfABrokerThatIsAwayAreNotSaidToBeNone() throws Exception {
+  void lostTailsOfAnUnavailableBrokerAreNotReportedAsNone() throws Exception {
     BrokerProcess asked = running.get(1);
     assertThat(run(asked, "lost-tail", "list").requireSuccess().err())
         .isEqualTo("No lost tails are known.\n");
@@ -77,7 +79,7 @@ class AbsentNodesTest {
   }
 
   @Test
-  void withoutAControllerNobodyIsSaidToServe() throws Exception {
+  void withoutAControllerNoBrokerIsReportedAsServing() throws Exception {
     BrokerProcess asked = running.get(1);
     stop(0);
     long beganNs = System.nanoTime();
@@ -111,7 +113,7 @@ class AbsentNodesTest {
   }
 
   @Test
-  void aFolderThatABrokerCannotReadIsTold() throws Exception {
+  void anUnreadableDirectoryIsReported() throws Exception {
     BrokerProcess asked = running.get(1);
     run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
     Path log = folder.resolve("broker-1/tides-0");

@@ -19,8 +19,8 @@ class AclArgumentsTest {
         "--principal User:a --topic * --prefixed --producer | taken literally",
         "--principal User:a --topic t --producer --host localhost | host names never match"
       })
-  void aMistakeNamesItsRemedy(String options, String remedy) {
+  void anInvalidArgumentNamesItsRemedy(String options, String remedy) {
     CommandUnderTest.against("127.0.0.1:1", "", "acl add " + options)
-        .requireRefused(ExitCodes.USAGE, remedy);
+        .requireRejected(ExitCodes.USAGE, remedy);
   }
 }

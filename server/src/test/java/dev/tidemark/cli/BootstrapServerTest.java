@@ -24,40 +24,43 @@ class BootstrapServerTest {
   }
 
   @Test
-  void anAddressWithoutAPortIsRefusedWithAnExample() {
+  void anAddressWithoutAPortIsRejectedWithAnExample() {
     for (String server :
         new String[] {"localhost", "[::1]", "::1", "localhost:", "", "h:0", "h:x"}) {
-      list(server).requireRefused(2, "'" + server + "' has no", "port", "e.g. localhost:9092");
+      list(server).requireRejected(2, "'" + server + "' has no", "port", "e.g. localhost:9092");
     }
-    list("h:70000").requireRefused(2, "'h:70000' has no port from 1 to 65535");
-    list(":9092").requireRefused(2, "has no host");
-    list("127.0.0.1:1,h").requireRefused(2, "'h' has no port");
+    list("h:70000").requireRejected(2, "'h:70000' has no port from 1 to 65535");
+    list(":9092").requireRejected(2, "has no host");
+    list("127.0.0.1:1,h").requireRejected(2, "'h' has no port");
   }
 
   @Test
-  void aNameThatIsUnknownIsNamed() {
+  void anUnknownHostIsReported() {
     list("no-such-host.invalid:9092")
-        .requireRefused(1, "no-such-host.invalid:9092", "name no-such-host.invalid is unknown");
+        .requireRejected(1, "no-such-host.invalid:9092", "name no-such-host.invalid is unknown");
   }
 
   @Test
-  void aPortWhereNobodyListensIsNamed() {
-    list("127.0.0.1:1").requireRefused(1, "127.0.0.1:1 (Connection refused)", "'tidemark dev'");
-    list("127.0.0.1:1,127.0.0.1:2").requireRefused(1, "127.0.0.1:1 (", ", or at 127.0.0.1:2 (");
+  void aClosedPortIsReported() {
+    list("127.0.0.1:1").requireRejected(1, "127.0.0.1:1 (Connection refused)", "'tidemark dev'");
+    list("127.0.0.1:1,127.0.0.1:2").requireRejected(1, "127.0.0.1:1 (", ", or at 127.0.0.1:2 (");
   }
 
   @Test
-  void aPortThatIsNoBrokersIsNamed() throws Exception {
-    assertThat(greetedWith("HTTP/1.1 400 Bad Request\r\n\r\n"))
-        .satisfies(ran -> ran.requireRefused(1, "no Kafka response", "an unexpected response"));
-    assertThat(greetedWith(""))
-        .satisfies(ran -> ran.requireRefused(1, "no Kafka response", "closed the connection"));
-    assertThat(greetedWith(null))
-        .satisfies(ran -> ran.requireRefused(1, "no Kafka response", "sent no response within 4 s"));
+  void aPortThatIsNotABrokersIsReported() throws Exception {
+    assertThat(runAgainstServer("HTTP/1.1 400 Bad Request\r\n\r\n"))
+        .satisfies(ran -> ran.requireRejected(1, "no Kafka response", "an unexpected response"));
+    assertThat(runAgainstServer(""))
+        .satisfies(ran -> ran.requireRejected(1, "no Kafka response", "closed the connection"));
+    assertThat(runAgainstServer(null))
+        .satisfies(
+            ran -> ran.requireRejected(1, "no Kafka response", "sent no response within 4 s"));
   }
 
-  /** Runs a command against a server that sends this response to any input; null keeps it silent. */
-  private static CommandUnderTest greetedWith(@Nullable String answer) throws Exception {
+  /**
+   * Runs a command against a server that sends this response to any input; null keeps it silent.
+   */
+  private static CommandUnderTest runAgainstServer(@Nullable String answer) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Thread serving = new Thread(() -> serve(server, answer), "no-broker");
       server.setSoTimeout(30_000); // in case the command never connects
@@ -82,7 +85,7 @@ class BootstrapServerTest {
 
   /** A Kafka client would try any of them first, and wait 30 s for it. */
   @Test
-  void serversThatHangDoNotHoldUpACommandThatAnotherOneAnswers(@TempDir Path folder)
+  void hangingServersDoNotDelayACommandThatAnotherServerCanServe(@TempDir Path folder)
       throws Exception {
     BrokerProcess broker =
         BrokerProcess.start(
@@ -106,7 +109,7 @@ class BootstrapServerTest {
   }
 
   @Test
-  void aBrokerThatSendsItsClientsNowhereIsNamed(@TempDir Path folder) throws Exception {
+  void anUnreachableAdvertisedListenerIsReported(@TempDir Path folder) throws Exception {
     BrokerProcess broker =
         BrokerProcess.start(
             Map.of(
@@ -116,7 +119,7 @@ class BootstrapServerTest {
             true);
     try {
       list("127.0.0.1:" + broker.port())
-          .requireRefused(
+          .requireRejected(
               1, "advertises 127.0.0.1:1", "Connection refused", "advertised.listeners");
     } finally {
       broker.stop();

@@ -37,18 +37,18 @@ class CommandConfigTest {
 
   @BeforeAll
   static void start() throws Exception {
-    for (NodeStart node : DevCluster.nodes(3, DevVoters.one(), 0, 0, directory)) {
-      node.settings().putAll(configs(node(), node(), alice()));
-      node.settings().put("ssl.client.auth", "required");
-      node.settings().put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
-      node.settings().put("tidemark.http.ssl.enable", "true");
+    for (NodeStart node : DevCluster.nodes(3, DevVoters.single(), 0, 0, directory)) {
+      node.configs().putAll(configs(node(), node(), alice()));
+      node.configs().put("ssl.client.auth", "required");
+      node.configs().put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
+      node.configs().put("tidemark.http.ssl.enable", "true");
       brokers.add(node.start());
     }
     address = "localhost:" + brokers.get(0).port();
     config = file(configs(alice(), node()));
     run("", "topic create t --partitions 1").requireSuccess();
     for (BrokerProcess broker : brokers) {
-      Await.until("the topic", () -> broker.ask(node -> node.replica("t", 0) != null));
+      Await.until("the topic", () -> broker.query(node -> node.replica("t", 0) != null));
     }
     run("tide\n", "produce t").requireSuccess();
   }
@@ -117,16 +117,16 @@ class CommandConfigTest {
   }
 
   @Test
-  void mistakesNameTheirRemedy() throws IOException {
+  void errorsNameTheirRemedy() throws IOException {
     Map<String, String> missingStore = Map.of("ssl.truststore.location", "/no/such/store");
 
-    list("").requireRefused(1, "--command-config");
-    list(" --command-config /no/such/file").requireRefused(1, "/no/such/file", "does not exist");
+    list("").requireRejected(1, "--command-config");
+    list(" --command-config /no/such/file").requireRejected(1, "/no/such/file", "does not exist");
     list(" --command-config " + file(configs(alice(), alice())))
-        .requireRefused(1, "not trusted", "ssl.truststore.location");
-    list(" --command-config " + file(missingStore)).requireRefused(1, "/no/such/store");
+        .requireRejected(1, "not trusted", "ssl.truststore.location");
+    list(" --command-config " + file(missingStore)).requireRejected(1, "/no/such/store");
     list(" --command-config " + file(Map.of("security.protocol", "TLS")))
-        .requireRefused(1, "security.protocol", "SASL_SSL");
+        .requireRejected(1, "security.protocol", "SASL_SSL");
   }
 
   private static CommandUnderTest list(String options) {

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command on something that does not exist fails quickly, with one line that names the remedy. */
+/**
+ * A command on something that does not exist fails quickly, with one line that names the remedy.
+ */
 class CommandMistakesTest {
   @TempDir static Path folder;
   private static BrokerProcess broker;
@@ -52,7 +54,7 @@ class CommandMistakesTest {
   }
 
   /** Standard input that must not be read. */
-  private static InputStream untouchable() {
+  private static InputStream unreadableInput() {
     return new InputStream() {
       @Override
       public int read() {
@@ -67,7 +69,7 @@ class CommandMistakesTest {
   }
 
   @Test
-  void aBrokerThatIsNotThereIsNamedWithThoseThatAre() {
+  void anUnknownBrokerIsReportedWithTheExistingOnes() {
     for (String[] command :
         new String[][] {
           {"log-dirs", "--broker", "99"},
@@ -78,32 +80,34 @@ class CommandMistakesTest {
           {"lost-tail", "show", "99:tides-0:0-1"},
           {"lost-tail", "drop", "99:tides-0:0-1"}
         }) {
-      run(command).requireRefused(1, "broker 99 is unknown", "brokers are 1;", "correct --broker");
+      run(command).requireRejected(1, "broker 99 is unknown", "brokers are 1;", "correct --broker");
     }
   }
 
   @Test
-  void whatCannotBeTakenOutOrShownIsRefused() {
+  void impossibleBrokerAndTopicOperationsAreRejected() {
     run("topic", "create", "taken").requireSuccess();
-    run("broker", "drain", "99").requireRefused(1, "there is no broker 99", "broker list");
-    run("broker", "drain", "1").requireRefused(1, "too few brokers for the replication factor", "add a broker first");
-    run("broker", "unregister", "99").requireRefused(1, "there is no broker 99", "broker list");
-    run("broker", "unregister", "1").requireRefused(1, "still has replicas", "broker drain 1");
+    run("broker", "drain", "99").requireRejected(1, "there is no broker 99", "broker list");
+    run("broker", "drain", "1")
+        .requireRejected(1, "too few brokers for the replication factor", "add a broker first");
+    run("broker", "unregister", "99").requireRejected(1, "there is no broker 99", "broker list");
+    run("broker", "unregister", "1").requireRejected(1, "still has replicas", "broker drain 1");
     run("topic", "reassign", "taken", "--brokers", "1", "--replication-factor", "2")
-        .requireRefused(2, "at least that many brokers");
+        .requireRejected(2, "at least that many brokers");
     run("topic", "reassign", "taken", "--brokers", "1", "--replication-factor", "0")
-        .requireRefused(1, "can only add replicas");
-    run("topic", "reassign", "taken").requireRefused(2, "give --brokers, or --partition");
+        .requireRejected(1, "can only add replicas");
+    run("topic", "reassign", "taken").requireRejected(2, "give --brokers, or --partition");
     run("topic", "reassign", "taken", "--partition", "7", "--replicas", "1")
-        .requireRefused(1, "no partition 7");
-    run("topic", "elect", "--unclean").requireRefused(2, "name the topics");
-    run("lost-tail", "show", "some").requireRefused(2, "'some' is not a lost tail id", "lost-tail list");
-    run("lost-tail", "show", "1:taken-0:0-1").requireRefused(1, "lists no lost tail");
-    run("lost-tail", "drop", "1:taken-0:0-1").requireRefused(1, "lists no lost tail");
+        .requireRejected(1, "no partition 7");
+    run("topic", "elect", "--unclean").requireRejected(2, "name the topics");
+    run("lost-tail", "show", "some")
+        .requireRejected(2, "'some' is not a lost tail id", "lost-tail list");
+    run("lost-tail", "show", "1:taken-0:0-1").requireRejected(1, "lists no lost tail");
+    run("lost-tail", "drop", "1:taken-0:0-1").requireRejected(1, "lists no lost tail");
   }
 
   @Test
-  void aTopicThatIsNotThereIsNamedWithTheCommandThatListsThem() {
+  void anUnknownTopicIsReportedWithTheCommandThatListsTopics() {
     for (String[] command :
         new String[][] {
           {"log-dirs", "--topic", "nope"},
@@ -119,19 +123,19 @@ class CommandMistakesTest {
           {"consume", "nope"},
           {"consume", "nope", "--group", "g"}
         }) {
-      run(command).requireRefused(1, "there is no topic nope", "'tidemark topic list'");
+      run(command).requireRejected(1, "there is no topic nope", "'tidemark topic list'");
     }
   }
 
   @Test
-  void whereNoTopicIsCreatedOnUseAWriterIsToldBeforeItsInputIsRead() {
-    runWith(untouchable(), "produce", "nope")
-        .requireRefused(1, "there is no topic nope", "auto.create.topics.enable", "topic create");
+  void withoutAutoCreationProduceFailsBeforeReadingItsInput() {
+    runWith(unreadableInput(), "produce", "nope")
+        .requireRejected(1, "there is no topic nope", "auto.create.topics.enable", "topic create");
     runWith("v\n", "produce", "tides").requireSuccess();
   }
 
   @Test
-  void whatCanBeNoTopicsNameIsRefusedBeforeAnythingIsAsked() {
+  void anInvalidTopicNameIsRejectedBeforeAnyRequest() {
     for (String[] command :
         new String[][] {
           {"produce", "a b"},
@@ -143,15 +147,15 @@ class CommandMistakesTest {
           {"config", "describe", "--topic", "a b"},
           {"group", "reset-offsets", "g", "--topic", "a b", "--to", "latest"}
         }) {
-      runWith(untouchable(), command)
-          .requireRefused(2, "the topic name is invalid: 'a b' contains");
+      runWith(unreadableInput(), command)
+          .requireRejected(2, "the topic name is invalid: 'a b' contains");
     }
     run("topic", "describe", "tides").requireSuccess();
-    run("produce", "..").requireRefused(2, "'..'");
+    run("produce", "..").requireRejected(2, "'..'");
   }
 
   @Test
-  void anOffsetBeyondTheEndIsSetToTheEndAndSaidSo() {
+  void anOffsetBeyondTheEndIsSetToTheEndWithANotice() {
     run("topic", "create", "short").requireSuccess();
     runWith("a\nb\n", "produce", "short").requireSuccess();
     CommandUnderTest moved =
@@ -162,14 +166,14 @@ class CommandMistakesTest {
         run("group", "reset-offsets", "g", "--topic", "short", "--to", "1").requireSuccess();
     assertThat(within.err()).isEmpty();
     run("group", "reset-offsets", "g", "--topic", "short", "--to", "-1")
-        .requireRefused(2, "--to is '-1'", "earliest, latest or an offset");
+        .requireRejected(2, "--to is '-1'", "earliest, latest or an offset");
   }
 
   @Test
-  void topicsOfTheBrokerItselfGoOnlyWhenAskedForExpressly() {
+  void internalTopicsAreDeletedOnlyWithTheInternalFlag() {
     run("group", "reset-offsets", "g", "--topic", "tides", "--to", "latest").requireSuccess();
     run("topic", "delete", "tides", "__consumer_offsets")
-        .requireRefused(1, "__consumer_offsets", "offsets of all groups", "--internal");
+        .requireRejected(1, "__consumer_offsets", "offsets of all groups", "--internal");
     assertThat(run("topic", "list", "--internal").out()).contains("tides", "__consumer_offsets");
     run("topic", "delete", "__consumer_offsets", "--internal").requireSuccess();
     assertThat(run("topic", "list", "--internal").out()).doesNotContain("__consumer_offsets");

@@ -53,7 +53,7 @@ public record CommandUnderTest(int exitCode, String out, String err, long tookMs
   }
 
   /** Requires a quick failure, with one line that contains all of the parts. */
-  void requireRefused(int expectedExitCode, String... parts) {
+  void requireRejected(int expectedExitCode, String... parts) {
     assertThat(err).contains(parts);
     assertThat(err.strip()).as("one line").doesNotContain("\n").startsWith("tidemark: ");
     assertThat(exitCode).as(err).isEqualTo(expectedExitCode);

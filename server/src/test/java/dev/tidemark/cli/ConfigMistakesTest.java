@@ -52,20 +52,20 @@ class ConfigMistakesTest {
     String placeholder = secret("password", "s3cret");
     CommandUnderTest command = format(PROVIDER + "num.partitions=" + placeholder);
 
-    command.requireRefused(1, "num.partitions", placeholder, "server.properties, line 4");
+    command.requireRejected(1, "num.partitions", placeholder, "server.properties, line 4");
     assertThat(command.err()).doesNotContain("s3cret");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"${dir:.:ann}", "${env:ANN}", "${ANN}"})
-  void anUnresolvedPlaceholderIsNoPassword(String placeholder) throws IOException {
+  void anUnresolvedPlaceholderIsNotUsedAsAPassword(String placeholder) throws IOException {
     format(
             PROVIDER
                 + "listeners=SASL_PLAINTEXT://127.0.0.1:0\nlistener.name.sasl_plaintext.plain.sasl.jaas.config=M required \\\n user_ann=\"%s\";"
                     .formatted(placeholder))
-        .requireRefused(1, "placeholder", "line 5");
+        .requireRejected(1, "placeholder", "line 5");
     format(PROVIDER, "--add-scram", "SCRAM-SHA-256=[name=ann,password=" + placeholder + "]")
-        .requireRefused(1, "placeholder", "--add-scram");
+        .requireRejected(1, "placeholder", "--add-scram");
   }
 
   @Test
@@ -74,7 +74,7 @@ class ConfigMistakesTest {
         file("arguments", "--add-scram SCRAM-SHA-256=[name=a,password=correct horse -battery]");
     CommandUnderTest command = format("", "@" + arguments);
 
-    command.requireRefused(2, "quotes");
+    command.requireRejected(2, "quotes");
     assertThat(command.err()).doesNotContain("correct", "horse", "battery");
   }
 
@@ -90,7 +90,7 @@ class ConfigMistakesTest {
 
     for (String option : List.of("-b=" + form.formatted(address), "--command-config=" + client)) {
       CommandUnderTest.run(InputStream.nullInputStream(), "topic", "list", option)
-          .requireRefused(1, "no broker responds at " + address + " (");
+          .requireRejected(1, "no broker responds at " + address + " (");
     }
   }
 
@@ -103,7 +103,7 @@ class ConfigMistakesTest {
     try (ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       CommandUnderTest.against(
               "127.0.0.1:" + listener.getLocalPort(), "", "topic list --command-config " + client)
-          .requireRefused(1, "sasl.mechanism is not set");
+          .requireRejected(1, "sasl.mechanism is not set");
     }
   }
 }

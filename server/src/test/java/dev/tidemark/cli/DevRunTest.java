@@ -33,20 +33,23 @@ class DevRunTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void fewerBrokersThanTheFolderHoldsAreRefusedUntouched(int brokers) throws IOException {
+  void fewerBrokersThanTheDirectoryHoldsAreRejectedAndNothingChanges(int brokers)
+      throws IOException {
     write(folder.resolve("cluster.id"), "kVf3bqXvT0-0XcJpQ1mKbw\n");
     for (int id = 1; id <= 3; id++) {
       write(folder.resolve("broker-" + id).resolve("meta.properties"), "version=1\n");
     }
     assertThatThrownBy(() -> DevCluster.start(brokers, null, 0, 0, folder, DevSecurity.NONE, null))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(CommandException.class)
         .hasMessage(
             "%s holds a cluster of 3 brokers and cannot be started with %d; use --brokers 3, or choose another directory with --data-dir",
             folder, brokers);
     assertThat(folder.resolve("broker-1")).isDirectoryContaining("glob:**/meta.properties");
   }
 
-  /** Whether this file exists in a temporary directory; the empty name means the directory itself. */
+  /**
+   * Whether this file exists in a temporary directory; the empty name means the directory itself.
+   */
   private boolean hasAppeared(String place) throws IOException {
     try (var made = Files.list(folder)) {
       return made.anyMatch(one -> Files.exists(one.resolve(place)));
@@ -72,7 +75,7 @@ class DevRunTest {
   }
 
   @Test
-  void aStartThatBeganWithABuildDoesNotCallThatTimeItsOwn() throws Exception {
+  void aStartThatIncludedABuildReportsNoStartupTime() throws Exception {
     Process dev = ephemeralDev("-Dtidemark.prepared=true", "--brokers", "1");
     try (BufferedReader said = dev.inputReader(UTF_8)) {
       String line = said.readLine();
@@ -89,7 +92,7 @@ class DevRunTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "broker-1/meta.properties", "broker-2", "broker-3/.lock"})
-  void aSignalBeforeTheBrokersAreReadyLeavesNoTemporaryFolder(String place) throws Exception {
+  void aSignalBeforeTheBrokersAreReadyLeavesNoTemporaryDirectory(String place) throws Exception {
     Process dev = ephemeralDev("-XX:TieredStopAtLevel=1");
     try {
       long beganNs = System.nanoTime();

@@ -27,7 +27,7 @@ class LeaseOffContractTest {
       String server = "127.0.0.1:" + broker.port();
       CommandUnderTest.against(server, "a", "produce t").requireSuccess();
       CommandUnderTest.against(server, "", "contract t --require single-writer")
-          .requireRefused(1, "t does not promise single-writer");
+          .requireRejected(1, "t does not promise single-writer");
       assertThat(CommandUnderTest.against(server, "", "doctor").out())
           .contains("lease-off")
           .doesNotContain("no-controller");

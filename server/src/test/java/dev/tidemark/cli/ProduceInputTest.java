@@ -81,6 +81,6 @@ class ProduceInputTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
   void utf16IsRejectedInsteadOfBeingSplitInsideCharacters(Charset charset) {
-    run("\uFEFFa\r\nb\r\n".getBytes(charset), "produce wide").requireRefused(1, "UTF-16", "iconv");
+    run("\uFEFFa\r\nb\r\n".getBytes(charset), "produce wide").requireRejected(1, "UTF-16", "iconv");
   }
 }

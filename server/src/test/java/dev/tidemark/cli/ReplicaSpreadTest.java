@@ -32,7 +32,7 @@ class ReplicaSpreadTest {
   }
 
   @Test
-  void whoTakesAPlaceTakesTheRankToo() {
+  void aReplacementTakesTheSamePositionInTheReplicaList() {
     add(1, 2);
     add(2, 1);
     ReplicaSpread spread = new ReplicaSpread(topic, List.of(1, 3), topic);
@@ -41,7 +41,7 @@ class ReplicaSpreadTest {
   }
 
   @Test
-  void theEmptiestBrokerGetsWhatMoves() {
+  void theLeastLoadedBrokerGetsTheMovedReplicas() {
     add(1, 2);
     add(1, 3);
     add(2, 4);
@@ -51,31 +51,31 @@ class ReplicaSpreadTest {
   }
 
   @Test
-  void whereTooFewAreLeftNothingIsMoved() {
+  void nothingMovesIfTooFewBrokersRemain() {
     add(1, 2);
     ReplicaSpread spread = new ReplicaSpread(topic, List.of(1), topic);
     assertThat(spread.vacate(id -> id == 2)).isFalse();
   }
 
   @Test
-  void aNewBrokerGetsItsShareAndNoMoreMovesThanThat() {
+  void aNewBrokerGetsItsShareWithNoExtraMoves() {
     for (int i = 0; i < 4; i++) {
       add(1, 2, 3);
     }
     ReplicaSpread spread = new ReplicaSpread(topic, List.of(1, 2, 3, 4), topic);
     assertThat(spread.vacate(id -> false)).isTrue();
-    spread.even();
+    spread.balance();
     assertThat(load(spread.changes(), 4)).containsExactly(3, 3, 3, 3);
     assertThat(spread.changes()).hasSize(3);
   }
 
   @Test
-  void whatIsEvenStays() {
+  void aBalancedAssignmentIsUnchanged() {
     add(1, 2);
     add(3, 1);
     add(2, 3);
     ReplicaSpread spread = new ReplicaSpread(topic, List.of(1, 2, 3), topic);
-    spread.even();
+    spread.balance();
     assertThat(spread.changes()).isEmpty();
   }
 
@@ -93,7 +93,7 @@ class ReplicaSpreadTest {
     for (int i = 0; i < 30; i++) {
       add(1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3);
       ReplicaSpread spread = new ReplicaSpread(topic, brokers, topic);
-      spread.even();
+      spread.balance();
 
       List<Long> led = preferredLeaderships(spread, brokers);
       assertThat(Collections.max(led) - Collections.min(led)).as("%s", led).isLessThanOrEqualTo(1);
@@ -108,7 +108,7 @@ class ReplicaSpreadTest {
     }
     ReplicaSpread spread = new ReplicaSpread(topic, brokers, topic);
     spread.raiseTo(3);
-    spread.even();
+    spread.balance();
 
     assertThat(load(spread.changes(), 3)).containsExactly(50, 50, 50);
     assertThat(preferredLeaderships(spread, brokers)).containsExactlyInAnyOrder(16L, 17L, 17L);

@@ -40,7 +40,7 @@ class ReplicationArgumentsTest {
       failover --broker 1 --unclean | needs --partition
       rehearse --html no/such/directory.html | cannot be written
       """)
-  void mistakesAreRejectedBeforeConnecting(String line, String message) {
-    run(line).requireRefused(2, message);
+  void invalidArgumentsAreRejectedBeforeConnecting(String line, String message) {
+    run(line).requireRejected(2, message);
   }
 }

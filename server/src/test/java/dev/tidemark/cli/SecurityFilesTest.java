@@ -57,7 +57,7 @@ class SecurityFilesTest {
   void aQuotedValueIsNotBlamedOnTheKeyStore() throws IOException {
     CommandUnderTest command = listTopics("security.protocol=\"SASL_SSL\"");
 
-    command.requireRefused(1, "\"SASL_SSL\"", "security.protocol");
+    command.requireRejected(1, "\"SASL_SSL\"", "security.protocol");
     assertThat(command.err()).doesNotContain("keystore");
   }
 
@@ -70,12 +70,12 @@ class SecurityFilesTest {
             "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username=alice "
                 + rest);
 
-    command.requireRefused(1, "sasl.jaas.config", "semicolon");
+    command.requireRejected(1, "sasl.jaas.config", "semicolon");
     assertThat(command.err()).doesNotContain("s3cret", "ssl.");
   }
 
   @Test
-  void aSpaceAfterAPasswordIsPointedOut() throws IOException {
+  void aSpaceAfterAPasswordIsReported() throws IOException {
     String command = "user set alice --password-file " + file("s3cret \r\n");
 
     assertThat(CommandUnderTest.against(NO_BROKER, "", command).err()).contains("whitespace");

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 class StartLinesTest {
   @TempDir Path folder;
 
-  /** Returns the lines up to the ready line, or up to the one with {@code last} if that comes later. */
+  /**
+   * Returns the lines up to the ready line, or up to the one with {@code last} if that comes later.
+   */
   private List<String> startAndStop(boolean used, String last) throws Exception {
     Process server =
         new ProcessBuilder(
@@ -37,7 +39,7 @@ class StartLinesTest {
       while (!ready || lines.stream().noneMatch(line -> line.contains(last))) {
         String line = out.readLine();
         assertThat(line).as("it is ready and says '%s': %s", last, lines).isNotNull();
-        if (!isOfTheJvm(line)) {
+        if (!isJvmWarning(line)) {
           lines.add(line);
         }
         if (line.contains("is ready")) {
@@ -56,8 +58,10 @@ class StartLinesTest {
     }
   }
 
-  /** Newer JVMs warn about native libraries. The release passes flags that suppress the warnings. */
-  private static boolean isOfTheJvm(String line) {
+  /**
+   * Newer JVMs warn about native libraries. The release passes flags that suppress the warnings.
+   */
+  private static boolean isJvmWarning(String line) {
     return line.isEmpty() || line.startsWith("WARNING: ");
   }
 
@@ -96,7 +100,7 @@ class StartLinesTest {
   }
 
   @Test
-  void aStartAfterACleanStopSaysLittleAndNothingOfARecovery() throws Exception {
+  void aStartAfterACleanShutdownLogsLittleAndNoRecovery() throws Exception {
     configure();
     List<String> unused = startAndStop(true, "is ready");
     List<String> lines = startAndStop(true, "Loaded the groups of 50 partitions");
@@ -105,7 +109,7 @@ class StartLinesTest {
   }
 
   @Test
-  void whatIsDeletedAtAStartIsToldBefore() throws Exception {
+  void deletionsAtStartupAreLoggedBeforeTheyHappen() throws Exception {
     configure();
     Path deleted = folder.resolve("data/old-0.AAAAAAAAAAEAAAAAAAAAAQ-delete");
     Files.createDirectory(deleted);

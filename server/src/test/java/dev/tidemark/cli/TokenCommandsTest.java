@@ -62,7 +62,7 @@ class TokenCommandsTest {
     assertThat(run("", "consume levels --consistency eventual --max-messages 1").out())
         .isEqualTo("a\n");
     run("c", "produce other").requireSuccess();
-    run("", "consume other --token " + tokens.get(0)).requireRefused(1, "TOPIC_REPLACED");
+    run("", "consume other --token " + tokens.get(0)).requireRejected(1, "TOPIC_REPLACED");
   }
 
   @Test
@@ -99,7 +99,7 @@ class TokenCommandsTest {
       consume t --consistency linearizable --group g | 2 | tidemark.read.max.staleness.ms
       consume t --consistency linearizable | 1 | does not exist
       """)
-  void mistakesAreExplained(String command, int exitCode, String message) {
-    run("", command).requireRefused(exitCode, message);
+  void errorsAreExplained(String command, int exitCode, String message) {
+    run("", command).requireRejected(exitCode, message);
   }
 }

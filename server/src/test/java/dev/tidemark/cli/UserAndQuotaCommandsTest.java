@@ -72,7 +72,7 @@ class UserAndQuotaCommandsTest {
     assertThat(run("", "user list --format json").json().findValuesAsText("mechanism"))
         .containsExactly("SCRAM-SHA-512");
     run("", "user delete bob").requireSuccess();
-    run("", "user delete bob").requireRefused(ExitCodes.FAILURE, "bob has no such credential");
+    run("", "user delete bob").requireRejected(ExitCodes.FAILURE, "bob has no such credential");
   }
 
   @Test
@@ -94,7 +94,7 @@ class UserAndQuotaCommandsTest {
         .isEqualTo(
             "[{\"entity\":{\"client-id\":\"app\",\"user\":null},\"quotas\":{\"consumer_byte_rate\":5.0}}]");
     run("", "quota set --user bob producer_byte_rate=0")
-        .requireRefused(ExitCodes.FAILURE, "must be greater than 0");
+        .requireRejected(ExitCodes.FAILURE, "must be greater than 0");
   }
 
   @ParameterizedTest
@@ -112,7 +112,7 @@ class UserAndQuotaCommandsTest {
           quota unset --user bob produce_rate          | is not a quota
           quota unset --user bob --default-user        | not both
           """)
-  void aMistakeIsNamed(String command, String message) {
-    run("", command).requireRefused(ExitCodes.USAGE, message);
+  void anInvalidArgumentIsReported(String command, String message) {
+    run("", command).requireRejected(ExitCodes.USAGE, message);
   }
 }

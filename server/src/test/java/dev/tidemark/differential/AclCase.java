@@ -23,10 +23,10 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
  * <pre>name Api/versions flags | permissions | body | text</pre>
  *
  * A caller with the permissions must get no authorization error, and one that lacks any must get
- * one. If the response is filtered instead, only the first caller may see {@code text}. The
- * flags: {@code controller} or {@code both} say which listeners get the request; with {@code
- * partly}, it also requests something that no caller may have; {@code alone} gives it a connection of its
- * own; {@code ours} marks requests that Kafka does not serve.
+ * one. If the response is filtered instead, only the first caller may see {@code text}. The flags:
+ * {@code controller} or {@code both} say which listeners get the request; with {@code partly}, it
+ * also requests something that no caller may have; {@code alone} gives it a connection of its own;
+ * {@code ours} marks requests that Kafka does not serve.
  *
  * @param shown empty if a denial is an error
  */
@@ -43,7 +43,7 @@ record AclCase(
 
   static List<AclCase> load() throws IOException {
     List<AclCase> all = new ArrayList<>();
-    for (String line : Files.readAllLines(Script.FOLDER.resolve("authorization"))) {
+    for (String line : Files.readAllLines(Script.DIR.resolve("authorization"))) {
       if (!line.isBlank() && !line.startsWith("#")) {
         all.addAll(parse(Stream.of(line.split("\\|", -1)).map(String::strip).toList()));
       }

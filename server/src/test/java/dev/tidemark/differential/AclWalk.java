@@ -133,8 +133,8 @@ final class AclWalk implements AutoCloseable {
     Await.until(
         "an assignment in group modern",
         () -> {
-          ask(find("consumer-heartbeat.v1"), "admin");
-          return ask(find("consumer-describe.v1"), "admin").findValue("topicName") != null;
+          sendRequest(find("consumer-heartbeat.v1"), "admin");
+          return sendRequest(find("consumer-describe.v1"), "admin").findValue("topicName") != null;
         });
   }
 
@@ -146,13 +146,13 @@ final class AclWalk implements AutoCloseable {
     List<Result> results = new ArrayList<>();
     for (AclCase one : cases) {
       for (String user : one.users()) {
-        results.add(new Result(one, user, ask(one, user)));
+        results.add(new Result(one, user, sendRequest(one, user)));
       }
     }
     return results;
   }
 
-  private JsonNode ask(AclCase one, String user) throws IOException {
+  private JsonNode sendRequest(AclCase one, String user) throws IOException {
     String key = user + one.atController();
     WireConnection wire = connections.remove(key);
     if (wire == null) {

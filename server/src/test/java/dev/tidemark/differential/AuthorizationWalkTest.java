@@ -51,10 +51,13 @@ class AuthorizationWalkTest {
     }
   }
 
-  /** The script's unusual and invalid requests reach the ACL rules before any handler has validated them. */
+  /**
+   * The script's unusual and invalid requests reach the ACL rules before any handler has validated
+   * them.
+   */
   private static void sendTheDifferentialScriptAnonymously(AclWalk walk, BrokerProcess node)
       throws Exception {
-    MetadataImage before = node.ask(NodeInsight::applied);
+    MetadataImage before = node.query(NodeInsight::applied);
     try (CapturedLog errors = new CapturedLog("dev.tidemark", Level.SEVERE);
         CapturedLog denials = new CapturedLog("kafka.authorizer.logger", Level.INFO)) {
       for (byte[] frame : ScriptFrames.all(before.topics().getTopic("orders").id().toString())) {
@@ -66,7 +69,7 @@ class AuthorizationWalkTest {
       assertThat(errors.lines()).isEmpty();
       assertThat(denials.lines()).isNotEmpty();
     }
-    MetadataImage after = node.ask(NodeInsight::applied);
+    MetadataImage after = node.query(NodeInsight::applied);
     assertThat(
             List.of(
                 after.topics(),

@@ -16,7 +16,11 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Converts record batches from and to JSON. A batch is {@code {values: ['a'], producerId: 1, epoch: 0, sequence: 0, ...}}. {@code poke: {at: 17, hex: 'ff'}} overwrites bytes of the finished batch, {@code sum: true} recomputes its checksum, and {@code cut: n} removes its last n bytes. */
+/**
+ * Converts record batches from and to JSON. A batch is {@code {values: ['a'], producerId: 1, epoch:
+ * 0, sequence: 0, ...}}. {@code poke: {at: 17, hex: 'ff'}} overwrites bytes of the finished batch,
+ * {@code sum: true} recomputes its checksum, and {@code cut: n} removes its last n bytes.
+ */
 final class BatchJson {
   private static final int CRC_AT = 17;
   private static final int CHECKED_FROM = 21;
@@ -63,7 +67,7 @@ final class BatchJson {
     for (JsonNode value : node.path("values")) {
       append(builder, magic, timestamp, key, value);
     }
-    return spoil(builder.build().buffer(), node);
+    return corrupt(builder.build().buffer(), node);
   }
 
   private static void append(
@@ -81,7 +85,7 @@ final class BatchJson {
     }
   }
 
-  private static ByteBuffer spoil(ByteBuffer built, JsonNode node) {
+  private static ByteBuffer corrupt(ByteBuffer built, JsonNode node) {
     byte[] bytes = new byte[built.remaining()];
     built.duplicate().get(bytes);
     JsonNode pokes = node.path("poke");

@@ -85,7 +85,7 @@ final class Comparison {
 
   private void compareElements(String field, JsonNode kafka, JsonNode tidemark) {
     boolean ordered = field.endsWith(".synonyms"); // their order is their precedence
-    String naming = ordered ? null : naming(kafka, tidemark);
+    String naming = ordered ? null : keyField(kafka, tidemark);
     Map<String, JsonNode> expected = byName(kafka, naming, ordered);
     Map<String, JsonNode> found = byName(tidemark, naming, ordered);
     Set<String> labels = new TreeSet<>(expected.keySet());
@@ -112,16 +112,16 @@ final class Comparison {
   }
 
   /** The field that identifies the elements of both arrays, or null if there is none. */
-  private static String naming(JsonNode kafka, JsonNode tidemark) {
+  private static String keyField(JsonNode kafka, JsonNode tidemark) {
     for (String name : NAMES) {
-      if (names(name, kafka) && names(name, tidemark)) {
+      if (isKeyField(name, kafka) && isKeyField(name, tidemark)) {
         return name;
       }
     }
     return null;
   }
 
-  private static boolean names(String name, JsonNode array) {
+  private static boolean isKeyField(String name, JsonNode array) {
     Set<String> values = new HashSet<>();
     for (JsonNode element : array) {
       if (!element.has(name) || !values.add(element.get(name).asText())) {

@@ -21,7 +21,7 @@ final class Conversation implements AutoCloseable {
   private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final int port;
-  private final Map<String, Line> lines = new LinkedHashMap<>();
+  private final Map<String, OpenConnection> lines = new LinkedHashMap<>();
   private final Map<String, String> variables = new HashMap<>();
   private final Map<String, JsonNode> answers = new LinkedHashMap<>();
   private int correlationId;
@@ -31,7 +31,7 @@ final class Conversation implements AutoCloseable {
   }
 
   /** A connection, and the requests whose responses have not been read yet. */
-  private record Line(WireConnection wire, ArrayDeque<Sent> waiting) {}
+  private record OpenConnection(WireConnection wire, ArrayDeque<Sent> waiting) {}
 
   private record Sent(Step step, RequestHeader header) {}
 
@@ -52,12 +52,12 @@ final class Conversation implements AutoCloseable {
 
   private void run(Step step) throws IOException {
     long giveUpNs = System.nanoTime() + SETTLE_NS;
-    JsonNode answer = ask(step);
+    JsonNode answer = sendRequest(step);
     while (!holds(step, answer)) {
       if (System.nanoTime() > giveUpNs) {
         throw new IOException("the broker did not get there: " + answer);
       }
-      answer = ask(step); // the round trip limits the rate
+      answer = sendRequest(step); // the round trip limits the rate
     }
   }
 
@@ -89,11 +89,11 @@ final class Conversation implements AutoCloseable {
         .equals(value);
   }
 
-  private JsonNode ask(Step step) throws IOException {
+  private JsonNode sendRequest(Step step) throws IOException {
     readWaiting(step.connection());
-    Line line = lines.get(step.connection());
+    OpenConnection line = lines.get(step.connection());
     if (line == null) {
-      line = new Line(new WireConnection(port), new ArrayDeque<>());
+      line = new OpenConnection(new WireConnection(port), new ArrayDeque<>());
       lines.put(step.connection(), line);
     }
     String body = ScriptFrames.filledIn(step.body(), variables);
@@ -103,10 +103,10 @@ final class Conversation implements AutoCloseable {
     } catch (java.net.SocketException e) {
       // The broker has closed the connection, which the read reports.
     }
-    if (step.answer() != Step.Answer.NONE) {
+    if (step.readMode() != Step.ReadMode.NONE) {
       line.waiting.add(new Sent(step, header));
     }
-    if (step.answer() == Step.Answer.NOW) {
+    if (step.readMode() == Step.ReadMode.NOW) {
       readWaiting(step.connection());
       return answers.get(step.name());
     }
@@ -114,7 +114,7 @@ final class Conversation implements AutoCloseable {
   }
 
   private void readWaiting(String connection) throws IOException {
-    Line line = lines.get(connection);
+    OpenConnection line = lines.get(connection);
     while (line != null && !line.waiting.isEmpty()) {
       Sent sent = line.waiting.remove();
       JsonNode answer = read(line, sent);
@@ -129,7 +129,7 @@ final class Conversation implements AutoCloseable {
     }
   }
 
-  private static JsonNode read(Line line, Sent sent) throws IOException {
+  private static JsonNode read(OpenConnection line, Sent sent) throws IOException {
     Optional<ByteBuffer> frame;
     try {
       frame = line.wire.receive();
@@ -148,7 +148,7 @@ final class Conversation implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (Line line : new ArrayList<>(lines.values())) {
+    for (OpenConnection line : new ArrayList<>(lines.values())) {
       line.wire.close();
     }
   }

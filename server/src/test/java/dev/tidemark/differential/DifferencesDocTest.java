@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/compatibility.md lists the differential test's intended differences. Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate the list. */
+/**
+ * Checks that docs/compatibility.md lists the differential test's intended differences. Pass {@code
+ * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate the list.
+ */
 class DifferencesDocTest {
   private static final Path DOC = Path.of("../docs/compatibility.md");
   private static final String BEGIN = "<!-- from the differential test: begin -->\n";

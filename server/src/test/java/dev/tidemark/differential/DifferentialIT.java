@@ -16,7 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sends the same requests ({@link Script}) to Apache Kafka's broker and to ours. Every response field must match, except for ids, times, addresses and intended differences. Those are listed with their reasons in {@code src/test/differential/differences}, from which docs/compatibility.md is generated. The full report is written to {@code target/differential.txt}. */
+/**
+ * Sends the same requests ({@link Script}) to Apache Kafka's broker and to ours. Every response
+ * field must match, except for ids, times, addresses and intended differences. Those are listed
+ * with their reasons in {@code src/test/differential/differences}, from which docs/compatibility.md
+ * is generated. The full report is written to {@code target/differential.txt}.
+ */
 @Tag("slow")
 class DifferentialIT {
   private static final long START_TIMEOUT_MS = 60_000;
@@ -36,16 +41,16 @@ class DifferentialIT {
           "share.coordinator.state.topic.min.isr", "1");
 
   @Test
-  void everyAnswerIsKafkasButWhereADifferenceIsIntended() throws Exception {
+  void everyResponseMatchesKafkasExceptForIntendedDifferences() throws Exception {
     List<Step> script = Script.load();
-    Path work = Installation.get().newFolder("differential");
+    Path work = Installation.get().newDirectory("differential");
     Path kafkaFolder = Files.createDirectory(work.resolve("kafka"));
-    Path ourFolder = Installation.get().newFolder("differential-ours");
+    Path ourFolder = Installation.get().newDirectory("differential-ours");
     List<Comparison.Mismatch> mismatches = new ArrayList<>();
     try (Peer kafka = KafkaUnderTest.start(kafkaFolder, SHARED);
         Peer tidemark = TidemarkUnderTest.start(ourFolder, SHARED)) {
-      var expected = CompletableFuture.supplyAsync(() -> answers(kafka, script));
-      var found = CompletableFuture.supplyAsync(() -> answers(tidemark, script));
+      var expected = CompletableFuture.supplyAsync(() -> responses(kafka, script));
+      var found = CompletableFuture.supplyAsync(() -> responses(tidemark, script));
       for (Step step : script) {
         JsonNode one = expected.get().get(step.name());
         JsonNode other = found.get().get(step.name());
@@ -59,7 +64,7 @@ class DifferentialIT {
     judge(mismatches);
   }
 
-  private static Map<String, JsonNode> answers(Peer peer, List<Step> script) {
+  private static Map<String, JsonNode> responses(Peer peer, List<Step> script) {
     try (Conversation conversation =
         new Conversation(peer.awaitListening(START_TIMEOUT_MS).port())) {
       return Masking.mask(conversation.run(script));

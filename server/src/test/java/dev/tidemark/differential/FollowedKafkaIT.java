@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Our follower replicates a topic from Apache Kafka's broker. In the end, the log bytes and the epochs must match, even if the follower had records that the next leader lacks. */
+/**
+ * Our follower replicates a topic from Apache Kafka's broker. In the end, the log bytes and the
+ * epochs must match, even if the follower had records that the next leader lacks.
+ */
 @Tag("slow")
 class FollowedKafkaIT {
   private static final long START_TIMEOUT_MS = 60_000;
@@ -39,7 +42,7 @@ class FollowedKafkaIT {
   /** Smaller than some batches, so that Kafka's responses end within a batch. */
   private static final int FETCH_BYTES = 20_000;
 
-  private static final Map<String, String> SETTINGS =
+  private static final Map<String, String> CONFIGS =
       Map.of(
           "node.id", "1",
           "offsets.topic.replication.factor", "1",
@@ -50,9 +53,10 @@ class FollowedKafkaIT {
   private final Random random = new Random(7);
 
   @Test
-  void itsLogIsKafkasByteForByteAcrossLeaderChanges(@TempDir Path work) throws Exception {
+  void theFollowersLogMatchesKafkasByteForByteAcrossLeaderChanges(@TempDir Path work)
+      throws Exception {
     Path ours = Files.createDirectory(work.resolve("ours"));
-    try (KafkaUnderTest kafka = KafkaUnderTest.format(work.resolve("kafka"), SETTINGS)) {
+    try (KafkaUnderTest kafka = KafkaUnderTest.format(work.resolve("kafka"), CONFIGS)) {
       kafka.start().awaitListening(START_TIMEOUT_MS);
       Uuid id = create(kafka);
       try (OutsideFollower follower =

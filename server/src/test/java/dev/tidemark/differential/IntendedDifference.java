@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * An intended difference from Kafka's responses: an entry of {@code src/test/differential/differences}. Steps and fields are space-separated patterns with {@code *}.
+ * An intended difference from Kafka's responses: an entry of {@code
+ * src/test/differential/differences}. Steps and fields are space-separated patterns with {@code *}.
  *
  * @param where the subject, as shown in the documentation
  * @param kafka Kafka's response, as shown in the documentation
@@ -35,7 +36,7 @@ record IntendedDifference(
   static List<IntendedDifference> load() throws IOException {
     List<IntendedDifference> all = new ArrayList<>();
     Map<String, String> entry = new TreeMap<>();
-    for (String line : Files.readAllLines(Script.FOLDER.resolve("differences"))) {
+    for (String line : Files.readAllLines(Script.DIR.resolve("differences"))) {
       if (line.startsWith("#")) {
         continue;
       }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class KafkaDiagnosisIT {
   @Test
-  void contractAndDoctorWorkAndSayWhatTheyCannotKnow(@TempDir Path directory) throws Exception {
+  void contractAndDoctorWorkAndReportWhatTheyCannotCheck(@TempDir Path directory) throws Exception {
     try (KafkaUnderTest kafka = KafkaUnderTest.format(directory, Map.of("node.id", "1"))) {
       kafka.start().awaitListening(60_000);
       Function<String, CommandUnderTest> run =

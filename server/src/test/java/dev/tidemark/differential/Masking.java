@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Masks the response values that differ from broker to broker. Ids are numbered in order of appearance, so that equal ids stay equal. */
+/**
+ * Masks the response values that differ from broker to broker. Ids are numbered in order of
+ * appearance, so that equal ids stay equal.
+ */
 final class Masking {
   private static final Set<String> IDS =
       Set.of(
@@ -81,7 +84,10 @@ final class Masking {
     return maskedValue(field, node);
   }
 
-  /** Masks the message of an error, which may be worded differently or absent. Without an error, an empty message equals null. */
+  /**
+   * Masks the message of an error, which may be worded differently or absent. Without an error, an
+   * empty message equals null.
+   */
   private static void maskMessage(ObjectNode object) {
     if (object.has("errorMessage")) {
       if (object.path("errorCode").asInt() != 0) {

@@ -75,7 +75,7 @@ final class MessageJson {
       Method write = converter.getMethod("write", answer.getClass(), short.class, boolean.class);
       JsonNode json = (JsonNode) write.invoke(null, answer, version, false);
       if (answer instanceof FetchResponseData fetched) {
-        spellOut(fetched, json);
+        expandRecords(fetched, json);
       }
       return json;
     } catch (ClassNotFoundException | NoSuchMethodException | IllegalAccessException e) {
@@ -85,7 +85,7 @@ final class MessageJson {
     }
   }
 
-  private static void spellOut(FetchResponseData fetched, JsonNode json) {
+  private static void expandRecords(FetchResponseData fetched, JsonNode json) {
     for (int topic = 0; topic < fetched.responses().size(); topic++) {
       var partitions = fetched.responses().get(topic).partitions();
       for (int i = 0; i < partitions.size(); i++) {

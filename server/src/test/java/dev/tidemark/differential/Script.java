@@ -13,7 +13,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Reads the request list: the files of {@code src/test/differential/requests} in the order of their
- * names. A request is a line {@code name Api/versions body}; indented lines continue the body, and lines that start with {@code >} say how to handle the response:
+ * names. A request is a line {@code name Api/versions body}; indented lines continue the body, and
+ * lines that start with {@code >} say how to handle the response:
  *
  * <pre>
  * topic-twice CreateTopics/2-7 {topics: [{name: 't${version}', numPartitions: 1, replicationFactor: 1}]}
@@ -33,7 +34,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * {@code let} sets are substituted in bodies.
  */
 final class Script {
-  static final Path FOLDER = Path.of("src/test/differential");
+  static final Path DIR = Path.of("src/test/differential");
   private static final Pattern HEAD =
       Pattern.compile("([\\w.-]+)\\s+(\\w+)(!?)/(\\*|\\d+(?:-\\d+)?)\\s*(.*)");
 
@@ -44,7 +45,7 @@ final class Script {
 
   static List<Step> load() throws IOException {
     Script script = new Script();
-    try (var files = Files.list(FOLDER.resolve("requests"))) {
+    try (var files = Files.list(DIR.resolve("requests"))) {
       for (Path file : files.sorted().toList()) {
         script.read(file);
       }
@@ -70,7 +71,7 @@ final class Script {
       } else {
         require(entry != null, where, text);
         if (text.startsWith(">")) {
-          entry.direct(where, text.substring(1).strip());
+          entry.applyDirective(where, text.substring(1).strip());
         } else {
           entry.body.append(' ').append(text);
         }
@@ -104,7 +105,7 @@ final class Script {
     private final String versions;
     private final StringBuilder body;
     private String connection = "main";
-    private Step.Answer answer = Step.Answer.NOW;
+    private Step.ReadMode answer = Step.ReadMode.NOW;
     private final List<Step.Capture> captures = new ArrayList<>();
     private final List<Step.Condition> until = new ArrayList<>();
 
@@ -117,7 +118,7 @@ final class Script {
       this.body = new StringBuilder(head.group(5));
     }
 
-    void direct(String at, String text) {
+    void applyDirective(String at, String text) {
       String[] words = text.split("\\s+", 2);
       String rest = words.length == 1 ? "" : words[1].strip();
       switch (words[0]) {
@@ -130,8 +131,8 @@ final class Script {
           until.add(new Step.Condition(sides[0], sides[1]));
         }
         case "on" -> connection = rest;
-        case "later" -> answer = Step.Answer.LATER;
-        case "silent" -> answer = Step.Answer.NONE;
+        case "later" -> answer = Step.ReadMode.LATER;
+        case "silent" -> answer = Step.ReadMode.NONE;
         default -> require(false, at, text);
       }
     }

@@ -16,10 +16,10 @@ public final class ScriptFrames {
   private ScriptFrames() {}
 
   /**
- * Returns all frames except those that alter the node itself, without their length prefix.
- *
- * @param topicId replaces the topic ids that the script captures from responses
- */
+   * Returns all frames except those that alter the node itself, without their length prefix.
+   *
+   * @param topicId replaces the topic ids that the script captures from responses
+   */
   public static List<byte[]> all(String topicId) throws IOException {
     List<Step> steps = Script.load();
     Map<String, String> variables = variables(steps, topicId);

@@ -11,7 +11,7 @@ import java.util.List;
  * @param raw whether the body is given as bytes, so that anything can be sent
  * @param body relaxed JSON, with variables as {@code ${name}}
  * @param connection the name of the connection to use
- * @param answer when the response is read
+ * @param readMode when the response is read
  * @param captures parts of the response that later requests use
  * @param until conditions on the response; the request is repeated until they hold
  */
@@ -22,12 +22,12 @@ record Step(
     boolean raw,
     String body,
     String connection,
-    Answer answer,
+    ReadMode readMode,
     List<Capture> captures,
     List<Condition> until) {
 
   /** When the response is read. */
-  enum Answer {
+  enum ReadMode {
     /** Before the next step. */
     NOW,
     /** Before the next step on the same connection, or at the end. */
@@ -39,6 +39,10 @@ record Step(
   /** Stores the part of the response at {@code pointer} (RFC 6901) in a variable. */
   record Capture(String variable, String pointer) {}
 
-  /** Requires a part of the response to equal {@code value}. {@code where} is a JSON pointer, a field name (every field of that name), or {@code name:field} (the field of the object with that name). In the last form, an empty value requires that there is no such object. */
+  /**
+   * Requires a part of the response to equal {@code value}. {@code where} is a JSON pointer, a
+   * field name (every field of that name), or {@code name:field} (the field of the object with that
+   * name). In the last form, an empty value requires that there is no such object.
+   */
   record Condition(String where, String value) {}
 }

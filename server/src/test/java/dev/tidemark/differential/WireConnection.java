@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** A plain connection that sends and receives frames. */
 final class WireConnection implements AutoCloseable {
-  private static final int ANSWER_TIMEOUT_MS = 20_000;
+  private static final int RESPONSE_TIMEOUT_MS = 20_000;
 
   private final Socket socket = new Socket();
   private final DataInputStream in;
@@ -21,8 +21,8 @@ final class WireConnection implements AutoCloseable {
 
   WireConnection(int port) throws IOException {
     socket.connect(
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), port), ANSWER_TIMEOUT_MS);
-    socket.setSoTimeout(ANSWER_TIMEOUT_MS);
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port), RESPONSE_TIMEOUT_MS);
+    socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(socket.getInputStream());
     out = new DataOutputStream(socket.getOutputStream());

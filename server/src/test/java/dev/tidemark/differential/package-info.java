@@ -1,2 +1,4 @@
-/** Runs one script of requests against Apache Kafka's broker and ours, and compares the responses. */
+/**
+ * Runs one script of requests against Apache Kafka's broker and ours, and compares the responses.
+ */
 package dev.tidemark.differential;

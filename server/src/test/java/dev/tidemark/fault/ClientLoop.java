@@ -59,7 +59,10 @@ final class ClientLoop {
         || (error.getCause() != null && isRetriable(error.getCause()));
   }
 
-  /** Stops once one more step has succeeded and the load has reached its goal, which a busy machine may not allow during the faults. Throws the error that ended the loop early, if any. */
+  /**
+   * Stops once one more step has succeeded and the load has reached its goal, which a busy machine
+   * may not allow during the faults. Throws the error that ended the loop early, if any.
+   */
   void stopWhen(String goal, Callable<Boolean> isReached) throws Exception {
     int before = steps.get();
     Await.until(goal, () -> failure != null || (steps.get() > before && isReached.call()));

@@ -43,7 +43,7 @@ enum Cut {
   abstract void cut(LinkedNetwork links, int one, int other) throws IOException;
 
   /** Cuts the links of randomly chosen nodes, until {@link LinkedNetwork#heal}. */
-  void begin(NodeCluster cluster, Random random) throws IOException {
+  void inject(NodeCluster cluster, Random random) throws IOException {
     List<NodeUnderTest> nodes = new ArrayList<>(cluster.nodes());
     Collections.shuffle(nodes, random);
     cut(cluster.links(), nodes.get(0).id(), nodes.get(1).id());

@@ -22,7 +22,7 @@ class DamagedReplicaIT {
   private static final int RECORDS = 100;
 
   @Test
-  void aFolderThatWasMovedAwayIsCopiedFromTheLeader() throws Exception {
+  void aDirectoryThatWasMovedAwayIsCopiedFromTheLeader() throws Exception {
     try (NodeCluster cluster = NodeCluster.start(3)) {
       cluster.admin().createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
       cluster.awaitInSync(TOPIC);
@@ -36,8 +36,8 @@ class DamagedReplicaIT {
       NodeUnderTest damaged = cluster.nodes().get(0);
 
       damaged.stop();
-      Path folder = damaged.dataFolder().resolve(TOPIC + "-0");
-      Files.move(folder, damaged.dataFolder().resolveSibling("aside"));
+      Path folder = damaged.dataDir().resolve(TOPIC + "-0");
+      Files.move(folder, damaged.dataDir().resolveSibling("aside"));
       damaged.start();
       cluster.awaitBrokers();
       cluster.awaitInSync(TOPIC);

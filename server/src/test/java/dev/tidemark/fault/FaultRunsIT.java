@@ -20,7 +20,7 @@ class FaultRunsIT {
   private static final int AT_LEAST = 5;
 
   @Test
-  void nothingAcknowledgedIsLostAndNothingSeenChanges() throws Exception {
+  void noAcknowledgedRecordIsLostAndNoConsumedRecordChanges() throws Exception {
     Map<String, Integer> kinds = new TreeMap<>();
     for (int i = 0; i < RUNS; i++) {
       FaultRun run = new FaultRun(SEED + i, Feature.drawnBy(SEED + i));

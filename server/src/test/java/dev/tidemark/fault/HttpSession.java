@@ -33,8 +33,11 @@ final class HttpSession {
   private static final AtomicLong WRITES = new AtomicLong();
   private static final long PAUSE_MS = 50;
 
-  /** Redirects, retriable errors, writes of unknown outcome, and a topic that the node does not know yet. */
-  private static final Set<Integer> REFUSALS = Set.of(307, 421, 503, 504, 404);
+  /**
+   * Redirects, retriable errors, writes of unknown outcome, and a topic that the node does not know
+   * yet.
+   */
+  private static final Set<Integer> REJECTIONS = Set.of(307, 421, 503, 504, 404);
 
   private final NodeUnderTest node;
   private final boolean secured;
@@ -150,7 +153,7 @@ final class HttpSession {
 
   /** All tokens name committed records, so none may be reported lost or expired. */
   private boolean succeeded(HttpResponse<String> response) {
-    if (response.statusCode() != 200 && !REFUSALS.contains(response.statusCode())) {
+    if (response.statusCode() != 200 && !REJECTIONS.contains(response.statusCode())) {
       violations.add("node %d: %s %s".formatted(node.id(), response, response.body()));
     }
     return response.statusCode() == 200;

@@ -47,7 +47,7 @@ record Injection(@Nullable Fault fault, @Nullable Cut cut) {
 
   void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
     if (cut != null) {
-      cut.begin(cluster, random);
+      cut.inject(cluster, random);
       Fault.pause(random, fault == null ? MAX_CUT_MS : MAX_CUT_BEFORE_FAULT_MS);
     }
     if (fault != null) {

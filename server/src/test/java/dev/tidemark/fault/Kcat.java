@@ -55,7 +55,7 @@ final class Kcat implements AutoCloseable {
   }
 
   /** Writes a line to kcat's input. The process may have exited. */
-  void tell(String line) throws IOException {
+  void writeLine(String line) throws IOException {
     process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
   }
@@ -78,7 +78,7 @@ final class Kcat implements AutoCloseable {
   }
 
   /** Whether kcat exited normally or because it reached no broker. */
-  boolean isExcused() throws IOException {
+  boolean hasExpectedExit() throws IOException {
     String errors = errors();
     return process.exitValue() == 0 || NO_BROKER.stream().anyMatch(errors::contains);
   }

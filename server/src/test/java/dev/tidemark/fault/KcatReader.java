@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads a topic with kcat. If kcat exits, as it does when it reaches no broker, a new one starts from the beginning. */
+/**
+ * Reads a topic with kcat. If kcat exits, as it does when it reaches no broker, a new one starts
+ * from the beginning.
+ */
 final class KcatReader {
   private final Map<String, String> connection;
   private final List<String> arguments;
@@ -45,15 +48,15 @@ final class KcatReader {
       try (run) {
         if (run.isRunning()) {
           run.kill();
-        } else if (!run.isExcused()) {
+        } else if (!run.hasExpectedExit()) {
           violations.add("kcat gave up reading: " + run.errors());
         }
-        take(run.lines());
+        parse(run.lines());
       }
     }
   }
 
-  private void take(List<String> lines) {
+  private void parse(List<String> lines) {
     Map<Integer, Long> next = new TreeMap<>();
     for (String line : lines) {
       String[] parts = line.split(" ", -1);

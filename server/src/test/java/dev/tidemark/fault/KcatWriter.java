@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A thread that writes numbered records to one partition with kcat, idempotent and with acks=all, and records the acknowledgments. If kcat exits, a new one continues under another name. */
+/**
+ * A thread that writes numbered records to one partition with kcat, idempotent and with acks=all,
+ * and records the acknowledgments. If kcat exits, a new one continues under another name.
+ */
 final class KcatWriter {
   private static final char FIRST_NAME = 'k';
   private static final char LAST_NAME = 'z';
@@ -56,10 +59,10 @@ final class KcatWriter {
           current = kcat;
           write(kcat);
           kcat.finish();
-          if (!kcat.isExcused()) {
+          if (!kcat.hasExpectedExit()) {
             failures.add("kcat gave up writing: " + last(kcat.errors()));
           }
-          take(kcat.errorLines());
+          parse(kcat.errorLines());
         }
         name++;
       }
@@ -75,7 +78,7 @@ final class KcatWriter {
   private void write(Kcat kcat) throws InterruptedException {
     try {
       for (long number = 0; !stopped && kcat.isRunning(); number++) {
-        kcat.tell("%c-%d:%d".formatted(name, number, number));
+        kcat.writeLine("%c-%d:%d".formatted(name, number, number));
         Thread.sleep(PAUSE_MS); // limits the load
       }
     } catch (IOException e) {
@@ -84,7 +87,7 @@ final class KcatWriter {
   }
 
   /** An idempotent producer's acknowledgments arrive in sending order. */
-  private void take(List<String> lines) {
+  private void parse(List<String> lines) {
     long number = 0;
     for (String line : lines) {
       Matcher delivered = DELIVERED.matcher(line);

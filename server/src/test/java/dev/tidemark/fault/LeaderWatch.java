@@ -3,7 +3,7 @@ package dev.tidemark.fault;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.process.TestSecurity;
-import dev.tidemark.sim.check.LeaderAnswer;
+import dev.tidemark.sim.check.LeaderObservation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** Continuously sends ListOffsets for a topic to every node, and records the responses, which only leaders serve. Uses one thread per node. */
+/**
+ * Continuously sends ListOffsets for a topic to every node, and records the responses, which only
+ * leaders serve. Uses one thread per node.
+ */
 final class LeaderWatch {
   private static final short VERSION = 9;
   private static final long PAUSE_MS = 10;
@@ -29,7 +32,7 @@ final class LeaderWatch {
   private final String topic;
   private final int partitions;
   private final List<Thread> threads = new ArrayList<>();
-  private final List<ConcurrentLinkedQueue<LeaderAnswer>> answers = new ArrayList<>();
+  private final List<ConcurrentLinkedQueue<LeaderObservation>> answers = new ArrayList<>();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
@@ -43,18 +46,18 @@ final class LeaderWatch {
     for (NodeUnderTest node : cluster.nodes()) {
       Thread thread =
           new Thread(
-              () -> ask(node, cluster.connection(TestSecurity.USER)), "leader-watch-" + node.id());
+              () -> poll(node, cluster.connection(TestSecurity.USER)), "leader-watch-" + node.id());
       threads.add(thread);
       thread.start();
     }
   }
 
-  private void ask(NodeUnderTest node, Map<String, String> configs) {
+  private void poll(NodeUnderTest node, Map<String, String> configs) {
     try {
       while (!stopped) {
         try (TimedConnection connection = new TimedConnection(node.bootstrap(), configs)) {
           for (int number = 0; !stopped; number++) {
-            askOnce(node.id(), connection, number);
+            pollOnce(node.id(), connection, number);
             Thread.sleep(PAUSE_MS);
           }
         } catch (IOException e) {
@@ -66,9 +69,9 @@ final class LeaderWatch {
     }
   }
 
-  private void askOnce(int nodeId, TimedConnection connection, int number) throws IOException {
+  private void pollOnce(int nodeId, TimedConnection connection, int number) throws IOException {
     RequestHeader header = new RequestHeader(ApiKeys.LIST_OFFSETS, VERSION, "watch", number);
-    TimedConnection.Answer answer =
+    TimedConnection.TimedResponse answer =
         connection.call(
             RequestUtils.serialize(header.data(), header.headerVersion(), data(), VERSION),
             () -> stopped);
@@ -85,7 +88,7 @@ final class LeaderWatch {
                 answers
                     .get(one.partitionIndex())
                     .add(
-                        new LeaderAnswer(
+                        new LeaderObservation(
                             nodeId,
                             one.leaderEpoch(),
                             one.offset(),
@@ -114,7 +117,7 @@ final class LeaderWatch {
   }
 
   /** The responses for a partition. Call it after {@link #stop}. */
-  List<LeaderAnswer> answers(int partition) {
+  List<LeaderObservation> observations(int partition) {
     return List.copyOf(answers.get(partition));
   }
 

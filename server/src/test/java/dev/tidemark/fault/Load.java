@@ -5,7 +5,7 @@ import dev.tidemark.process.Await;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.process.TestSecurity;
-import dev.tidemark.sim.check.LeaderAnswer;
+import dev.tidemark.sim.check.LeaderObservation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ final class Load {
   }
 
   /** Restarts the clients that have exited. */
-  void keepUp() throws IOException {
+  void restartExitedClients() throws IOException {
     for (KcatReader one : kcatReaders) {
       one.keepReading();
     }
@@ -134,7 +134,7 @@ final class Load {
     all.addAll(ServedRead.violations(served(), acknowledged()));
     all.addAll(ServedRead.violations(servedByLibrary(), acknowledged()));
     for (int partition = 0; partition < partitions; partition++) {
-      for (String violation : LeaderAnswer.violations(watch.answers(partition))) {
+      for (String violation : LeaderObservation.violations(watch.observations(partition))) {
         all.add("partition " + partition + ": " + violation);
       }
     }
@@ -150,7 +150,9 @@ final class Load {
     return all;
   }
 
-  /** The number of records acknowledged to the Java producers so far. Safe to call while they write. */
+  /**
+   * The number of records acknowledged to the Java producers so far. Safe to call while they write.
+   */
   int progress() {
     return writers.stream().mapToInt(writer -> writer.acknowledged().size()).sum();
   }
@@ -172,7 +174,7 @@ final class Load {
   public String toString() {
     int answers = 0;
     for (int partition = 0; partition < partitions; partition++) {
-      answers += watch.answers(partition).size();
+      answers += watch.observations(partition).size();
     }
     String kcat =
         kcatWriters.isEmpty()

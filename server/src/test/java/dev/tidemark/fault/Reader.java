@@ -17,10 +17,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** A thread that consumes all partitions of a topic from the beginning, requests their end offsets between polls, and records the results. */
+/**
+ * A thread that consumes all partitions of a topic from the beginning, requests their end offsets
+ * between polls, and records the results.
+ */
 final class Reader {
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final List<TopicPartition> partitions;
   private final KafkaConsumer<String, byte[]> consumer;
@@ -54,8 +57,8 @@ final class Reader {
 
     while (!stopped) {
       try {
-        consumer.poll(POLL).forEach(this::see);
-        askEnds();
+        consumer.poll(POLL).forEach(this::onRecord);
+        checkEndOffsets();
       } catch (RetriableException e) {
         // A broker is down; the next round tries another one.
       } catch (RuntimeException e) {
@@ -65,7 +68,7 @@ final class Reader {
     }
   }
 
-  private synchronized void see(ConsumerRecord<String, byte[]> record) {
+  private synchronized void onRecord(ConsumerRecord<String, byte[]> record) {
     long position = positions.getOrDefault(record.partition(), 0L);
     polled.add(new Polled(record.partition(), position, record.offset(), record.key()));
     positions.put(record.partition(), record.offset() + 1);
@@ -83,9 +86,9 @@ final class Reader {
     }
   }
 
-  private void askEnds() {
+  private void checkEndOffsets() {
     consumer
-        .endOffsets(partitions, PATIENCE)
+        .endOffsets(partitions, TIMEOUT)
         .forEach(
             (partition, end) -> {
               Long before = ends.put(partition, end);

@@ -140,7 +140,7 @@ class RollingUpgradeIT {
   }
 
   private static void awaitProgress(Load load) throws Exception {
-    load.keepUp();
+    load.restartExitedClients();
     int target = load.progress() + RECORDS_PER_STEP;
     Await.until("more acknowledged records", () -> load.progress() >= target);
   }

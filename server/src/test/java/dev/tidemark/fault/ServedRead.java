@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A successful read. A record is committed before it is acknowledged and a request arrives after it is sent, so this process's clock is enough to prove a read stale.
+ * A successful read. A record is committed before it is acknowledged and a request arrives after it
+ * is sent, so this process's clock is enough to prove a read stale.
  *
  * @param tokenOffset the offset of the token that the read presented, or -1
  * @param stalenessMs the staleness that the response states, or -1

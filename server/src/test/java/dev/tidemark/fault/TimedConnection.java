@@ -107,15 +107,17 @@ final class TimedConnection implements AutoCloseable {
   }
 
   /**
- * A response and the interval in which it was sent.
- *
- * @param notBeforeNs the last time at which none of it had arrived
- * @param receivedNs the time at which all of it had arrived
- */
-  record Answer(ByteBuffer frame, long notBeforeNs, long receivedNs) {}
+   * A response and the interval in which it was sent.
+   *
+   * @param notBeforeNs the last time at which none of it had arrived
+   * @param receivedNs the time at which all of it had arrived
+   */
+  record TimedResponse(ByteBuffer frame, long notBeforeNs, long receivedNs) {}
 
-  /** Waits for the response without a timeout. Returns null if {@code stopped} becomes true first. */
-  @Nullable Answer call(ByteBuffer request, BooleanSupplier stopped) throws IOException {
+  /**
+   * Waits for the response without a timeout. Returns null if {@code stopped} becomes true first.
+   */
+  @Nullable TimedResponse call(ByteBuffer request, BooleanSupplier stopped) throws IOException {
     ByteBuffer frame = ByteBuffer.allocate(LENGTH_BYTES + request.remaining());
     frame.putInt(request.remaining()).put(request);
     long notBeforeNs = System.nanoTime();
@@ -142,7 +144,7 @@ final class TimedConnection implements AutoCloseable {
         answer = ByteBuffer.allocate(answer.getInt(0));
       }
     }
-    return new Answer(answer.flip(), notBeforeNs, System.nanoTime());
+    return new TimedResponse(answer.flip(), notBeforeNs, System.nanoTime());
   }
 
   /** Returns the number of bytes read, or 0 after a short timeout. */

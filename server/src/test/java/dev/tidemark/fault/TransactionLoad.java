@@ -47,7 +47,9 @@ final class TransactionLoad implements FeatureLoad {
   private final Map<String, Reader> readers = new LinkedHashMap<>();
   private final Set<String> committed = new HashSet<>();
 
-  /** The transactions whose commit was requested, in order. A commit may succeed without a response. */
+  /**
+   * The transactions whose commit was requested, in order. A commit may succeed without a response.
+   */
   private final List<String> mayBeCommitted = new ArrayList<>();
 
   private volatile @Nullable KafkaProducer<String, byte[]> producer;

@@ -16,7 +16,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A thread that writes numbered records to all partitions of a topic with an idempotent producer and acks=all, and records the acknowledgments. */
+/**
+ * A thread that writes numbered records to all partitions of a topic with an idempotent producer
+ * and acks=all, and records the acknowledgments.
+ */
 final class Writer {
   private static final int MAX_VALUE_BYTES = 1500;
 
@@ -86,10 +89,10 @@ final class Writer {
     var unused =
         producer.send(
             new ProducerRecord<>(topic, partition, key, value),
-            (metadata, failure) -> onEnd(metadata, key, failure));
+            (metadata, failure) -> onCompletion(metadata, key, failure));
   }
 
-  private void onEnd(RecordMetadata metadata, String key, Exception failure) {
+  private void onCompletion(RecordMetadata metadata, String key, Exception failure) {
     if (failure == null) {
       acknowledged.add(new Acknowledged(metadata.partition(), metadata.offset(), key));
     } else if (!(failure instanceof TimeoutException)) {

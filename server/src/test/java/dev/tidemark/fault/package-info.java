@@ -1,2 +1,5 @@
-/** Runs real nodes under load while their processes are killed, frozen and stopped and their links are cut. */
+/**
+ * Runs real nodes under load while their processes are killed, frozen and stopped and their links
+ * are cut.
+ */
 package dev.tidemark.fault;

@@ -54,7 +54,7 @@ final class Canary implements AutoCloseable {
   }
 
   /** Writes {@code line}, then reads the whole topic. */
-  void sing(String line) {
+  void writeAndVerify(String line) {
     try {
       producer.send(new ProducerRecord<>(TOPIC, 0, null, line)).get();
       stored.add(line);
@@ -77,7 +77,7 @@ final class Canary implements AutoCloseable {
   }
 
   /** Deletes the topics and groups that mutated frames have created. */
-  void tidyUp() {
+  void cleanUp() {
     try {
       Set<String> topics = new HashSet<>(admin.listTopics().names().get());
       topics.removeAll(KEPT);

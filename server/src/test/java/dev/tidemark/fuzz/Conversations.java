@@ -28,7 +28,10 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Conversations that start with a valid request. The later frames use the ids from its response, so that the broker already has state for the client when the mutated frames arrive. */
+/**
+ * Conversations that start with a valid request. The later frames use the ids from its response, so
+ * that the broker already has state for the client when the mutated frames arrive.
+ */
 final class Conversations {
   private static final int GROUPS = 20;
   private static final String TOPIC = "fuzz-a";
@@ -40,7 +43,7 @@ final class Conversations {
   }
 
   /** Starts a random conversation and returns the frames that would follow. */
-  List<byte[]> begin(FuzzPeer peer) throws IOException {
+  List<byte[]> start(FuzzPeer peer) throws IOException {
     return switch (random.nextInt(5)) {
       case 0 -> classicMember(peer);
       case 1 -> consumerMember(peer);
@@ -56,7 +59,8 @@ final class Conversations {
     var init = new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1000);
     var producer =
         new InitProducerIdResponseData(
-            answer(peer.ask(frame(ApiKeys.INIT_PRODUCER_ID, version, init)), 1), version);
+            responseBody(peer.roundTrip(frame(ApiKeys.INIT_PRODUCER_ID, version, init)), 1),
+            version);
     return TransactionFrames.of(
         id, producer.producerId(), producer.producerEpoch(), random.nextBoolean());
   }
@@ -77,7 +81,7 @@ final class Conversations {
                 .setMetadata(new byte[random.nextInt(100)]));
     JoinGroupResponseData joined =
         new JoinGroupResponseData(
-            answer(peer.ask(frame(ApiKeys.JOIN_GROUP, version, join)), 0), version);
+            responseBody(peer.roundTrip(frame(ApiKeys.JOIN_GROUP, version, join)), 0), version);
     int generation = joined.generationId();
     String member = joined.memberId();
     return List.of(
@@ -135,7 +139,9 @@ final class Conversations {
             .setTopicPartitions(List.of());
     ConsumerGroupHeartbeatResponseData told =
         new ConsumerGroupHeartbeatResponseData(
-            answer(peer.ask(frame(ApiKeys.CONSUMER_GROUP_HEARTBEAT, version, first)), 1), version);
+            responseBody(
+                peer.roundTrip(frame(ApiKeys.CONSUMER_GROUP_HEARTBEAT, version, first)), 1),
+            version);
     String member = told.memberId() == null ? "none" : told.memberId();
     List<byte[]> next = new ArrayList<>();
     for (int epoch : new int[] {told.memberEpoch(), told.memberEpoch() + 1, -1}) {
@@ -155,8 +161,8 @@ final class Conversations {
     short version = 3;
     InitProducerIdResponseData told =
         new InitProducerIdResponseData(
-            answer(
-                peer.ask(
+            responseBody(
+                peer.roundTrip(
                     frame(
                         ApiKeys.INIT_PRODUCER_ID,
                         version,
@@ -190,7 +196,7 @@ final class Conversations {
     short version = 11;
     FetchResponseData told =
         new FetchResponseData(
-            answer(peer.ask(frame(ApiKeys.FETCH, version, fetch(0, 0))), 0), version);
+            responseBody(peer.roundTrip(frame(ApiKeys.FETCH, version, fetch(0, 0))), 0), version);
     List<byte[]> next = new ArrayList<>();
     for (int epoch = 1; epoch < 5; epoch++) {
       next.add(frame(ApiKeys.FETCH, version, fetch(told.sessionId(), epoch)));
@@ -217,8 +223,11 @@ final class Conversations {
     return FrameCorpus.frame(api, (short) version, request);
   }
 
-  /** Returns the body of a response, after its correlation id and the empty tagged fields of header version 1. */
-  private static ByteBufferAccessor answer(ByteBuffer frame, int headerVersion) {
+  /**
+   * Returns the body of a response, after its correlation id and the empty tagged fields of header
+   * version 1.
+   */
+  private static ByteBufferAccessor responseBody(ByteBuffer frame, int headerVersion) {
     return new ByteBufferAccessor(frame.position(Integer.BYTES + headerVersion));
   }
 }

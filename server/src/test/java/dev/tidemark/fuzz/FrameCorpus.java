@@ -75,11 +75,11 @@ final class FrameCorpus {
   }
 
   /** The APIs that a broker advertises. */
-  static Set<ApiKeys> apisAnsweredAt(int port) throws IOException {
+  static Set<ApiKeys> advertisedApis(int port) throws IOException {
     short version = 0;
     try (FuzzPeer peer = new FuzzPeer(port)) {
       ByteBuffer answer =
-          peer.ask(frame(ApiKeys.API_VERSIONS, version, new ApiVersionsRequestData()));
+          peer.roundTrip(frame(ApiKeys.API_VERSIONS, version, new ApiVersionsRequestData()));
       Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
       new ApiVersionsResponseData(new ByteBufferAccessor(answer.position(Integer.BYTES)), version)
           .apiKeys()
@@ -122,7 +122,7 @@ final class FrameCorpus {
         consume(bootstrap, protocol);
       }
       admin.fenceProducers(List.of("fuzz")).all().get();
-      ask(admin);
+      runAdminRequests(admin);
     }
   }
 
@@ -178,7 +178,8 @@ final class FrameCorpus {
     }
   }
 
-  private static void ask(Admin admin) throws ExecutionException, InterruptedException {
+  private static void runAdminRequests(Admin admin)
+      throws ExecutionException, InterruptedException {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "fuzz-a");
     admin.describeConfigs(List.of(topic)).all().get();
     admin

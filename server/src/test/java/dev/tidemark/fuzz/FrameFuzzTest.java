@@ -18,17 +18,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends mutated frames of every API. The broker must respond or close the connection, keep serving other clients, keep its stored records, and leak nothing. Frames are sent alone, among valid ones, and after the valid start of a conversation. {@code -Dtidemark.fuzz.frames=N} and {@code -Dtidemark.fuzz.seed=N} set their number and the seed. */
+/**
+ * Sends mutated frames of every API. The broker must respond or close the connection, keep serving
+ * other clients, keep its stored records, and leak nothing. Frames are sent alone, among valid
+ * ones, and after the valid start of a conversation. {@code -Dtidemark.fuzz.frames=N} and {@code
+ * -Dtidemark.fuzz.seed=N} set their number and the seed.
+ */
 @Tag("slow")
 class FrameFuzzTest {
   private static final int FRAMES = Integer.getInteger("tidemark.fuzz.frames", 100_000);
   private static final long SEED = Long.getLong("tidemark.fuzz.seed", 20_261_129L);
   private static final int FRAMES_PER_CONNECTION = 5;
   private static final int FRAMES_BETWEEN_CHECKS = 10_000;
-  private static final int TALKS_ONE_IN = 16;
+  private static final int CONVERSATION_ONE_IN = 16;
   private static final long HEAP_SLACK_BYTES = 16 << 20;
   private static final int SLACK = 24;
-  private static final int MAX_LOOKS = 100;
+  private static final int MAX_POLLS = 100;
 
   private final SplittableRandom random = new SplittableRandom(SEED);
   private final FrameMutator mutator = new FrameMutator(random.split());
@@ -36,12 +41,12 @@ class FrameFuzzTest {
   @TempDir Path folder;
 
   @Test
-  void spoiledFramesHarmNeitherOthersNorWhatIsStoredAndNothingIsHeldOnTo() throws Exception {
+  void mutatedFramesHarmNeitherOtherClientsNorStoredRecordsAndLeakNothing() throws Exception {
     System.out.printf("FrameFuzzTest: seed %d, %d frames%n", SEED, FRAMES);
     long startNs = System.nanoTime();
     try (RecordingProxy proxy = new RecordingProxy();
         ErrorLog log = new ErrorLog()) {
-      BrokerProcess broker = BrokerProcess.start(settings(proxy.port()), true);
+      BrokerProcess broker = BrokerProcess.start(configs(proxy.port()), true);
       try {
         proxy.start(broker.port());
         String bootstrap = "127.0.0.1:" + proxy.port();
@@ -54,7 +59,7 @@ class FrameFuzzTest {
         corpus.addAll(ScriptFrames.all(topicId.toString()));
         assertThat(FrameCorpus.apisOf(corpus))
             .as("APIs with real content to spoil")
-            .containsAll(FrameCorpus.apisAnsweredAt(broker.port()));
+            .containsAll(FrameCorpus.advertisedApis(broker.port()));
         corpus.addAll(FrameCorpus.ofAllVersions());
         try (Canary canary = new Canary(bootstrap)) {
           fuzz(broker.port(), corpus, canary, log);
@@ -72,7 +77,7 @@ class FrameFuzzTest {
     }
   }
 
-  private Map<String, String> settings(int advertisedPort) {
+  private Map<String, String> configs(int advertisedPort) {
     return Map.of(
         "node.id", "1",
         "listeners", "PLAINTEXT://127.0.0.1:0",
@@ -100,8 +105,8 @@ class FrameFuzzTest {
     assertThat(log.errors())
         .as("errors logged for clients' mistakes, in %d frames of seed %d", sent, SEED)
         .isEmpty();
-    canary.sing("after %d frames of seed %d".formatted(sent, SEED));
-    canary.tidyUp();
+    canary.writeAndVerify("after %d frames of seed %d".formatted(sent, SEED));
+    canary.cleanUp();
   }
 
   private int send(int port, List<byte[]> corpus, int sentBefore, int until) throws IOException {
@@ -121,8 +126,8 @@ class FrameFuzzTest {
   }
 
   private List<byte[]> next(FuzzPeer peer, List<byte[]> corpus) throws IOException {
-    if (random.nextInt(TALKS_ONE_IN) == 0) {
-      List<byte[]> talk = conversations.begin(peer);
+    if (random.nextInt(CONVERSATION_ONE_IN) == 0) {
+      List<byte[]> talk = conversations.start(peer);
       int spoiled = random.nextInt(talk.size());
       List<byte[]> frames = new ArrayList<>(talk);
       frames.set(spoiled, mutator.mutate(talk.get(spoiled), any(corpus)));
@@ -143,7 +148,7 @@ class FrameFuzzTest {
   /** Connections close and files are deleted shortly after the last response. */
   private static void awaitReturnTo(Resources before) throws IOException, InterruptedException {
     Resources now = Resources.now();
-    for (int i = 0; i < MAX_LOOKS && !now.isBackAt(before, HEAP_SLACK_BYTES, SLACK); i++) {
+    for (int i = 0; i < MAX_POLLS && !now.isBackAt(before, HEAP_SLACK_BYTES, SLACK); i++) {
       TimeUnit.MILLISECONDS.sleep(100);
       now = Resources.now();
     }

@@ -28,7 +28,7 @@ final class FuzzPeer implements AutoCloseable {
   }
 
   /** Sends one frame and reads its response. */
-  ByteBuffer ask(byte[] frame) throws IOException {
+  ByteBuffer roundTrip(byte[] frame) throws IOException {
     send(List.of(frame));
     return receive();
   }
@@ -50,10 +50,10 @@ final class FuzzPeer implements AutoCloseable {
   }
 
   /**
- * Sends the frames, closes the output, and waits until the broker closes its side too.
- *
- * @throws SocketTimeoutException if the broker neither responds nor closes
- */
+   * Sends the frames, closes the output, and waits until the broker closes its side too.
+   *
+   * @throws SocketTimeoutException if the broker neither responds nor closes
+   */
   void sendToTheEnd(List<byte[]> frames) throws SocketTimeoutException {
     try {
       send(frames);
@@ -72,7 +72,7 @@ final class FuzzPeer implements AutoCloseable {
   }
 
   /** Whether the broker closed the connection, as opposed to a timeout. */
-  static boolean isEnd(IOException e) {
+  static boolean isClosedByBroker(IOException e) {
     return e instanceof EOFException || !(e instanceof SocketTimeoutException);
   }
 

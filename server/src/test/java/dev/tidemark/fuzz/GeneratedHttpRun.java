@@ -50,7 +50,10 @@ final class GeneratedHttpRun {
     this.generator = new HttpGenerator(random, node.httpRoutes(), hasAcls ? logins : List.of(""));
   }
 
-  /** Arguments: the log directory, the seed, the numbers of requests and shards, and whether ACLs apply. */
+  /**
+   * Arguments: the log directory, the seed, the numbers of requests and shards, and whether ACLs
+   * apply.
+   */
   public static void main(String[] args) throws Exception {
     boolean hasAcls = Boolean.parseBoolean(args[4]);
     Map<String, String> config =

@@ -25,7 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SASL exchanges of every mechanism with one frame or token mutated, each followed by a request. With wrong credentials that request is never served; with valid ones the mutated frame also reaches re-authentication. Uses the system properties of {@link FrameFuzzTest}. */
+/**
+ * SASL exchanges of every mechanism with one frame or token mutated, each followed by a request.
+ * With wrong credentials that request is never served; with valid ones the mutated frame also
+ * reaches re-authentication. Uses the system properties of {@link FrameFuzzTest}.
+ */
 @Tag("slow")
 class HandshakeFuzzTest {
   private static final int EXCHANGES = Integer.getInteger("tidemark.fuzz.frames", 100_000) / 50;
@@ -41,7 +45,7 @@ class HandshakeFuzzTest {
   private String wrongToken;
 
   @Test
-  void spoiledHandshakesAuthenticateNobodyAndHoldNothing(@TempDir Path directory) throws Exception {
+  void mutatedHandshakesAuthenticateNobodyAndLeakNothing(@TempDir Path directory) throws Exception {
     try (IdentityProvider provider = new IdentityProvider(directory);
         ErrorLog log = new ErrorLog()) {
       rightToken = provider.token("alice");
@@ -89,7 +93,7 @@ class HandshakeFuzzTest {
     tokens(mechanism, right).forEach(token -> tokens.add(token.getBytes(UTF_8)));
     boolean spoilsToken = spoiled && random.nextBoolean();
     if (spoilsToken) {
-      spoilOne(tokens);
+      mutateOne(tokens);
     }
     boolean bare = random.nextInt(4) == 0;
     List<byte[]> frames = new ArrayList<>();
@@ -102,7 +106,7 @@ class HandshakeFuzzTest {
       frames.add(bare ? token : FrameCorpus.frame(ApiKeys.SASL_AUTHENTICATE, version, request));
     }
     if (spoiled && !spoilsToken) {
-      spoilOne(frames);
+      mutateOne(frames);
     }
     return frames;
   }
@@ -117,7 +121,7 @@ class HandshakeFuzzTest {
     };
   }
 
-  private void spoilOne(List<byte[]> parts) {
+  private void mutateOne(List<byte[]> parts) {
     int index = random.nextInt(parts.size());
     parts.set(index, mutator.mutate(parts.get(index), corpus.get(random.nextInt(corpus.size()))));
   }
@@ -138,7 +142,7 @@ class HandshakeFuzzTest {
       }
       return false;
     } catch (IOException e) {
-      assertThat(FuzzPeer.isEnd(e)).as("the node neither answered nor closed").isTrue();
+      assertThat(FuzzPeer.isClosedByBroker(e)).as("the node neither answered nor closed").isTrue();
       return false;
     }
   }

@@ -70,8 +70,8 @@ class HostileProduceTest {
   }
 
   @Test
-  void othersAreServedWhileARequestFullOfThemIsChecked() throws Exception {
-    MemoryRecords bomb = inflatingTo(BOMB_BYTES);
+  void otherClientsAreServedWhileARequestOfSuchBatchesIsValidated() throws Exception {
+    MemoryRecords bomb = decompressingTo(BOMB_BYTES);
     TopicProduceData data = new TopicProduceData().setName("bombs");
     for (int i = 0; i < PARTITIONS; i++) {
       data.partitionData().add(new PartitionProduceData().setIndex(i).setRecords(bomb));
@@ -82,7 +82,7 @@ class HostileProduceTest {
             () -> {
               try (Socket socket = connect()) {
                 send(socket, hostile);
-                return errors(readAnswer(socket));
+                return errors(readResponse(socket));
               } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
               }
@@ -94,7 +94,7 @@ class HostileProduceTest {
       while (!answered.isDone() || served < 10) {
         long startNs = System.nanoTime();
         send(healthy, request(good(MemoryRecords.withRecords(Compression.NONE, record(10)))));
-        assertThat(errors(readAnswer(healthy))).containsExactly(Errors.NONE);
+        assertThat(errors(readResponse(healthy))).containsExactly(Errors.NONE);
         slowestNs = Math.max(slowestNs, System.nanoTime() - startNs);
         served++;
       }
@@ -112,29 +112,29 @@ class HostileProduceTest {
   }
 
   @Test
-  void whatIsCheckedInTheBackgroundKeepsItsPlaceInTheConnection() throws Exception {
+  void aRequestValidatedInTheBackgroundKeepsItsOrderOnTheConnection() throws Exception {
     try (Socket socket = connect()) {
-      send(socket, request(good(inflatingTo(16 << 20))));
+      send(socket, request(good(decompressingTo(16 << 20))));
       send(socket, request(good(MemoryRecords.withRecords(Compression.NONE, record(10)))));
-      send(socket, request(good(inflatingTo(8 << 20))));
+      send(socket, request(good(decompressingTo(8 << 20))));
       List<Long> offsets = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        offsets.add(partitions(readAnswer(socket)).get(0).baseOffset());
+        offsets.add(partitions(readResponse(socket)).get(0).baseOffset());
       }
       assertThat(offsets).containsExactly(0L, 1L, 2L);
     }
   }
 
   @Test
-  void aClientThatLeavesMeanwhileHarmsNobody() throws Exception {
+  void aClientThatDisconnectsDuringValidationAffectsNoOther() throws Exception {
     for (int i = 0; i < 5; i++) {
       try (Socket socket = connect()) {
-        send(socket, request(good(inflatingTo(64 << 20))));
+        send(socket, request(good(decompressingTo(64 << 20))));
       }
     }
     try (Socket socket = connect()) {
-      send(socket, request(good(inflatingTo(8 << 20))));
-      assertThat(errors(readAnswer(socket))).containsExactly(Errors.NONE);
+      send(socket, request(good(decompressingTo(8 << 20))));
+      assertThat(errors(readResponse(socket))).containsExactly(Errors.NONE);
     }
   }
 
@@ -149,7 +149,7 @@ class HostileProduceTest {
                 .setRecords(MemoryRecords.withRecords(Compression.NONE, record(10))));
     try (Socket socket = connect()) {
       send(socket, request(twice));
-      assertThat(errors(readAnswer(socket))).containsExactly(Errors.NONE, Errors.INVALID_REQUEST);
+      assertThat(errors(readResponse(socket))).containsExactly(Errors.NONE, Errors.INVALID_REQUEST);
     }
   }
 
@@ -160,7 +160,7 @@ class HostileProduceTest {
     return socket;
   }
 
-  private static MemoryRecords inflatingTo(int bytes) {
+  private static MemoryRecords decompressingTo(int bytes) {
     return MemoryRecords.withRecords(Compression.zstd().build(), record(bytes));
   }
 
@@ -188,7 +188,7 @@ class HostileProduceTest {
     out.flush();
   }
 
-  private static ProduceResponseData readAnswer(Socket socket) throws IOException {
+  private static ProduceResponseData readResponse(Socket socket) throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     byte[] answer = new byte[in.readInt()];
     in.readFully(answer);

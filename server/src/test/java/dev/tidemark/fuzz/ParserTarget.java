@@ -10,11 +10,11 @@ import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRules;
 import dev.tidemark.protocol.BatchValidator;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.ReceivedRequest;
-import dev.tidemark.server.http.HttpError;
-import dev.tidemark.sim.scenario.Mistake;
+import dev.tidemark.server.http.HttpException;
+import dev.tidemark.sim.scenario.InvalidScenarioException;
 import dev.tidemark.sim.scenario.Scenario;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -74,7 +74,7 @@ public enum ParserTarget {
       BatchRules rules =
           new BatchRules(
               "t-0", false, 1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, -1, -1, 9, 3);
-      if (new BatchValidator().check(batch, rules, 1, InflationBudget.of(1 << 20)) == null) {
+      if (new BatchValidator().check(batch, rules, 1, DecompressionBudget.of(1 << 20)) == null) {
         MemoryRecords.readableRecords(batch).records().forEach(record -> record.ensureValid());
       }
     }
@@ -125,7 +125,7 @@ public enum ParserTarget {
     }
   },
 
-  HTTP_BODY(HttpError.class) {
+  HTTP_BODY(HttpException.class) {
     @Override
     void parse(byte[] input) throws Throwable {
       call("server.records.ProduceBody", "parse", input, 1L);
@@ -185,7 +185,7 @@ public enum ParserTarget {
     }
   },
 
-  SCENARIO(Mistake.class) {
+  SCENARIO(InvalidScenarioException.class) {
     @Override
     void parse(byte[] input) {
       var unused = Scenario.parse("story.md", new String(input, UTF_8));

@@ -38,7 +38,7 @@ class RecordRequestVersionsTest {
   @TempDir Path folder;
 
   @Test
-  void everyAdvertisedVersionIsAnsweredInItsOwnFormat() throws Exception {
+  void everyAdvertisedVersionGetsAResponseInItsOwnFormat() throws Exception {
     BrokerProcess broker =
         BrokerProcess.start(
             Map.of(
@@ -72,7 +72,8 @@ class RecordRequestVersionsTest {
   private static void checkOldClientWithZstd(int port, SampleRequests samples) throws IOException {
     short version = 6;
     ByteBuffer answer =
-        ask(port, ApiKeys.PRODUCE, version, samples.produce(version, Compression.zstd().build()));
+        roundTrip(
+            port, ApiKeys.PRODUCE, version, samples.produce(version, Compression.zstd().build()));
     answer.getInt(); // correlation id
     ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(answer), version);
     assertThat(data.responses().iterator().next().partitionResponses().get(0).errorCode())
@@ -89,7 +90,8 @@ class RecordRequestVersionsTest {
   private static List<ApiVersion> advertised(int port) throws IOException {
     short version = 0;
     ByteBuffer answer =
-        ask(port, ApiKeys.API_VERSIONS, version, ApiKeys.API_VERSIONS.messageType.newRequest());
+        roundTrip(
+            port, ApiKeys.API_VERSIONS, version, ApiKeys.API_VERSIONS.messageType.newRequest());
     answer.getInt(); // correlation id
     ApiVersionsResponseData data =
         new ApiVersionsResponseData(new ByteBufferAccessor(answer), version);
@@ -100,7 +102,7 @@ class RecordRequestVersionsTest {
       int port, ApiKeys api, short version, SampleRequests samples, List<String> wrong) {
     ApiMessage request = samples.of(api, version);
     try {
-      ByteBuffer answer = ask(port, api, version, request);
+      ByteBuffer answer = roundTrip(port, api, version, request);
       RequestHeader header =
           new RequestHeader(
               new RequestHeaderData()
@@ -119,7 +121,7 @@ class RecordRequestVersionsTest {
     }
   }
 
-  private static ByteBuffer ask(int port, ApiKeys api, short version, ApiMessage request)
+  private static ByteBuffer roundTrip(int port, ApiKeys api, short version, ApiMessage request)
       throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(READ_TIMEOUT_MS);

@@ -56,7 +56,7 @@ final class RecordingProxy implements AutoCloseable {
           sockets.add(broker);
         }
         daemon(() -> record(client, broker));
-        daemon(() -> pass(broker, client));
+        daemon(() -> forward(broker, client));
       }
     } catch (IOException e) {
       return; // closed
@@ -89,7 +89,7 @@ final class RecordingProxy implements AutoCloseable {
     }
   }
 
-  private static void pass(Socket broker, Socket client) {
+  private static void forward(Socket broker, Socket client) {
     try (client;
         broker) {
       InputStream in = broker.getInputStream();

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LogFilesLincheckTest {
   @Test
-  void bothCallersOfASyncLearnThatItFailed() {
+  void bothCallersOfASyncSeeItsFailure() {
     explore(
         () -> {
           AtomicBoolean hasFailed = new AtomicBoolean();
-          LogFlush.Cut failsOnce =
+          LogFlush.TruncationStep failsOnce =
               () -> {
                 if (!hasFailed.getAndSet(true)) {
                   throw new IOException("Input/output error");
@@ -43,7 +43,7 @@ class LogFilesLincheckTest {
     explore(
         () -> {
           AtomicInteger creations = new AtomicInteger();
-          Directory folder = new VirtualDisk(1).root().directory(id.folderName());
+          Directory folder = new VirtualDisk(1).root().directory(id.dirName());
           var directory = new NewLogDirectory(id, folder, creations::incrementAndGet);
           inParallel(directory::create, () -> assertEquals(2, directory.list().size()));
           assertEquals(1, creations.get());

@@ -14,7 +14,7 @@ class LeaderLeaseLincheckTest {
 
   /** The old term has expired by the wall clock, and the new one by the monotonic clock. */
   @Test
-  void noShardMakesALeaseOfTwoExpiredTerms() {
+  void noShardCombinesTwoExpiredTermsIntoALease() {
     explore(
         () -> {
           VirtualClock clock = new VirtualClock(0);

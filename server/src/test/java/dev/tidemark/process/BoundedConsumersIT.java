@@ -170,7 +170,7 @@ class BoundedConsumersIT {
     private static final Pattern MOVE = Pattern.compile("migrating from broker \\S+ to (\\d+)");
 
     private final String name;
-    private final Path folder = Installation.get().newFolder("consumer");
+    private final Path folder = Installation.get().newDirectory("consumer");
     private final Process process;
 
     Librdkafka(List<String> command) throws IOException {

@@ -54,10 +54,10 @@ final class BrokerUnderTest implements AutoCloseable {
   }
 
   /**
- * Starts several brokers in one process, and returns the first.
- *
- * @param brokers 0 for the default number
- */
+   * Starts several brokers in one process, and returns the first.
+   *
+   * @param brokers 0 for the default number
+   */
   static BrokerUnderTest startCluster(Path dataFolder, int brokers, String... more)
       throws Exception {
     List<String> command =
@@ -124,7 +124,7 @@ final class BrokerUnderTest implements AutoCloseable {
     return readyAfterMs;
   }
 
-  Path dataFolder() {
+  Path dataDir() {
     return dataFolder;
   }
 

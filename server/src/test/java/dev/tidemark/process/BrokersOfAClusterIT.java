@@ -31,7 +31,7 @@ class BrokersOfAClusterIT {
   }
 
   @Test
-  void replicasMoveAndABrokerIsTakenOut() throws Exception {
+  void replicasMoveAndABrokerIsRemoved() throws Exception {
     try (NodeCluster cluster = NodeCluster.start(3)) {
       cluster
           .admin()
@@ -79,7 +79,7 @@ class BrokersOfAClusterIT {
   }
 
   @Test
-  void whatNobodyCanDecideIsRefusedSoonWithTheReason() throws Exception {
+  void commandsWithoutAControllerFailQuicklyWithTheReason() throws Exception {
     try (NodeCluster cluster = NodeCluster.start(3)) {
       cluster.awaitBrokers();
       cluster.run("topic", "create", TOPIC).requireSuccess();

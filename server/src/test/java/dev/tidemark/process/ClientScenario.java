@@ -17,7 +17,10 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** An application of Kafka's Java client. It uses only the API that old and new versions share, so that it can be loaded with either. Arguments: {@code bootstrap topic codec group.protocol}. */
+/**
+ * An application of Kafka's Java client. It uses only the API that old and new versions share, so
+ * that it can be loaded with either. Arguments: {@code bootstrap topic codec group.protocol}.
+ */
 public final class ClientScenario implements Consumer<String[]> {
   private static final int RECORDS = 2_000;
   private static final int PARTITIONS = 3;

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka 4.4's tools against a cluster of three. The tests are ordered, since the last ones stop nodes. */
+/**
+ * Kafka 4.4's tools against a cluster of three. The tests are ordered, since the last ones stop
+ * nodes.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class ClusterToolsIT {
@@ -143,7 +146,7 @@ class ClusterToolsIT {
 
   @Test
   @Order(2)
-  void offsetsAreToldAndRecordsDeletedOnAllReplicas() throws Exception {
+  void offsetsAreListedAndRecordsDeletedOnAllReplicas() throws Exception {
     create("deleted-from", "1:2:3");
     write("deleted-from", 10);
     assertThat(tool("GetOffsetShell", "--topic", "deleted-from").strip())
@@ -160,13 +163,13 @@ class ClusterToolsIT {
 
   @Test
   @Order(3)
-  void foldersAndReplicasAreCompared() throws Exception {
+  void logDirsAndReplicasAreCompared() throws Exception {
     create("compared", "2:3:1");
     write("compared", 5);
     String folders = tool("LogDirsCommand", "--describe", "--topic-list", "compared");
     for (int id = 1; id <= NODES; id++) {
       assertThat(folders)
-          .contains("\"broker\":" + id, cluster.node(id).dataFolder().toString())
+          .contains("\"broker\":" + id, cluster.node(id).dataDir().toString())
           .contains("\"partition\":\"compared-0\"");
     }
     assertThat(folders).doesNotContain("\"size\":0,").contains("\"error\":null");
@@ -234,7 +237,7 @@ class ClusterToolsIT {
 
   @Test
   @Order(5)
-  void aDefaultForAllBrokersIsSetAndTakenBack() throws Exception {
+  void aClusterWideDefaultIsSetAndDeleted() throws Exception {
     String[] brokers = {"--entity-type", "brokers", "--entity-default"};
     tool("ConfigCommand", with(brokers, "--alter", "--add-config", "log.retention.ms=777777"));
     assertThat(tool("ConfigCommand", with(brokers, "--describe")))
@@ -278,13 +281,13 @@ class ClusterToolsIT {
         .hasSize(1);
     assertThat(replication.lines().filter(line -> line.contains("Follower"))).hasSize(2);
 
-    isRefused("--bootstrap-server", cluster.bootstrap());
-    isRefused("--bootstrap-controller", cluster.controllers());
+    assertRejected("--bootstrap-server", cluster.bootstrap());
+    assertRejected("--bootstrap-controller", cluster.controllers());
     assertThat(tool("MetadataQuorumCommand", "describe", "--replication").lines().skip(1))
         .hasSize(NODES);
   }
 
-  private static void isRefused(String asked, String where) throws Exception {
+  private static void assertRejected(String asked, String where) throws Exception {
     Ran removed =
         ToolRun.of(
             "MetadataQuorumCommand",
@@ -358,7 +361,7 @@ class ClusterToolsIT {
 
   @Test
   @Order(8)
-  void whatLacksANodeIsToldAndItsPartitionsComeBack() throws Exception {
+  void aDownNodeIsReportedAndItsPartitionsRecover() throws Exception {
     create("lacking", "3:1:2");
     create("floor", "3:1:2", "min.insync.replicas=3");
     create("lone", "3");
@@ -384,7 +387,7 @@ class ClusterToolsIT {
         .contains("Topic: lone", "Leader: none")
         .doesNotContain("\n");
 
-    aMoveToANodeThatIsDownIsCalledOff();
+    cancelMoveToDownNode();
 
     cluster.node(3).start();
     cluster.awaitInSync("lacking");
@@ -403,8 +406,11 @@ class ClusterToolsIT {
         "LeaderElectionCommand", "--election-type", type, "--topic", topic, "--partition", "0");
   }
 
-  /** The tool refuses to start such a move, so the admin client does, as if it had started before the node went down. */
-  private void aMoveToANodeThatIsDownIsCalledOff() throws Exception {
+  /**
+   * The tool refuses to start such a move, so the admin client does, as if it had started before
+   * the node went down.
+   */
+  private void cancelMoveToDownNode() throws Exception {
     String json = reassignment("stuck", "3").toString();
     Ran refused =
         ran("reassign.ReassignPartitionsCommand", "--execute", "--reassignment-json-file", json);
@@ -438,7 +444,7 @@ class ClusterToolsIT {
   /** The in-sync one of two replicas is down, and the other is elected anyway. */
   @Test
   @Order(9)
-  void anUncleanElectionIsAskedFor() throws Exception {
+  void anUncleanElectionIsRequested() throws Exception {
     create("unclean", "3:2", "min.insync.replicas=1");
     cluster.node(2).kill();
     cluster.await(
@@ -461,7 +467,7 @@ class ClusterToolsIT {
   void theDumpToolReadsTheMetadataLogAndASnapshot() throws Exception {
     create("dumped", "1:2");
     cluster.node(1).stop();
-    Path folder = cluster.node(1).dataFolder().resolve("__cluster_metadata-0");
+    Path folder = cluster.node(1).dataDir().resolve("__cluster_metadata-0");
     List<Path> files;
     try (Stream<Path> all = Files.list(folder)) {
       files = all.sorted().toList();

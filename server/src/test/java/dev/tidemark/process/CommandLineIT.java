@@ -19,7 +19,7 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void theReleaseHoldsWhatItNeeds() throws Exception {
+  void theReleaseContainsEverythingItNeeds() throws Exception {
     Path home = installation.home();
     assertThat(home.resolve("LICENSE")).content().contains("Apache License");
     assertThat(home.resolve("NOTICE")).content().contains("Kafka");
@@ -34,7 +34,7 @@ class CommandLineIT {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void aReadyBrokerSuggestsCommandsThatWork() throws Exception {
-    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newDirectory("data"))) {
       assertThat(broker.announcement()).hasSize(6);
       for (String line : broker.announcement().subList(1, 3)) {
         String command = line.strip() + (line.contains("consume") ? " --max-messages 1" : "");
@@ -51,7 +51,7 @@ class CommandLineIT {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void topicsAreCreatedListedDescribedAndDeleted() throws Exception {
-    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newDirectory("data"))) {
       broker
           .tidemark(
               "", "topic", "create", "tides", "--partitions", "3", "--config", "retention.ms=1000")
@@ -67,8 +67,8 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void whatWasDoneBeforeAMistakeIsTold() throws Exception {
-    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
+  void workDoneBeforeAnErrorIsReported() throws Exception {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newDirectory("data"))) {
       broker.tidemark("", "topic", "create", "a").requireSuccess();
       Ran deletion = broker.tidemark("", "topic", "delete", "a", "nope");
       assertThat(deletion.out()).isEqualTo("Deleted a.\n");
@@ -85,9 +85,9 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void theClassArchiveIsMadeOnceAndTheJvmTakesIt() throws Exception {
-    Path cache = installation.newFolder("cache");
-    Path data = installation.newFolder("data");
+  void theClassArchiveIsCreatedOnceAndTheJvmUsesIt() throws Exception {
+    Path cache = installation.newDirectory("cache");
+    Path data = installation.newDirectory("data");
     String config = installation.home().resolve("config/server.properties").toString();
     String[] format = {"format", "--config", config, "--override", "log.dirs=" + data};
     Map<String, String> environment =
@@ -109,7 +109,7 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aTransactionalIdIsRefusedAtOnce() throws Exception {
+  void aTransactionalIdIsRejectedAtOnce() throws Exception {
     failsWith(
         1,
         tidemark("produce", "t", "--property", "transactional.id=x"),
@@ -125,8 +125,8 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aServerRunsFromItsFormattedFolderOnly() throws Exception {
-    Path data = installation.newFolder("data");
+  void aServerRunsOnlyFromAFormattedLogDir() throws Exception {
+    Path data = installation.newDirectory("data");
     String config = installation.home().resolve("config/server.properties").toString();
     String[] overrides = {
       "--override", "log.dirs=" + data, "--override", "listeners=PLAINTEXT://127.0.0.1:0"
@@ -147,7 +147,9 @@ class CommandLineIT {
         line = lines.readLine();
       }
       assertThat(line).contains("node 1 of cluster ", "PLAINTEXT://127.0.0.1:", data.toString());
-      assertThat(server.toHandle().destroy()).as("asked to stop").isTrue(); // keeps our end of the pipes open
+      assertThat(server.toHandle().destroy())
+          .as("asked to stop")
+          .isTrue(); // keeps our end of the pipes open
       assertThat(lines.lines()).filteredOn(last -> last.contains("Tidemark stopped.")).hasSize(1);
       assertThat(server.waitFor()).isZero();
     }
@@ -170,9 +172,10 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aPortThatTakesRightsIsNamed() throws Exception {
+  void aPrivilegedPortIsReported() throws Exception {
     Path first = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
-    try (var lines = Files.newBufferedReader(first)) { // a smaller read of a /proc file returns only part of it
+    try (var lines =
+        Files.newBufferedReader(first)) { // a smaller read of a /proc file returns only part of it
       Needed.of(Integer.parseInt(lines.readLine()) > 1, "ports for root alone");
     }
     failsWith(1, tidemark("dev", "--ephemeral", "--port", "1"), "no permission", "port above 1023");
@@ -183,18 +186,18 @@ class CommandLineIT {
   void anEphemeralBrokerLeavesNothing() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.startEphemeral()) {
       broker.tidemark("v\n", "produce", "t").requireSuccess();
-      assertThat(broker.dataFolder().resolve("t-0")).isDirectory();
+      assertThat(broker.dataDir().resolve("t-0")).isDirectory();
       assertThat(broker.stop()).isZero();
-      assertThat(broker.dataFolder()).doesNotExist();
+      assertThat(broker.dataDir()).doesNotExist();
     }
   }
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void controlCStopsInOrder() throws Exception {
-    Path data = installation.newFolder("data");
+  void controlCShutsDownCleanly() throws Exception {
+    Path data = installation.newDirectory("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
-      assertThat(broker.dataFolder()).isEqualTo(data);
+      assertThat(broker.dataDir()).isEqualTo(data);
       assertThat(data.resolve(".kafka_cleanshutdown")).doesNotExist();
       assertThat(broker.interrupt()).as("exit code").isZero();
       assertThat(data.resolve(".kafka_cleanshutdown")).exists();
@@ -203,8 +206,8 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aFolderInUseIsNamed() throws Exception {
-    Path data = installation.newFolder("data");
+  void aLogDirInUseIsReported() throws Exception {
+    Path data = installation.newDirectory("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
       assertThat(broker.bootstrap()).isNotEmpty();
       failsWith(
@@ -218,7 +221,7 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aFolderWithoutPermissionIsNamed() throws Exception {
+  void aLogDirWithoutPermissionIsReported() throws Exception {
     Path data = installation.home().resolve("data");
     failsWith(
         1,
@@ -230,7 +233,7 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void mistakesInArgumentsAreTwo() throws Exception {
+  void invalidArgumentsExitWithTwo() throws Exception {
     failsWith(2, tidemark("dev", "--prot", "1"), "--prot", "--help");
     failsWith(2, tidemark("fly"), "fly", "--help");
     failsWith(2, tidemark(), "command");
@@ -249,10 +252,10 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void mistakesInSettingsAreNamed() throws Exception {
+  void invalidConfigsAreReported() throws Exception {
     Path config = Files.createTempFile("server", ".properties");
     assertThat(config.toFile().setReadable(true, false)).isTrue();
-    Files.writeString(config, "num.partitions=many\nlog.dirs=" + installation.newFolder("data"));
+    Files.writeString(config, "num.partitions=many\nlog.dirs=" + installation.newDirectory("data"));
     failsWith(1, tidemark("server", "--config", config.toString()), "num.partitions", "many");
     failsWith(1, tidemark("server", "--config", "/none"), "/none", "does not exist");
   }

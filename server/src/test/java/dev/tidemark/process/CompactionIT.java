@@ -28,7 +28,7 @@ class CompactionIT {
 
   @Test
   void aCompactedTopicShrinksAndReadsAsItsLatestValuesAlsoAfterAKill() throws Exception {
-    Path data = Installation.get().newFolder("data");
+    Path data = Installation.get().newDirectory("data");
     BrokerUnderTest broker = BrokerUnderTest.start(data);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
       NewTopic topic = new NewTopic(PARTITION.topic(), 1, (short) 1);

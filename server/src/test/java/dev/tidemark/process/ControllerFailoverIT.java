@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers and three separate controllers with the default timeouts repeatedly lose the active controller. The producer does not retry, so every error counts. */
+/**
+ * Three brokers and three separate controllers with the default timeouts repeatedly lose the active
+ * controller. The producer does not retry, so every error counts.
+ */
 @Tag("nightly")
 class ControllerFailoverIT {
   private static final int ROUNDS = Integer.getInteger("tidemark.failover.rounds", 20);
@@ -113,7 +116,7 @@ class ControllerFailoverIT {
           "process.roles=%s\ncontroller.quorum.bootstrap.servers=%s\nauto.leader.rebalance.enable=false\n"
               .formatted(role, network.controllers(CONTROLLERS));
       nodes.add(
-          new NodeUnderTest(id, Installation.get().newFolder("node-" + id), network, configs));
+          new NodeUnderTest(id, Installation.get().newDirectory("node-" + id), network, configs));
       if (id <= CONTROLLERS) {
         voters.add("%d@%s:%s".formatted(id, network.controller(id), Uuid.randomUuid()));
       }

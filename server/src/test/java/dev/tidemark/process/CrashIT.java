@@ -23,7 +23,7 @@ class CrashIT {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void everyAcknowledgedLineIsReadBackInOrderAfterAKill() throws Exception {
-    Path data = Installation.get().newFolder("data");
+    Path data = Installation.get().newDirectory("data");
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < LINES; i++) {
       lines.append("line ").append(i).append(" of the tide table\n");
@@ -56,7 +56,7 @@ class CrashIT {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void aKillInTheMiddleLosesNothingAcknowledged() throws Exception {
-    Path data = Installation.get().newFolder("data");
+    Path data = Installation.get().newDirectory("data");
     BrokerUnderTest broker = BrokerUnderTest.start(data);
     AtomicInteger acknowledged = new AtomicInteger();
     Map<String, Object> settings =

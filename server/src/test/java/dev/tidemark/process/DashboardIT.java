@@ -33,7 +33,7 @@ class DashboardIT {
   @BeforeAll
   static void start() throws Exception {
     Browser.require();
-    dev = BrokerUnderTest.startCluster(Installation.get().newFolder("data"), 0);
+    dev = BrokerUnderTest.startCluster(Installation.get().newDirectory("data"), 0);
     url = dev.announcement().get(5).replace("Dashboard: ", "");
   }
 

@@ -34,8 +34,8 @@ class DevClusterIT {
   }
 
   @Test
-  void threeBrokersKeepWhatWasWrittenAndTwoInSyncAreAskedFor() throws Exception {
-    Path data = installation.newFolder("data");
+  void threeBrokersKeepTheirRecordsAndDefaultToAMinIsrOfTwo() throws Exception {
+    Path data = installation.newDirectory("data");
     try (BrokerUnderTest cluster = BrokerUnderTest.startCluster(data, 0)) {
       assertTopic(cluster, 3, "2");
       cluster.tidemark("v\n", "produce", "t").requireSuccess();
@@ -63,7 +63,7 @@ class DevClusterIT {
   /** Voters know each other by address, so the addresses must not change on a restart. */
   @Test
   void threeVotersStartStopAndStartAgain() throws Exception {
-    Path data = installation.newFolder("data");
+    Path data = installation.newDirectory("data");
     try (BrokerUnderTest cluster = BrokerUnderTest.startCluster(data, 4, "--voters", "3")) {
       assertVoters(cluster, 3);
       cluster.tidemark("v\n", "produce", "t").requireSuccess();
@@ -71,7 +71,8 @@ class DevClusterIT {
       assertThat(cluster.log())
           .doesNotContain("ERROR")
           .doesNotContain("Exception")
-          .doesNotContain("does not respond"); // the last brokers to stop still had their controllers
+          .doesNotContain(
+              "does not respond"); // the last brokers to stop still had their controllers
     }
     for (int id = 1; id <= 4; id++) {
       assertThat(data.resolve("broker-" + id).resolve(".kafka_cleanshutdown")).exists();
@@ -91,16 +92,16 @@ class DevClusterIT {
   }
 
   @Test
-  void ofTwoBrokersOneMayBeDown() throws Exception {
+  void oneOfTwoBrokersMayBeDown() throws Exception {
     try (BrokerUnderTest cluster =
-        BrokerUnderTest.startCluster(installation.newFolder("data"), 2)) {
+        BrokerUnderTest.startCluster(installation.newDirectory("data"), 2)) {
       assertTopic(cluster, 2, "1");
     }
   }
 
   @Test
-  void whenOneCannotStartTheOthersStopInOrder() throws Exception {
-    Path data = installation.newFolder("data");
+  void ifOneBrokerCannotStartTheOthersShutDownCleanly() throws Exception {
+    Path data = installation.newDirectory("data");
     List<Integer> ports = FreePorts.take(2);
     try (ServerSocket taken = new ServerSocket()) {
       taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(1)));
@@ -121,8 +122,8 @@ class DevClusterIT {
   }
 
   @Test
-  void theDataOfASingleBrokerAreNotHiddenByACluster() throws Exception {
-    Path data = installation.newFolder("data");
+  void theDataOfASingleBrokerIsNotHiddenByACluster() throws Exception {
+    Path data = installation.newDirectory("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
       assertThat(broker.stop()).isZero();
     }

@@ -30,7 +30,7 @@ broker.session.timeout.ms=9000
 """;
 
   private static Path segment(NodeCluster cluster, int broker, String topic) {
-    return cluster.node(broker).dataFolder().resolve(topic + "-0/00000000000000000000.log");
+    return cluster.node(broker).dataDir().resolve(topic + "-0/00000000000000000000.log");
   }
 
   private static void fill(NodeCluster cluster, String topic, List<Integer> replicas)

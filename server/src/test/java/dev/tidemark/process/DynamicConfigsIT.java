@@ -32,8 +32,8 @@ class DynamicConfigsIT {
       new ConfigResource(ConfigResource.Type.BROKER_LOGGER, "1");
 
   @Test
-  void theyHaveTheirEffectAtOnceAndAreThereAgainAfterAKill() throws Exception {
-    Path data = Installation.get().newFolder("data");
+  void changesApplyAtOnceAndSurviveAKill() throws Exception {
+    Path data = Installation.get().newDirectory("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data);
         Admin admin = admin(broker)) {
       admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
@@ -68,8 +68,8 @@ class DynamicConfigsIT {
   }
 
   @Test
-  void theLevelsOfLoggersAndTheQuorumAreAskedForWithKafkasTools() throws Exception {
-    try (BrokerUnderTest broker = BrokerUnderTest.start(Installation.get().newFolder("data"));
+  void kafkasToolsShowLogLevelsAndTheQuorum() throws Exception {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(Installation.get().newDirectory("data"));
         Admin admin = admin(broker)) {
       String logger = "dev.tidemark.partition.HostedLogs";
       config(broker, "--alter", "--add-config", logger + "=DEBUG");

@@ -40,7 +40,7 @@ class EverydayCommandsIT {
     return run(line + " --format json").json();
   }
 
-  private static void assertRefused(String line, String message) {
+  private static void assertRejected(String line, String message) {
     CommandUnderTest ran = cluster.command(line);
     assertThat(ran.exitCode()).as(ran.out()).isNotZero();
     assertThat(ran.err()).contains(message);
@@ -55,7 +55,7 @@ class EverydayCommandsIT {
   }
 
   @Test
-  void recordsGoToAndComeFromAChosenPlaceWithTheirHeaders() throws Exception {
+  void recordsAreProducedToAndConsumedFromAChosenPositionWithTheirHeaders() throws Exception {
     run("topic create lines -p 1 -r 2");
     awaitOnAll("contract", "lines");
     assertThat(run("topic alter lines --partitions 2").out()).contains("1 were added");
@@ -74,16 +74,16 @@ class EverydayCommandsIT {
     assertThat(Ran.of(consume, "").requireSuccess().out())
         .isEqualTo("1:1\tid=7,q=x=y\tb\n1:2\tid=7,q=x=y\tc\n");
 
-    assertRefused("topic alter lines -p 1", "none can be removed");
-    assertRefused("topic alter lines", "give --partitions or --commit");
-    assertRefused("consume lines -o 1", "--offset needs --partition");
-    assertRefused("consume lines -p 1 -o 9", "give one from 0 to 3");
-    assertRefused("consume lines -p 2", "has no partition 2");
-    assertRefused("consume lines -p 0 --group g", "cannot be combined");
-    assertRefused("produce lines -p 2", "has no partition 2");
-    assertRefused("produce lines -H id:7", "KEY=VALUE");
-    assertRefused("verify lnes", "there is no topic lnes");
-    assertRefused("verify -p 0", "exactly one topic");
+    assertRejected("topic alter lines -p 1", "none can be removed");
+    assertRejected("topic alter lines", "give --partitions or --commit");
+    assertRejected("consume lines -o 1", "--offset needs --partition");
+    assertRejected("consume lines -p 1 -o 9", "give one from 0 to 3");
+    assertRejected("consume lines -p 2", "has no partition 2");
+    assertRejected("consume lines -p 0 --group g", "cannot be combined");
+    assertRejected("produce lines -p 2", "has no partition 2");
+    assertRejected("produce lines -H id:7", "KEY=VALUE");
+    assertRejected("verify lnes", "there is no topic lnes");
+    assertRejected("verify -p 0", "exactly one topic");
   }
 
   @Test
@@ -117,11 +117,11 @@ class EverydayCommandsIT {
     assertThat(json("group list")).isEmpty();
     run(reset + "1h-ago");
     assertThat(json("group list")).hasSize(1);
-    assertRefused(reset + "2026-01-31T09:00", "with its zone");
+    assertRejected(reset + "2026-01-31T09:00", "with its zone");
   }
 
   @Test
-  void configsThatWillNotDoWhatTheySayGetAWarning() throws Exception {
+  void configsThatWillNotHaveTheirApparentEffectGetAWarning() throws Exception {
     cluster.createTopic("configs", List.of(1, 2), Map.of());
     assertThat(run("config set --topic configs preallocate=true min.insync.replicas=5").err())
         .contains("preallocate is stored, but has no effect", "replication factor, 2");
@@ -166,7 +166,7 @@ class EverydayCommandsIT {
     cluster.await(
         "the old replicas",
         () -> json("topic describe moving").at("/partitions/0/replicas").toString().equals("[1]"));
-    assertRefused("topic cancel-moves", "--all");
+    assertRejected("topic cancel-moves", "--all");
     run("topic delete moving");
   }
 
@@ -179,13 +179,13 @@ class EverydayCommandsIT {
     awaitOnAll("contract", "needing");
     assertThat(json("topic describe avoiding").findValues("replicas").toString())
         .doesNotContain("3");
-    assertRefused("broker drain 2", "drained brokers do not count");
+    assertRejected("broker drain 2", "drained brokers do not count");
 
     run("config unset --broker 3 cordoned.log.dirs");
     run("topic create spread -p 6 -r 2");
     awaitOnAll("contract", "spread");
     assertThat(json("topic describe spread").findValues("replicas").toString()).contains("3");
-    assertRefused("config set --broker 3 cordoned.log.dirs=/data", "one whole broker");
+    assertRejected("config set --broker 3 cordoned.log.dirs=/data", "one whole broker");
     cluster.await("the moves", () -> json("topic moves").isEmpty());
   }
 

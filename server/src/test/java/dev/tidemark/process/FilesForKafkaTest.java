@@ -3,9 +3,9 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FileDirectory;
@@ -50,7 +50,7 @@ class FilesForKafkaTest {
   @TempDir Path folder;
 
   @Test
-  void kafkasReadersFindWhatTheBrokerKnewWhenItStopped() throws Exception {
+  void kafkasReadersParseTheFilesOfAStoppedBroker() throws Exception {
     Uuid topicId = runWithTenAndFiveRecordsOfWhichFourAreDeleted();
     assertThat(offsets("replication-offset-checkpoint")).isEqualTo(Map.of(FIRST, 10L, SECOND, 5L));
     assertThat(offsets("log-start-offset-checkpoint")).isEqualTo(Map.of(FIRST, 4L, SECOND, 0L));
@@ -98,14 +98,14 @@ class FilesForKafkaTest {
   }
 
   @Test
-  void kafkasDumpReadsSnapshotsOfProducersAndIndexesOfAbortedTransactions() throws Exception {
+  void kafkasDumpReadsProducerSnapshotsAndTransactionIndexes() throws Exception {
     Path partition = folder.resolve("kept-0");
     try (PartitionLog log =
         PartitionLog.open(
             new LogId("kept", 0, new Uuid(1, 2)),
             new FileDirectory(partition),
-            LogSettings.defaults(),
-            LogOpening.unknown(),
+            LogConfig.defaults(),
+            LogOpenOptions.unknown(),
             SystemClock.INSTANCE)) {
       append(log, inTransaction(PRODUCER));
       append(log, inTransaction(OTHER_PRODUCER));

@@ -6,7 +6,10 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Finds unused local ports. They are below the ephemeral range, where an outgoing connection could take one before its node listens or while the node restarts. */
+/**
+ * Finds unused local ports. They are below the ephemeral range, where an outgoing connection could
+ * take one before its node listens or while the node restarts.
+ */
 public final class FreePorts {
   private static final int FIRST = 21_000;
   private static final int RANGE = 8_000;

@@ -34,11 +34,11 @@ class FullDiskIT {
   private int sent;
 
   @Test
-  void aFullDiskIsToldToClientsAndOnceInTheLogAndIsOverWhenThereIsRoom() throws Exception {
+  void aFullDiskIsReportedToClientsAndLoggedOnceAndClearsWhenSpaceIsFree() throws Exception {
     try (SmallVolume volume = SmallVolume.mount(VOLUME_MEBIBYTES)) {
       BrokerUnderTest broker = BrokerUnderTest.start(volume.root().resolve("data"));
       volume.fill(8 << 20);
-      String why = writeUntilRefused(broker);
+      String why = writeUntilRejected(broker);
       assertThat(why).contains("tides-0", "No space left on device");
       assertThat(read(broker)).as("reads go on").isEqualTo(acknowledged);
       assertThatThrownBy(() -> create(broker, "more"))
@@ -49,7 +49,7 @@ class FullDiskIT {
           .hasMessageContaining(volume.root().toString());
 
       volume.free();
-      writePatiently(broker, 10);
+      writeWithRetries(broker, 10);
       create(broker, "more");
       assertThat(read(broker)).isEqualTo(acknowledged);
       assertThat(broker.log().lines().filter(line -> line.contains("ERROR")))
@@ -66,10 +66,10 @@ class FullDiskIT {
   }
 
   @Test
-  void aStartOnAFullDiskNamesTheFolderAndTheRemedy() throws Exception {
+  void aStartOnAFullDiskNamesTheLogDirAndTheRemedy() throws Exception {
     try (SmallVolume volume = SmallVolume.mount(4)) {
       Path data = volume.root().resolve("data");
-      startUntilTheNextOneNeedsRoom(data);
+      restartUntilNextStartNeedsSpace(data);
       volume.fillUp();
       assertFailsOnFullDisk(data);
       assertFailsOnFullDisk(volume.root().resolve("fresh"));
@@ -78,8 +78,12 @@ class FullDiskIT {
     }
   }
 
-  /** Starts and kills the broker until the next start's metadata records do not fit in the log's last page, which stays writable on a full disk. A kill leaves no clean shutdown marker, whose page the next start could reuse. */
-  private static void startUntilTheNextOneNeedsRoom(Path data) throws Exception {
+  /**
+   * Starts and kills the broker until the next start's metadata records do not fit in the log's
+   * last page, which stays writable on a full disk. A kill leaves no clean shutdown marker, whose
+   * page the next start could reuse.
+   */
+  private static void restartUntilNextStartNeedsSpace(Path data) throws Exception {
     Path log = data.resolve("__cluster_metadata-0/00000000000000000000.log");
     BrokerUnderTest.start(data).kill();
     long room;
@@ -93,8 +97,8 @@ class FullDiskIT {
   }
 
   @Test
-  void aBrokerWhoseDataFolderIsGoneStopsWithOneLineWhyAndMakesNoOther() throws Exception {
-    Path parent = Installation.get().newFolder("parent");
+  void aBrokerWhoseLogDirIsDeletedStopsWithAOneLineReasonAndDoesNotRecreateIt() throws Exception {
+    Path parent = Installation.get().newDirectory("parent");
     Path data = parent.resolve("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
       Files.move(data, parent.resolve("moved"));
@@ -132,7 +136,7 @@ class FullDiskIT {
         .doesNotContain("\n");
   }
 
-  private String writeUntilRefused(BrokerUnderTest broker) throws Exception {
+  private String writeUntilRejected(BrokerUnderTest broker) throws Exception {
     try (KafkaProducer<String, String> producer =
         producer(broker, Map.of("retries", 0, "enable.idempotence", false))) {
       for (int i = 0; i < VOLUME_MEBIBYTES * 10; i++) {
@@ -147,7 +151,7 @@ class FullDiskIT {
     throw new AssertionError("the disk did not fill");
   }
 
-  private void writePatiently(BrokerUnderTest broker, int records) throws Exception {
+  private void writeWithRetries(BrokerUnderTest broker, int records) throws Exception {
     try (KafkaProducer<String, String> producer = producer(broker, Map.of())) {
       for (int i = 0; i < records; i++) {
         write(producer);

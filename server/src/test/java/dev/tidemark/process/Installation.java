@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The packed release, unpacked once per test run into a read-only directory whose path has spaces, and run by an unprivileged user. These are the least favorable conditions. */
+/**
+ * The packed release, unpacked once per test run into a read-only directory whose path has spaces,
+ * and run by an unprivileged user. These are the least favorable conditions.
+ */
 public final class Installation {
   private static final int NOBODY = 65534;
   private static final int SIGINT = 2;
@@ -52,7 +55,10 @@ public final class Installation {
     }
   }
 
-  /** Creates the class archive, as a user's first start does. It pays off only in runs that start many processes. */
+  /**
+   * Creates the class archive, as a user's first start does. It pays off only in runs that start
+   * many processes.
+   */
   private void makeClassArchive() throws IOException {
     run("mkdir", "-m", "777", cache().toString());
     run(
@@ -84,7 +90,7 @@ public final class Installation {
   }
 
   /** Creates an empty directory that the unprivileged user may write to. */
-  public Path newFolder(String name) throws IOException {
+  public Path newDirectory(String name) throws IOException {
     Path folder = Files.createTempDirectory(work, name + "-");
     run("chmod", "777", folder.toString());
     return folder;
@@ -117,7 +123,10 @@ public final class Installation {
     return builder;
   }
 
-  /** Whether this process, and therefore its children, ignore SIGINT. A shell without job control starts background jobs that way. */
+  /**
+   * Whether this process, and therefore its children, ignore SIGINT. A shell without job control
+   * starts background jobs that way.
+   */
   private static boolean ignoresInterrupts() {
     try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
       return lines

@@ -22,7 +22,7 @@ class JavaClientsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = BrokerUnderTest.start(Installation.get().newFolder("data"));
+    broker = BrokerUnderTest.start(Installation.get().newDirectory("data"));
   }
 
   @AfterAll
@@ -79,7 +79,7 @@ class JavaClientsIT {
   void clientsWorkOverTheJdksSocketsToo() throws Exception {
     Map<String, String> nio = Map.of("TIDEMARK_JVM_OPTS", "-Dtidemark.transport=nio");
     try (BrokerUnderTest overNio =
-        BrokerUnderTest.start(Installation.get().newFolder("data"), nio)) {
+        BrokerUnderTest.start(Installation.get().newDirectory("data"), nio)) {
       new ClientScenario()
           .accept(new String[] {overNio.bootstrap(), "over-nio", "none", "classic"});
     }

@@ -14,7 +14,7 @@ class KafkaToolsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = BrokerUnderTest.start(Installation.get().newFolder("data"));
+    broker = BrokerUnderTest.start(Installation.get().newDirectory("data"));
   }
 
   @AfterAll
@@ -23,7 +23,7 @@ class KafkaToolsIT {
   }
 
   @Test
-  void theyManageATopicItsRecordsItsGroupAndItsSettings() throws Exception {
+  void theToolsManageATopicItsRecordsItsGroupAndItsConfigs() throws Exception {
     tool("", "TopicCommand", "--create", "--topic", "tools", "--partitions", "2");
     assertThat(tool("", "TopicCommand", "--describe", "--topic", "tools").out())
         .contains("PartitionCount: 2", "ReplicationFactor: 1");
@@ -85,7 +85,7 @@ class KafkaToolsIT {
   }
 
   @Test
-  void theyMeasureWriting() throws Exception {
+  void theToolsMeasureProducerPerformance() throws Exception {
     Ran ran =
         KafkaTool.run(
             "",

@@ -22,7 +22,7 @@ class KcatIT {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = BrokerUnderTest.start(Installation.get().newFolder("data"));
+    broker = BrokerUnderTest.start(Installation.get().newDirectory("data"));
     Needed.of(Files.isExecutable(Path.of("/usr/bin/kcat")), "kcat (Debian: apt install kcat)");
   }
 

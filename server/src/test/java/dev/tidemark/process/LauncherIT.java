@@ -68,7 +68,7 @@ class LauncherIT {
   }
 
   @Test
-  void whatIsMissingIsBuiltOnceAndAgainWhenASourceIsNewer() throws Exception {
+  void aMissingBuildIsMadeOnceAndAgainWhenASourceIsNewer() throws Exception {
     Ran first = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
     assertThat(first.err()).contains(BUILDING, "-pl server -am package", "-Dtidemark.lint=false");
     assertThat(first.out()).isEqualTo("run by " + jdk + "/bin/java\n");
@@ -83,7 +83,7 @@ class LauncherIT {
   }
 
   @Test
-  void whatIsMissingIsNamedWithTheRemedy() throws Exception {
+  void aMissingPrerequisiteIsReportedWithTheRemedy() throws Exception {
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
     Files.delete(jdk.resolve("bin/javac"));
     failsWith(run(environment), "has no compiler", "install a full JDK or set JAVA_HOME");
@@ -94,14 +94,14 @@ class LauncherIT {
   }
 
   @Test
-  void aBuildThatFailsIsTold() throws Exception {
+  void aFailedBuildIsReported() throws Exception {
     executable(tools.resolve("mvn"), "exit 1");
     failsWith(
         run(Map.of("JAVA_HOME", jdk.toString())), BUILDING, "the build failed", "mvn -B verify");
   }
 
   @Test
-  void javaHomeComesBeforeThePathAndThePathBeforeTheNewestThatIsInstalled() throws Exception {
+  void javaHomePrecedesThePathAndThePathPrecedesTheNewestInstalledJdk() throws Exception {
     Path onPath = jdk("on path", 18);
     Path newest = jdk(".sdkman/candidates/java/newest", 99);
     Files.createDirectories(home.resolve("lib"));

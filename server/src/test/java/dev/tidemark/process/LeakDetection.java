@@ -25,7 +25,7 @@ public final class LeakDetection {
    * next allocation, so the nodes must get requests afterwards.
    */
   public static void collectGarbage(NodeCluster cluster) throws Exception {
-    Path commands = Installation.get().newFolder("jcmd").resolve("commands");
+    Path commands = Installation.get().newDirectory("jcmd").resolve("commands");
     Files.writeString(commands, "GC.run\nVM.system_properties\n");
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     List<Callable<Ran>> calls = new ArrayList<>();

@@ -11,7 +11,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy, at its own address, for the connections from one node to a listener of another. A cut direction passes neither bytes nor a close, and new connections are accepted but not forwarded. Held data is delivered when the cut is healed. While the target has no process, connections are refused, as its kernel would do. */
+/**
+ * A proxy, at its own address, for the connections from one node to a listener of another. A cut
+ * direction passes neither bytes nor a close, and new connections are accepted but not forwarded.
+ * Held data is delivered when the cut is healed. While the target has no process, connections are
+ * refused, as its kernel would do.
+ */
 final class Link {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -25,11 +30,11 @@ final class Link {
   private boolean answersCut;
 
   /**
- * Creates a link.
- *
- * @param at the address that the calling node connects to
- * @param toPort the target's port on 127.0.0.1
- */
+   * Creates a link.
+   *
+   * @param at the address that the calling node connects to
+   * @param toPort the target's port on 127.0.0.1
+   */
   Link(String at, int atPort, int toPort) {
     this.at = new InetSocketAddress(at, atPort);
     this.to = new InetSocketAddress(InetAddress.getLoopbackAddress(), toPort);
@@ -49,11 +54,11 @@ final class Link {
     notifyAll();
   }
 
-  synchronized boolean callsAreCut() {
+  synchronized boolean requestsAreCut() {
     return callsCut;
   }
 
-  synchronized boolean answersAreCut() {
+  synchronized boolean responsesAreCut() {
     return answersCut;
   }
 
@@ -80,7 +85,9 @@ final class Link {
     }
   }
 
-  /** The kernel accepts connections for a closed socket as long as a thread is blocked in accept. */
+  /**
+   * The kernel accepts connections for a closed socket as long as a thread is blocked in accept.
+   */
   private void awaitRefusals() {
     try {
       requireNonNull(accepting).join();
@@ -100,48 +107,48 @@ final class Link {
     try {
       while (true) {
         Socket caller = socket.accept();
-        var unused = daemon(() -> call(caller));
+        var unused = daemon(() -> connectToTarget(caller));
       }
     } catch (IOException e) {
       return; // closed
     }
   }
 
-  private void call(Socket caller) {
+  private void connectToTarget(Socket caller) {
     try {
-      awaitPassage(true);
-      awaitPassage(false);
+      awaitHealed(true);
+      awaitHealed(false);
       Socket called = new Socket(to.getAddress(), to.getPort());
       caller.setTcpNoDelay(true);
       called.setTcpNoDelay(true);
-      var unused = daemon(() -> pass(called, caller, false));
-      pass(caller, called, true);
+      var unused = daemon(() -> forward(called, caller, false));
+      forward(caller, called, true);
     } catch (IOException e) {
       close(caller); // the target is not listening
     }
   }
 
-  private void pass(Socket from, Socket to, boolean calls) {
+  private void forward(Socket from, Socket to, boolean calls) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        awaitPassage(calls);
+        awaitHealed(calls);
         out.write(buffer, 0, read);
       }
     } catch (IOException e) {
       // One side disconnected; the other sees a normal close.
     }
     try {
-      awaitPassage(calls);
+      awaitHealed(calls);
     } finally {
       close(from);
       close(to);
     }
   }
 
-  private synchronized void awaitPassage(boolean calls) {
+  private synchronized void awaitHealed(boolean calls) {
     while (!closed && (calls ? callsCut : answersCut)) {
       try {
         wait();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Tests which traffic a link forwards. */
 class LinkTest {
   private static final String AT = "127.77.99.98";
-  private static final int NOTHING_COMES_MS = 200;
-  private static final int PATIENCE_MS = 60_000;
+  private static final int SILENCE_MS = 200;
+  private static final int TIMEOUT_MS = 60_000;
   private static final int ENDS = 300;
 
   private ServerSocket node;
@@ -27,7 +27,7 @@ class LinkTest {
   void open() throws IOException {
     Needed.of(LinkedNetwork.isPossible(), "addresses beside 127.0.0.1 on its loopback");
     node = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-    node.setSoTimeout(PATIENCE_MS);
+    node.setSoTimeout(TIMEOUT_MS);
     link = new Link(AT, node.getLocalPort(), node.getLocalPort());
     link.setAlive(true);
   }
@@ -40,76 +40,76 @@ class LinkTest {
     }
   }
 
-  private Socket call() throws IOException {
+  private Socket connect() throws IOException {
     Socket socket = new Socket(AT, node.getLocalPort());
-    socket.setSoTimeout(NOTHING_COMES_MS);
+    socket.setSoTimeout(SILENCE_MS);
     return socket;
   }
 
-  private Socket take() throws IOException {
+  private Socket accept() throws IOException {
     Socket socket = node.accept();
-    socket.setSoTimeout(NOTHING_COMES_MS);
+    socket.setSoTimeout(SILENCE_MS);
     return socket;
   }
 
-  private static void assertNothingComes(Socket socket) {
+  private static void assertNothingArrives(Socket socket) {
     assertThatThrownBy(() -> socket.getInputStream().read())
         .isInstanceOf(SocketTimeoutException.class);
   }
 
-  private static void assertComes(Socket socket, int value) throws IOException {
-    socket.setSoTimeout(PATIENCE_MS);
+  private static void assertArrives(Socket socket, int value) throws IOException {
+    socket.setSoTimeout(TIMEOUT_MS);
     assertThat(socket.getInputStream().read()).isEqualTo(value);
-    socket.setSoTimeout(NOTHING_COMES_MS);
+    socket.setSoTimeout(SILENCE_MS);
   }
 
   @Test
-  void aCutInOneDirectionHoldsBackWhatIsSentInItUntilItIsHealed() throws IOException {
-    try (Socket caller = call();
-        Socket called = take()) {
+  void aOneWayCutHoldsBackThatDirectionUntilItIsHealed() throws IOException {
+    try (Socket caller = connect();
+        Socket called = accept()) {
       link.cut(true, false);
       caller.getOutputStream().write(1);
       called.getOutputStream().write(2);
-      assertComes(caller, 2);
-      assertNothingComes(called);
+      assertArrives(caller, 2);
+      assertNothingArrives(called);
 
       link.cut(false, false);
-      assertComes(called, 1);
+      assertArrives(called, 1);
     }
   }
 
   @Test
-  void theEndOfAConnectionDoesNotGetThroughACutEither() throws IOException {
-    try (Socket caller = call();
-        Socket called = take()) {
+  void aCloseDoesNotPassACutEither() throws IOException {
+    try (Socket caller = connect();
+        Socket called = accept()) {
       link.cut(true, true);
       called.shutdownOutput();
-      assertNothingComes(caller);
+      assertNothingArrives(caller);
       link.cut(false, false);
-      assertComes(caller, -1);
+      assertArrives(caller, -1);
     }
   }
 
   @Test
-  void aCallOverACutLinkIsNeitherAnsweredNorRefused() throws IOException {
+  void aConnectionOverACutLinkIsNeitherServedNorRefused() throws IOException {
     link.cut(false, true);
-    try (Socket caller = call()) {
+    try (Socket caller = connect()) {
       caller.getOutputStream().write(1);
-      assertNothingComes(caller);
+      assertNothingArrives(caller);
       link.cut(false, false);
-      try (Socket called = take()) {
-        assertComes(called, 1);
+      try (Socket called = accept()) {
+        assertArrives(called, 1);
       }
     }
   }
 
   @Test
-  void whereNoProcessIsCallsAreRefused() throws IOException {
+  void connectionsAreRefusedWithoutAProcess() throws IOException {
     for (int i = 0; i < ENDS; i++) { // a port may stay open for a moment after its socket is closed
       link.setAlive(false);
-      assertThatThrownBy(this::call).isInstanceOf(ConnectException.class);
+      assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
       link.setAlive(true);
-      call().close();
+      connect().close();
     }
   }
 }

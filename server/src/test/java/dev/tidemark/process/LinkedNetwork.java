@@ -16,19 +16,24 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** A network in which each direction between two nodes can be cut separately. Nodes address each other by name, and each JVM has its own hosts file, so a name resolves to a different {@link Link} in 127.0.0.0/8 for each node. Clients connect to another listener at 127.0.0.1, which cuts do not affect. */
+/**
+ * A network in which each direction between two nodes can be cut separately. Nodes address each
+ * other by name, and each JVM has its own hosts file, so a name resolves to a different {@link
+ * Link} in 127.0.0.0/8 for each node. Clients connect to another listener at 127.0.0.1, which cuts
+ * do not affect.
+ */
 public final class LinkedNetwork implements NodeNetwork {
   private static final String HOST = "127.0.0.1";
 
   private final int count;
   private final List<Integer> ports;
-  private final Map<Way, Link> links = new TreeMap<>();
+  private final Map<Route, Link> links = new TreeMap<>();
   private final Map<Integer, Path> hosts = new TreeMap<>();
 
   /** The route from one node to a listener of another. */
-  private record Way(int from, int to, boolean control) implements Comparable<Way> {
+  private record Route(int from, int to, boolean control) implements Comparable<Route> {
     @Override
-    public int compareTo(Way other) {
+    public int compareTo(Route other) {
       return toString().compareTo(other.toString());
     }
   }
@@ -39,8 +44,8 @@ public final class LinkedNetwork implements NodeNetwork {
     for (int from = 1; from <= count; from++) {
       for (int to = 1; to <= count; to++) {
         if (from != to) {
-          links.put(new Way(from, to, false), link(from, to, peersPort(to)));
-          links.put(new Way(from, to, true), link(from, to, controllerPort(to)));
+          links.put(new Route(from, to, false), link(from, to, peersPort(to)));
+          links.put(new Route(from, to, true), link(from, to, controllerPort(to)));
         }
       }
       hosts.put(from, hostsOf(from));
@@ -144,7 +149,7 @@ public final class LinkedNetwork implements NodeNetwork {
   }
 
   private void setAlive(int id, boolean alive) throws IOException {
-    for (Map.Entry<Way, Link> one : links.entrySet()) {
+    for (Map.Entry<Route, Link> one : links.entrySet()) {
       if (one.getKey().to == id) {
         one.getValue().setAlive(alive);
       }
@@ -190,14 +195,14 @@ public final class LinkedNetwork implements NodeNetwork {
   }
 
   private void cut(int from, int to, boolean control) throws IOException {
-    Link called = requireNonNull(links.get(new Way(from, to, control)));
-    called.cut(true, called.answersAreCut());
-    Link answered = requireNonNull(links.get(new Way(to, from, control)));
-    answered.cut(answered.callsAreCut(), true);
+    Link called = requireNonNull(links.get(new Route(from, to, control)));
+    called.cut(true, called.responsesAreCut());
+    Link answered = requireNonNull(links.get(new Route(to, from, control)));
+    answered.cut(answered.requestsAreCut(), true);
   }
 
   boolean hasCuts() {
-    return links.values().stream().anyMatch(Link::callsAreCut);
+    return links.values().stream().anyMatch(Link::requestsAreCut);
   }
 
   /** Restores all links and delivers the held data. */

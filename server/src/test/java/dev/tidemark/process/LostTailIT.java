@@ -28,7 +28,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Records that only a killed leader had acknowledged, with acks=1, are listed, shown and dropped. */
+/**
+ * Records that only a killed leader had acknowledged, with acks=1, are listed, shown and dropped.
+ */
 @Tag("slow")
 class LostTailIT {
   private static final int TIMEOUT_SECONDS = 60;
@@ -59,7 +61,10 @@ class LostTailIT {
     }
   }
 
-  /** The first records may already be in the frozen follower's socket buffer, so the lost ones are those that the new leader lacks. */
+  /**
+   * The first records may already be in the frozen follower's socket buffer, so the lost ones are
+   * those that the new leader lacks.
+   */
   static void loseATail(NodeCluster cluster) throws Exception {
     cluster
         .admin()
@@ -110,7 +115,7 @@ class LostTailIT {
   }
 
   @Test
-  void itIsListedFromTheElectionOnShownExactlyAndDropped() throws Exception {
+  void aLostTailIsListedFromTheElectionOnThenShownExactlyAndDropped() throws Exception {
     // The frozen follower must stay in the ISR while the tail is written.
     try (NodeCluster cluster = NodeCluster.start(3, "broker.session.timeout.ms=9000")) {
       loseATail(cluster);

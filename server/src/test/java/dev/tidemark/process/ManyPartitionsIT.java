@@ -21,7 +21,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ten thousand partitions on one node. The documented figures are measured on an idle machine (see docs/performance.md). The bounds here are several times wider, since a build shares its machine. */
+/**
+ * Ten thousand partitions on one node. The documented figures are measured on an idle machine (see
+ * docs/performance.md). The bounds here are several times wider, since a build shares its machine.
+ */
 @Tag("slow")
 class ManyPartitionsIT {
   private static final String TOPIC = "many";
@@ -35,8 +38,8 @@ class ManyPartitionsIT {
   private static final long READY_AFTER_KILL_WITHIN_MS = 30_000;
 
   @Test
-  void theyAreCreatedWrittenLeftAloneAndThereAgainAfterAStopAndAfterAKill() throws Exception {
-    Path data = Installation.get().newFolder("many");
+  void partitionsAreCreatedWrittenLeftIdleAndSurviveAShutdownAndAKill() throws Exception {
+    Path data = Installation.get().newDirectory("many");
     BrokerUnderTest broker = BrokerUnderTest.start(data);
     create(broker);
     write(broker);

@@ -34,7 +34,7 @@ class MetadataSnapshotIT {
   }
 
   @Test
-  void kafkasDumpToolReadsASnapshotAndAStartComesFromIt() throws Exception {
+  void kafkasDumpToolReadsASnapshotAndStartupLoadsIt() throws Exception {
     BrokerProcess broker = start();
     try (Admin admin = admin(broker)) {
       for (String topic : List.of("first", "second")) {

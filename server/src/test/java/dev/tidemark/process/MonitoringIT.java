@@ -22,7 +22,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How faults in three real processes appear to an operator. Broker 2 leads, and broker 1 is watched. */
+/**
+ * How faults in three real processes appear to an operator. Broker 2 leads, and broker 1 is
+ * watched.
+ */
 @Tag("slow")
 class MonitoringIT {
   private final List<String> targets = new ArrayList<>();

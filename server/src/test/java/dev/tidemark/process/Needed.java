@@ -4,7 +4,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
-/** Checks prerequisites beyond a JDK. A test whose prerequisite is missing is skipped with a message, or fails if {@code TIDEMARK_TESTS_COMPLETE} is set, as in {@code .ci/run}. */
+/**
+ * Checks prerequisites beyond a JDK. A test whose prerequisite is missing is skipped with a
+ * message, or fails if {@code TIDEMARK_TESTS_COMPLETE} is set, as in {@code .ci/run}.
+ */
 public final class Needed {
   private static final boolean COMPLETE =
       Objects.requireNonNullElse(System.getenv("TIDEMARK_TESTS_COMPLETE"), "").equals("1");

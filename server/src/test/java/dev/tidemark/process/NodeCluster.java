@@ -53,7 +53,10 @@ public final class NodeCluster implements AutoCloseable {
     return startFormatted(nodes, network, security);
   }
 
-  /** The test JVM's compiler options. In a short run, nodes that restart often would spend most CPU time in the optimizing compiler. The nightly profile leaves it on. */
+  /**
+   * The test JVM's compiler options. In a short run, nodes that restart often would spend most CPU
+   * time in the optimizing compiler. The nightly profile leaves it on.
+   */
   public static String compilerOptions() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.startsWith("-XX:TieredStopAtLevel"))
@@ -112,7 +115,8 @@ public final class NodeCluster implements AutoCloseable {
     List<NodeUnderTest> nodes = new ArrayList<>();
     List<String> controllers = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
-      nodes.add(new NodeUnderTest(id, Installation.get().newFolder("node-" + id), network, more));
+      nodes.add(
+          new NodeUnderTest(id, Installation.get().newDirectory("node-" + id), network, more));
       controllers.add("%d@%s:%s".formatted(id, network.controller(id), Uuid.randomUuid()));
     }
     String clusterId = Uuid.randomUuid().toString();
@@ -156,7 +160,7 @@ public final class NodeCluster implements AutoCloseable {
     List<NodeUnderTest> nodes = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
       NodeUnderTest node =
-          new NodeUnderTest(id, Installation.get().newFolder("node-" + id), network, config);
+          new NodeUnderTest(id, Installation.get().newDirectory("node-" + id), network, config);
       node.formatWith(clusterId).requireSuccess();
       nodes.add(node);
     }

@@ -17,7 +17,9 @@ interface NodeNetwork extends AutoCloseable {
   /** The host and port at which other nodes reach this node's controller. */
   String controller(int id);
 
-  /** The controller addresses of nodes 1 to {@code count}, as controller.quorum.bootstrap.servers. */
+  /**
+   * The controller addresses of nodes 1 to {@code count}, as controller.quorum.bootstrap.servers.
+   */
   default String controllers(int count) {
     return IntStream.rangeClosed(1, count).mapToObj(this::controller).collect(joining(","));
   }

@@ -37,10 +37,11 @@ public final class NodeUnderTest {
   private @Nullable Process process;
 
   /**
- * Creates a node.
- *
- * @param more lines for its server.properties, in which {@code {id}} stands for its id and {@code {data}} for its {@link #dataFolder}
- */
+   * Creates a node.
+   *
+   * @param more lines for its server.properties, in which {@code {id}} stands for its id and {@code
+   *     {data}} for its {@link #dataDir}
+   */
   NodeUnderTest(int id, Path folder, NodeNetwork network, String more) throws IOException {
     this.id = id;
     this.network = network;
@@ -59,9 +60,9 @@ public final class NodeUnderTest {
         """
             .formatted(
                 id,
-                dataFolder(),
+                dataDir(),
                 network.properties(id),
-                more.replace("{id}", "" + id).replace("{data}", dataFolder().toString())));
+                more.replace("{id}", "" + id).replace("{data}", dataDir().toString())));
   }
 
   /** Creates a standalone node. Later lines of a properties file override earlier ones. */
@@ -71,7 +72,7 @@ public final class NodeUnderTest {
         "listeners=PLAINTEXT://%s\ncontroller.quorum.bootstrap.servers=\ncontroller.listener.names=\n"
             .formatted(network.clients(1));
     NodeUnderTest node =
-        new NodeUnderTest(1, installation.newFolder("node"), network, config + more);
+        new NodeUnderTest(1, installation.newDirectory("node"), network, config + more);
     node.install(installation);
     node.format(List.of());
     return node;
@@ -101,7 +102,7 @@ public final class NodeUnderTest {
     return port.find() ? Optional.of("127.0.0.1:" + port.group(1)) : Optional.empty();
   }
 
-  public Path dataFolder() {
+  public Path dataDir() {
     return folder.resolve("data");
   }
 
@@ -170,7 +171,7 @@ public final class NodeUnderTest {
   /** Waits for the ready line. */
   public void awaitReady() throws Exception {
     long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (!saysReady()) {
+    while (!hasLoggedReady()) {
       assertThat(System.nanoTime()).as("node %d: %s", id, log()).isLessThan(giveUpNs);
       assertThat(running().waitFor(50, TimeUnit.MILLISECONDS))
           .as("node %d has ended: %s", id, log())
@@ -178,7 +179,7 @@ public final class NodeUnderTest {
     }
   }
 
-  private boolean saysReady() throws IOException {
+  private boolean hasLoggedReady() throws IOException {
     return log().substring(logBefore).contains(READY);
   }
 
@@ -213,7 +214,7 @@ public final class NodeUnderTest {
 
   /** Sends SIGTERM. The exit code must be 0, unless the node was not serving yet. */
   public void stop() throws Exception {
-    boolean serves = saysReady();
+    boolean serves = hasLoggedReady();
     running().destroy();
     assertThat(running().waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .as("node %d stops in time: %s", id, log())

@@ -22,7 +22,7 @@ class OperatorCommandsIT {
 
   @BeforeEach
   void start() throws Exception {
-    broker = BrokerUnderTest.start(installation.newFolder("data"));
+    broker = BrokerUnderTest.start(installation.newDirectory("data"));
   }
 
   @AfterEach
@@ -41,7 +41,7 @@ class OperatorCommandsIT {
     return new ObjectMapper().readTree(run(all));
   }
 
-  private void refused(int exitCode, String expected, String... command) throws Exception {
+  private void assertRejected(int exitCode, String expected, String... command) throws Exception {
     Ran ran = broker.tidemark("", command);
     assertThat(ran.exitCode()).as(String.join(" ", command)).isEqualTo(exitCode);
     assertThat(ran.err()).contains(expected).hasLineCount(1);
@@ -54,7 +54,7 @@ class OperatorCommandsIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aGroupIsFollowedMovedAndDeleted() throws Exception {
+  void aGroupIsDescribedResetAndDeleted() throws Exception {
     produce(100);
     String read =
         run("consume", "tides", "--group", "walkers", "--from-beginning", "--max-messages", "40");
@@ -75,9 +75,9 @@ class OperatorCommandsIT {
     assertThat(json("group", "describe", "walkers").at("/partitions/0/lag").asLong())
         .isEqualTo(100);
     run("group", "delete", "walkers");
-    refused(1, "there is no group walkers", "group", "describe", "walkers");
-    refused(1, "there is no group walkers", "group", "delete", "walkers");
-    refused(
+    assertRejected(1, "there is no group walkers", "group", "describe", "walkers");
+    assertRejected(1, "there is no group walkers", "group", "delete", "walkers");
+    assertRejected(
         2,
         "earliest, latest or an offset",
         "group",
@@ -117,7 +117,7 @@ class OperatorCommandsIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void settingsAreMadeShownAndRemoved() throws Exception {
+  void configsAreSetShownAndRemoved() throws Exception {
     run("topic", "create", "tides");
     run("config", "set", "--topic", "tides", "retention.ms=1000", "segment.bytes=2000000");
     assertThat(run("config", "describe", "--topic", "tides"))
@@ -131,14 +131,14 @@ class OperatorCommandsIT {
         .contains("log.retention.ms=5000  (the cluster)");
     assertThat(run("config", "describe", "--topic", "tides", "--all").lines())
         .contains("retention.ms=1000  (this topic)", "retention.bytes=-1  (default)");
-    refused(1, "nope", "config", "set", "--topic", "tides", "nope=1");
-    refused(2, "--topic", "config", "describe");
-    refused(2, "KEY=VALUE", "config", "set", "--topic", "tides");
+    assertRejected(1, "nope", "config", "set", "--topic", "tides", "nope=1");
+    assertRejected(2, "--topic", "config", "describe");
+    assertRejected(2, "KEY=VALUE", "config", "set", "--topic", "tides");
   }
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void foldersAreShownWithTheirRoomAndWhatLiesInThem() throws Exception {
+  void logDirsAreShownWithTheirFreeSpaceAndPartitions() throws Exception {
     produce(10);
     run("topic", "create", "other");
     JsonNode folder = json("log-dirs", "--topic", "tides").at("/brokers/0/logDirs/0");
@@ -154,13 +154,13 @@ class OperatorCommandsIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void topicsAreAlsoPrintedForPrograms() throws Exception {
+  void topicsAreAlsoPrintedAsJson() throws Exception {
     run("topic", "create", "tides", "--partitions", "2", "--config", "retention.ms=7");
     assertThat(json("topic", "list")).hasSize(1);
     JsonNode topic = json("topic", "describe", "tides");
     assertThat(topic.at("/configs/retention.ms").asText()).isEqualTo("7");
     assertThat(topic.get("partitions")).hasSize(2);
     assertThat(topic.at("/partitions/1/isr/0").asInt()).isEqualTo(1);
-    refused(2, "TEXT, JSON", "topic", "list", "--format", "xml");
+    assertRejected(2, "TEXT, JSON", "topic", "list", "--format", "xml");
   }
 }

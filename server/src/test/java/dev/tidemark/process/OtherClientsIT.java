@@ -65,7 +65,7 @@ class OtherClientsIT {
 
   @Test
   void aTextFileSurvivesAKillOfTheDevClusterByteForByte() throws Exception {
-    Path data = Installation.get().newFolder("data");
+    Path data = Installation.get().newDirectory("data");
     try (BrokerUnderTest first = BrokerUnderTest.startCluster(data, 0)) {
       run(first, LIBRDKAFKA, text, "file", "produce");
       first.kill();

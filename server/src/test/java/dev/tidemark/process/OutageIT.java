@@ -37,7 +37,7 @@ class OutageIT {
         changeBootId(node);
       }
       NodeUnderTest dead = cluster.nodes().get(2);
-      Files.move(dead.dataFolder(), dead.dataFolder().resolveSibling("dead"));
+      Files.move(dead.dataDir(), dead.dataDir().resolveSibling("dead"));
 
       cluster.nodes().get(0).start();
       cluster.nodes().get(1).start();
@@ -58,7 +58,7 @@ class OutageIT {
       for (NodeUnderTest node : cluster.nodes()) {
         for (String topic : TOPICS) {
           byte[] log =
-              Files.readAllBytes(node.dataFolder().resolve(topic + "-0/00000000000000000000.log"));
+              Files.readAllBytes(node.dataDir().resolve(topic + "-0/00000000000000000000.log"));
           assertThat(MemoryRecords.readableRecords(ByteBuffer.wrap(log)).records())
               .as("%s on %d", topic, node.id())
               .hasSize(RECORDS);
@@ -91,7 +91,7 @@ class OutageIT {
 
   /** The checkpoint starts with a version and the boot id, and ends with its checksum. */
   private static void changeBootId(NodeUnderTest node) throws IOException {
-    Path file = node.dataFolder().resolve("tidemark-checkpoint");
+    Path file = node.dataDir().resolve("tidemark-checkpoint");
     byte[] bytes = Files.readAllBytes(file);
     bytes[Integer.BYTES + Short.BYTES] = 'x';
     CRC32C crc = new CRC32C();

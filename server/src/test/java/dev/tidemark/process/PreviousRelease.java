@@ -7,7 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A release that the current code must upgrade from. Both report version 0.1.0. Its distribution is the tarball that the property {@code tidemark.upgrade.from.COMMIT} names, or one built from git history. */
+/**
+ * A release that the current code must upgrade from. Both report version 0.1.0. Its distribution is
+ * the tarball that the property {@code tidemark.upgrade.from.COMMIT} names, or one built from git
+ * history.
+ */
 public enum PreviousRelease {
   FIRST("57ce7a5"),
   SECOND("b2ce1a1");
@@ -30,7 +34,7 @@ public enum PreviousRelease {
   }
 
   private Path build() throws Exception {
-    Path sources = Installation.get().newFolder("release");
+    Path sources = Installation.get().newDirectory("release");
     run(sources, "git", "-C", "..", "archive", "-o", sources + "/sources.tar", commit);
     run(sources, "tar", "-C", sources.toString(), "-xf", sources + "/sources.tar");
     run(

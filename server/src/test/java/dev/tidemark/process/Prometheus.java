@@ -19,7 +19,7 @@ final class Prometheus implements AutoCloseable {
   private final Process process;
 
   Prometheus(List<String> targets) throws Exception {
-    Path directory = Installation.get().newFolder("prometheus");
+    Path directory = Installation.get().newDirectory("prometheus");
     Files.copy(DEPLOY.resolve("rules.yml"), directory.resolve("rules.yml"));
     Files.writeString(
         directory.resolve("prometheus.yml"),

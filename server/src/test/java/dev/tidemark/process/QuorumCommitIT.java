@@ -39,7 +39,7 @@ class QuorumCommitIT {
   }
 
   @Test
-  void mistakesNameTheirRemedy() {
+  void errorsNameTheirRemedy() {
     assertThat(run("topic create bad --commit any:0").err()).contains("isr, majority, or any:K");
     assertThat(run("topic create bad --commit any:2").err()).contains("at least 4, not 3");
     assertThat(run("topic create bad --commit majority --replication-factor 2").err())
@@ -76,7 +76,7 @@ class QuorumCommitIT {
           .containsExactly("a", "b");
     }
     int leader = cluster.describe("orders").partitions().get(0).leader().id();
-    Path segment = cluster.node(leader).dataFolder().resolve("orders-0/00000000000000000000.log");
+    Path segment = cluster.node(leader).dataDir().resolve("orders-0/00000000000000000000.log");
     assertThat(
             KafkaTool.run("", "DumpLogSegments", "--files", segment.toString(), "--print-data-log")
                 .out())

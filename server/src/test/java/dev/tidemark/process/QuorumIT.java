@@ -46,8 +46,8 @@ class QuorumIT {
       first.add(new QuorumVoter(id, QuorumVoterProcess.directoryId(id), address));
     }
     for (QuorumVoterProcess voter : voters.values()) {
-      voter.folder().create();
-      QuorumBootstrap.write(voter.folder(), first, QuorumVoterProcess.LISTENER, 0);
+      voter.dir().create();
+      QuorumBootstrap.write(voter.dir(), first, QuorumVoterProcess.LISTENER, 0);
       voter.start(addresses);
     }
   }

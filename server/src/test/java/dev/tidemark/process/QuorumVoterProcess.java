@@ -13,10 +13,10 @@ import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumAddress;
-import dev.tidemark.quorum.QuorumSettings;
+import dev.tidemark.quorum.QuorumNodeConfig;
 import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.RaftMetadataLog;
-import dev.tidemark.quorum.SnapshotSettings;
+import dev.tidemark.quorum.SnapshotConfig;
 import dev.tidemark.server.BackgroundPool;
 import dev.tidemark.server.ClientListeners;
 import dev.tidemark.server.FileDirectory;
@@ -24,7 +24,7 @@ import dev.tidemark.server.NettyDialer;
 import dev.tidemark.server.NettyIo;
 import dev.tidemark.server.NettyListener;
 import dev.tidemark.server.NettyShard;
-import dev.tidemark.server.NetworkSettings;
+import dev.tidemark.server.NetworkConfig;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.server.ShardNetwork;
 import java.io.IOException;
@@ -60,10 +60,10 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
   private @Nullable RaftMetadataLog log;
 
   /**
- * Creates a voter that listens but has not joined the quorum yet.
- *
- * @param port 0 for any
- */
+   * Creates a voter that listens but has not joined the quorum yet.
+   *
+   * @param port 0 for any
+   */
   QuorumVoterProcess(int id, Path folder, int port, BlockingQueue<String> heard)
       throws IOException, InterruptedException {
     this.id = id;
@@ -76,8 +76,8 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
             pool,
             new SecureRandomness(),
             (name, failure) -> heard.add(name + " failed: " + failure));
-    inbound = new ShardNetwork(shard, NetworkSettings.defaults());
-    outbound = new ShardNetwork(shard, NetworkSettings.defaults());
+    inbound = new ShardNetwork(shard, NetworkConfig.defaults());
+    outbound = new ShardNetwork(shard, NetworkConfig.defaults());
     dialer = new NettyDialer(outbound);
     listener = ClientListeners.create(inbound, LISTENER, this::accept);
     this.port =
@@ -92,13 +92,13 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
     return new Uuid(7, id);
   }
 
-  FileDirectory folder() {
+  FileDirectory dir() {
     return new FileDirectory(folder);
   }
 
   void start(List<QuorumAddress> all) throws Exception {
-    QuorumSettings settings =
-        new QuorumSettings(
+    QuorumNodeConfig settings =
+        new QuorumNodeConfig(
             id,
             directoryId(id),
             "cluster",
@@ -107,12 +107,12 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
             all,
             true,
             new QuorumTimeouts(1000, 1000, 2000, 2000, 20, 500), // for slow machines
-            SnapshotSettings.DEFAULTS,
+            SnapshotConfig.DEFAULTS,
             List.of(),
             Map.of());
     onShard(
         () -> {
-          RaftMetadataLog started = new RaftMetadataLog(folder(), settings, shard, dialer);
+          RaftMetadataLog started = new RaftMetadataLog(dir(), settings, shard, dialer);
           log = started;
           started.start(this);
         });
@@ -188,7 +188,10 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
         ApiKeys.API_VERSIONS,
         AccessRule.OPEN,
         new ApiVersionsHandler(
-            registry, new AdvertisedFeatures(() -> MetadataImage.EMPTY)::make, "cluster", id));
+            registry,
+            new AdvertisedFeatures(() -> MetadataImage.EMPTY)::newResponse,
+            "cluster",
+            id));
     RaftMetadataLog.handled()
         .forEach(api -> registry.add(api, AccessRule.OPEN, new QuorumHandler(log)));
     RequestMetrics metrics = new RequestMetrics(shard.clock());

@@ -18,7 +18,7 @@ class ReadsWalkthroughIT {
   void eachCommandPrintsWhatThePageSays() throws Exception {
     Needed.program("curl");
     Installation installation = Installation.get();
-    Path folder = installation.newFolder("walkthrough");
+    Path folder = installation.newDirectory("walkthrough");
     try (BrokerUnderTest dev = BrokerUnderTest.startCluster(folder.resolve("data"), 0)) {
       String printed = String.join("\n", dev.announcement());
       String[] urls = matches("HTTP API: +(.*)", printed).get(0).split(" ", -1);

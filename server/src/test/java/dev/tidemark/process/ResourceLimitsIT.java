@@ -58,7 +58,7 @@ class ResourceLimitsIT {
   }
 
   @Test
-  void withoutAnyDescriptorAWriteFailsRetriablyAndTheNodeLives() throws Exception {
+  void withoutAnyDescriptorAWriteFailsRetriablyAndTheNodeSurvives() throws Exception {
     start("", command -> {});
     create(2, Map.of());
     try (var producer =

@@ -83,7 +83,7 @@ class SaslClientsIT {
   }
 
   @Test
-  void kcatLogsInOrIsToldWhyNot() throws Exception {
+  void kcatLogsInOrGetsTheReasonForTheFailure() throws Exception {
     Needed.program("kcat");
 
     assertThat(kcat("PLAIN", PASSWORD).exitCode()).isZero();

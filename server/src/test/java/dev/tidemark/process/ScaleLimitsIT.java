@@ -153,7 +153,10 @@ class ScaleLimitsIT {
     return response.topics().get(0).partitions().get(0).committedOffset();
   }
 
-  /** Adds groups with one member and one offset each. Returns the index reached, which is lower after a rejection. */
+  /**
+   * Adds groups with one member and one offset each. Returns the index reached, which is lower
+   * after a rejection.
+   */
   private int addGroups(int from, int to) throws IOException {
     for (int next = from; next < to; next += WINDOW) {
       int first = next;

@@ -31,7 +31,10 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The state that release b2ce1a1 can store and 57ce7a5 cannot: transactions, a majority topic, ACLs, SCRAM users and quotas, on several data shards. */
+/**
+ * The state that release b2ce1a1 can store and 57ce7a5 cannot: transactions, a majority topic,
+ * ACLs, SCRAM users and quotas, on several data shards.
+ */
 final class SecondReleaseState {
   /** The open transaction is never timed out, however old a fixture becomes. */
   static final String CONFIG =
@@ -89,13 +92,14 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
                     List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1_000_000.0)))))
         .all()
         .get();
-    try (var producer = begin(bootstrap, "committed")) {
+    try (var producer = startTransaction(bootstrap, "committed")) {
       producer.commitTransaction();
     }
-    try (var producer = begin(bootstrap, "aborted")) {
+    try (var producer = startTransaction(bootstrap, "aborted")) {
       producer.abortTransaction();
     }
-    begin(bootstrap, "open").close(Duration.ZERO); // a clean close would abort the transaction
+    startTransaction(bootstrap, "open")
+        .close(Duration.ZERO); // a clean close would abort the transaction
     Await.until(
         "the markers",
         () ->
@@ -107,7 +111,8 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
   }
 
   /** Its transactions are overdue at once, so that an old fixture behaves as a new one does. */
-  private static KafkaProducer<String, String> begin(String bootstrap, String id) throws Exception {
+  private static KafkaProducer<String, String> startTransaction(String bootstrap, String id)
+      throws Exception {
     var producer =
         new KafkaProducer<>(
             Map.of(
@@ -185,7 +190,11 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
     return values;
   }
 
-  /** Checks that the user logs in and sees only what the ACL allows, and that a successor aborts the open transaction. Each partition of "ledger" must have received the record "new" since the upgrade. */
+  /**
+   * Checks that the user logs in and sees only what the ACL allows, and that a successor aborts the
+   * open transaction. Each partition of "ledger" must have received the record "new" since the
+   * upgrade.
+   */
   static void assertInEffect(String bootstrap, String saslAddress) throws Exception {
     String login =
         "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
@@ -213,7 +222,7 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
     for (TopicPartition partition : PARTITIONS) {
       assertThat(readCommitted(bootstrap, partition)).containsExactly("committed");
     }
-    begin(bootstrap, "open").close(Duration.ZERO);
+    startTransaction(bootstrap, "open").close(Duration.ZERO);
     for (TopicPartition partition : PARTITIONS) {
       assertThat(readCommitted(bootstrap, partition)).containsExactly("committed", "new");
     }

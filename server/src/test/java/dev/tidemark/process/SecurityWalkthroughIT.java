@@ -3,8 +3,8 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.server.Caller;
+import dev.tidemark.server.ConfigFile;
 import dev.tidemark.server.Http;
-import dev.tidemark.server.SettingsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ class SecurityWalkthroughIT {
   @Tag("nightly")
   void thePageLeadsToThreeSecuredProcesses() throws Exception {
     Needed.program("openssl");
-    Path folder = Installation.get().newFolder("walkthrough");
+    Path folder = Installation.get().newDirectory("walkthrough");
     String page = Files.readString(Path.of("../docs/security.md"));
     List<Integer> ports = FreePorts.take(9);
     // The page writes a port as its first three digits and the node's number.
@@ -47,8 +47,7 @@ class SecurityWalkthroughIT {
       for (int step = 1; step <= steps.size(); step++) {
         last = shell(folder, steps.get(step - 1)).requireSuccess();
         if (step >= STEPS_TO_START) {
-          Map<String, String> admin =
-              SettingsFile.read(folder.resolve("admin.properties"), Map.of());
+          Map<String, String> admin = ConfigFile.read(folder.resolve("admin.properties"), Map.of());
           try (Caller caller = Caller.of(admin)) {
             MetadataPropagation.await(caller, List.of(admin.get("bootstrap.servers").split(",")));
           }
@@ -70,7 +69,7 @@ class SecurityWalkthroughIT {
   @Tag("slow")
   void devSecurePrintsCommandsThatWorkAndKeepsOthersOut() throws Exception {
     Needed.program("curl");
-    Path folder = Installation.get().newFolder("dev");
+    Path folder = Installation.get().newDirectory("dev");
     Path data = folder.resolve("data");
     try (BrokerUnderTest dev = BrokerUnderTest.startCluster(data, 1, "--secure")) {
       List<String> printed = new ArrayList<>(dev.announcement().subList(1, 4));

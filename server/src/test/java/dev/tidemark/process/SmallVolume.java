@@ -7,7 +7,10 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A tmpfs volume of a few MiB that a test can fill and free. Mounting it needs root, as in CI; otherwise the test is skipped with a message. */
+/**
+ * A tmpfs volume of a few MiB that a test can fill and free. Mounting it needs root, as in CI;
+ * otherwise the test is skipped with a message.
+ */
 final class SmallVolume implements AutoCloseable {
   private static final String FILLER = "filler";
 
@@ -19,7 +22,7 @@ final class SmallVolume implements AutoCloseable {
 
   static SmallVolume mount(int mebibytes) throws Exception {
     Needed.of(isRoot(), "root, for a small volume");
-    Path root = Installation.get().newFolder("volume");
+    Path root = Installation.get().newDirectory("volume");
     Ran mount =
         Ran.of(
             new ProcessBuilder(

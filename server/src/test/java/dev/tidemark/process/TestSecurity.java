@@ -18,7 +18,7 @@ public record TestSecurity(Path directory) {
   public static final String USER = "app";
 
   public static TestSecurity create() throws IOException {
-    Path directory = Installation.get().newFolder("certificates");
+    Path directory = Installation.get().newDirectory("certificates");
     StringBuilder trusted = new StringBuilder();
     for (int id = 1; id <= 3; id++) {
       SelfSigned node =

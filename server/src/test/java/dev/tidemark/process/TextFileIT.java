@@ -103,7 +103,7 @@ class TextFileIT {
   }
 
   private static List<Path> segments(NodeUnderTest node) throws Exception {
-    try (Stream<Path> files = Files.list(node.dataFolder().resolve(PARTITION.toString()))) {
+    try (Stream<Path> files = Files.list(node.dataDir().resolve(PARTITION.toString()))) {
       return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
     }
   }

@@ -39,7 +39,10 @@ class ThrottledMoveIT {
     cluster.close();
   }
 
-  /** Each fetch brings 1 MB of the 6 MB. At 1,000 B/s there is one fetch every 11 s, so the move would take a minute. */
+  /**
+   * Each fetch brings 1 MB of the 6 MB. At 1,000 B/s there is one fetch every 11 s, so the move
+   * would take a minute.
+   */
   @Test
   void aMoveIsThrottledUntilTheThrottleIsRaised() throws Exception {
     write();

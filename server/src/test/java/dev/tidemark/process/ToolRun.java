@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.internals.Exit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Apache Kafka's command line tools in this JVM, from their main method to their exit. Starting a JVM for each, as {@link KafkaTool} does, would dominate a test that runs many. */
+/**
+ * Runs Apache Kafka's command line tools in this JVM, from their main method to their exit.
+ * Starting a JVM for each, as {@link KafkaTool} does, would dominate a test that runs many.
+ */
 public final class ToolRun {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
@@ -22,10 +25,10 @@ public final class ToolRun {
   private ToolRun() {}
 
   /** Thrown when a tool tries to exit the process. */
-  private static final class Ended extends RuntimeException {
+  private static final class ExitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Ended(int code) {
+    ExitException(int code) {
       super("exit " + code, null, false, false);
     }
   }
@@ -68,12 +71,12 @@ public final class ToolRun {
       Class.forName("org.apache.kafka.tools." + tool)
           .getMethod("main", String[].class)
           .invoke(null, (Object) args);
-      note(0);
+      recordExit(0);
     } catch (InvocationTargetException e) {
       if (exitCode == null) {
         System.err.println(e.getCause());
       }
-      note(1); // as a JVM does
+      recordExit(1); // as a JVM does
     }
     return new Ran(
         requireNonNull(exitCode),
@@ -85,12 +88,15 @@ public final class ToolRun {
     if (message != null && exitCode == null) {
       System.err.println(message);
     }
-    note(code);
-    throw new Ended(code);
+    recordExit(code);
+    throw new ExitException(code);
   }
 
-  /** Records the first exit code and discards later output. A tool may catch the exit exception and print an error that no real user would see. */
-  private void note(int code) {
+  /**
+   * Records the first exit code and discards later output. A tool may catch the exit exception and
+   * print an error that no real user would see.
+   */
+  private void recordExit(int code) {
     if (exitCode == null) {
       exitCode = code;
       System.setOut(

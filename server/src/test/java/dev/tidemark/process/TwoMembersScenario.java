@@ -19,12 +19,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Two members of one group share a topic, and the remaining one takes over. Like {@link ClientScenario}, it uses only the API that old and new clients share. Arguments: {@code bootstrap topic group.protocol}, of which the last may be empty. */
+/**
+ * Two members of one group share a topic, and the remaining one takes over. Like {@link
+ * ClientScenario}, it uses only the API that old and new clients share. Arguments: {@code bootstrap
+ * topic group.protocol}, of which the last may be empty.
+ */
 public final class TwoMembersScenario implements Consumer<String[]> {
   private static final int RECORDS = 400;
   private static final int PARTITIONS = 4;
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final long PATIENCE_NS = Duration.ofSeconds(60).toNanos();
+  private static final long TIMEOUT_NS = Duration.ofSeconds(60).toNanos();
 
   private String bootstrap;
   private String topic;
@@ -93,7 +97,7 @@ public final class TwoMembersScenario implements Consumer<String[]> {
 
   private void pollUntil(
       List<KafkaConsumer<String, String>> members, BooleanSupplier condition, String what) {
-    long giveUpNs = System.nanoTime() + PATIENCE_NS;
+    long giveUpNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > giveUpNs) {
         throw new AssertionError("not in time: " + what + " (" + topic + ")");

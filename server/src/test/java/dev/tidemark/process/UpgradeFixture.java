@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
-/** A zip file with the log directories of a released version's nodes, and the contents that this version served from them. */
+/**
+ * A zip file with the log directories of a released version's nodes, and the contents that this
+ * version served from them.
+ */
 enum UpgradeFixture {
   FIRST_ONE_NODE_STOPPED(PreviousRelease.FIRST, 1, false),
   FIRST_ONE_NODE_KILLED(PreviousRelease.FIRST, 1, true),
@@ -78,7 +81,7 @@ offsets.topic.num.partitions=2
     try (var zip = FileSystems.newFileSystem(file(), Map.of("create", true))) {
       Files.write(zip.getPath(CONTENTS), contents);
       for (NodeUnderTest node : stopped) {
-        copy(node.dataFolder(), logDirectory(zip.getPath("/"), node.id()));
+        copy(node.dataDir(), logDirectory(zip.getPath("/"), node.id()));
       }
     }
   }

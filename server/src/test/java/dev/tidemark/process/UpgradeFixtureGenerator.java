@@ -214,7 +214,7 @@ metadata.log.max.record.bytes.between.snapshots=1500
 
   private static void awaitCheckpoint(NodeUnderTest node, String name, String line)
       throws Exception {
-    Path file = node.dataFolder().resolve(name);
+    Path file = node.dataDir().resolve(name);
     Await.until(
         line + " in " + file, () -> Files.exists(file) && Files.readAllLines(file).contains(line));
   }

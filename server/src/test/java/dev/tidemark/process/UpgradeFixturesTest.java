@@ -209,7 +209,7 @@ class UpgradeFixturesTest {
     }
 
     @Override
-    public Dialer calls(Shard from, Dialer dialer) {
+    public Dialer wrapDialer(Shard from, Dialer dialer) {
       return (host, port, timeoutMs, attempt) -> {
         int index = UpgradeFixture.PORTS.indexOf(port);
         dialer.connect(host, index < 0 ? port : ports.get(index), timeoutMs, attempt);

@@ -64,7 +64,7 @@ class VerifyIT {
   }
 
   private static Path segment(int broker, String topic) {
-    return cluster.node(broker).dataFolder().resolve(topic + "-0/00000000000000000000.log");
+    return cluster.node(broker).dataDir().resolve(topic + "-0/00000000000000000000.log");
   }
 
   private static void write(int broker, String topic, long position, byte... bytes)

@@ -54,7 +54,7 @@ class VoterChangesIT {
     String clusterId = cluster.admin().describeCluster().clusterId().get();
     String config = node.config().toString();
     node.kill();
-    Files.move(node.dataFolder(), node.dataFolder().resolveSibling("lost"));
+    Files.move(node.dataDir(), node.dataDir().resolveSibling("lost"));
 
     assertRejected(
         node.formatWith(
@@ -81,7 +81,7 @@ class VoterChangesIT {
   }
 
   private static String directoryId(NodeUnderTest node) throws IOException {
-    return LogDirIdentity.read(new FileDirectory(node.dataFolder()))
+    return LogDirIdentity.read(new FileDirectory(node.dataDir()))
         .orElseThrow()
         .directoryId()
         .toString();

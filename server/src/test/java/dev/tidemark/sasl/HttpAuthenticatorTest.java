@@ -104,7 +104,7 @@ class HttpAuthenticatorTest {
   }
 
   @Test
-  void aMalformedHeaderIsNobody() {
+  void aMalformedHeaderAuthenticatesNoUser() {
     assertThat(
             List.of(
                 "",

@@ -52,8 +52,8 @@ class SaslClusterTest {
 
   @ParameterizedTest
   @CsvSource({"SCRAM-SHA-512, PLAIN", "OAUTHBEARER, OAUTHBEARER"})
-  void aNewClusterReplicatesAcrossRenewalsAndARestart(String toBrokers, String toControllers)
-      throws Exception {
+  void aNewClusterReplicatesAcrossReauthenticationsAndARestart(
+      String toBrokers, String toControllers) throws Exception {
     ports = FreePorts.take(6);
     try (IdentityProvider provider = new IdentityProvider(directory)) {
       Map<String, String> configs = configs(provider, toBrokers, toControllers);

@@ -49,7 +49,7 @@ class SaslConfigTest {
           CLUSTER & sasl.mechanism.inter.broker.protocol=PLAIN         | needs the options username and password
           CLUSTER & sasl.mechanism.inter.broker.protocol=SCRAM-SHA-256 | not in sasl.enabled.mechanisms
           """)
-  void aMistakeStopsTheStart(String changes, String message) {
+  void anInvalidConfigFailsStartup(String changes, String message) {
     Map<String, String> configs = SaslNode.configs(directory);
     configs.put("sasl.enabled.mechanisms", "PLAIN");
     String spelled =
@@ -77,7 +77,7 @@ class SaslConfigTest {
 
   @Test
   @Tag("slow") // the library retries for three seconds
-  void aJwksThatCannotBeReadStopsTheStart() throws Exception {
+  void anUnreadableJwksFailsStartup() throws Exception {
     try (IdentityProvider provider = new IdentityProvider(directory)) {
       Map<String, String> configs = SaslNode.configs(directory);
       configs.putAll(provider.brokerConfigs());

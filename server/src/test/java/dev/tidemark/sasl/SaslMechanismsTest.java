@@ -143,7 +143,7 @@ class SaslMechanismsTest {
   }
 
   @Test
-  void aProducerRenewsItsSession() throws Exception {
+  void aProducerReauthenticates() throws Exception {
     try (var producer = producer(alice("PLAIN"))) {
       Await.until(
           "a re-authentication",

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SaslOverTlsTest {
   @Test
-  void theSaslUserCountsAndNotTheCertificate(@TempDir Path directory) throws Exception {
+  void thePrincipalIsTheSaslUserAndNotTheCertificate(@TempDir Path directory) throws Exception {
     Map<String, String> configs =
         new HashMap<>(TestCertificates.configs(TestCertificates.node(), TestCertificates.node()));
     configs.put("listeners", "SASL_SSL://127.0.0.1:0");

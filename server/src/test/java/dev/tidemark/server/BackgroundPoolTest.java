@@ -23,7 +23,7 @@ class BackgroundPoolTest {
   }
 
   @Test
-  void aStopRunsWhatIsQueuedAndDoesNotWaitForeverForWhatHangs() throws InterruptedException {
+  void stopRunsQueuedTasksAndDoesNotWaitForeverForAHangingOne() throws InterruptedException {
     CountDownLatch done = new CountDownLatch(3);
     pool.submit("bad disk", this::hang);
     for (int i = 0; i < 3; i++) {
@@ -36,7 +36,7 @@ class BackgroundPoolTest {
   }
 
   @Test
-  void aStopWaitsForWhatEnds() throws InterruptedException {
+  void stopWaitsForRunningTasks() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     boolean[] ended = {false};
     BackgroundPool patient = new BackgroundPool(1, LONG_S * 1000);
@@ -54,7 +54,7 @@ class BackgroundPoolTest {
   }
 
   @Test
-  void aStopWaitsAsLongAsWorkComesToAnEnd() throws InterruptedException {
+  void stopWaitsAsLongAsTasksKeepCompleting() throws InterruptedException {
     long limitMs = 300;
     int tasks = 10;
     CountDownLatch done = new CountDownLatch(tasks);

@@ -47,7 +47,7 @@ class BrokerMetricsTest {
   @TempDir Path folder;
 
   @Test
-  void whatClientsDidStandsInTheMetrics() throws Exception {
+  void clientActivityShowsInTheMetrics() throws Exception {
     BrokerProcess broker = start("127.0.0.1:0");
     try {
       produceAndConsume("localhost:" + broker.port());
@@ -124,10 +124,10 @@ class BrokerMetricsTest {
   }
 
   @Test
-  void aBrokerThatLeavesItsClusterIsReadyNoMore() throws Exception {
+  void aBrokerThatLeavesItsClusterIsNotReady() throws Exception {
     BrokerProcess broker = start("127.0.0.1:0");
     try {
-      broker.leave();
+      broker.controlledShutdown();
       assertThat(get(broker, "/livez").body()).isEqualTo("ok\n");
       assertThat(get(broker, "/readyz").statusCode()).isEqualTo(503);
     } finally {
@@ -219,7 +219,7 @@ class BrokerMetricsTest {
   }
 
   @Test
-  void metricsOnLoopbackAreServedUnderNoNameThatAWebSiteCanOwn() throws Exception {
+  void metricsOnLoopbackAreNotServedUnderAPublicHostName() throws Exception {
     BrokerProcess broker = start("127.0.0.1:0");
     try {
       for (String host :
@@ -259,18 +259,18 @@ class BrokerMetricsTest {
   }
 
   @Test
-  void aTakenPortStopsTheStartWithTheKeyThatSetsIt() throws Exception {
+  void aPortInUseFailsStartupAndNamesItsConfigKey() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
       assertThatThrownBy(() -> start(address))
-          .isInstanceOf(BindFailure.class)
+          .isInstanceOf(BindFailedException.class)
           .hasMessageContaining(taken.getLocalPort() + " on 127.0.0.1 is in use")
           .hasMessageContaining("tidemark.http.listener");
     }
   }
 
   @Test
-  void aShardThatHangsIsToldOf() throws Exception {
+  void aHangingShardIsReported() throws Exception {
     NettyShard shard =
         new NettyShard(
             "shard-0",
@@ -280,8 +280,9 @@ class BrokerMetricsTest {
             (name, failure) -> {});
     CountDownLatch release = new CountDownLatch(1);
     ProcessProbe probe = new ProcessProbe(List.of(shard), Duration.ofMillis(50));
-    assertThat(new ProcessProbe(List.of(shard), Duration.ofMinutes(1)).whyDead().get()).isEmpty();
-    assertThat(probe.whyNotReady().get()).contains("the broker is starting");
+    assertThat(new ProcessProbe(List.of(shard), Duration.ofMinutes(1)).checkLiveness().get())
+        .isEmpty();
+    assertThat(probe.checkReadiness().get()).contains("the broker is starting");
     shard.execute(
         () -> {
           try {
@@ -290,7 +291,7 @@ class BrokerMetricsTest {
             Thread.currentThread().interrupt();
           }
         });
-    Optional<String> why = probe.whyDead().get();
+    Optional<String> why = probe.checkLiveness().get();
     release.countDown();
     shard.stop();
     assertThat(why.orElseThrow()).contains("shard-0 has not responded");
@@ -304,7 +305,8 @@ class BrokerMetricsTest {
     CompletableFuture<Boolean> release = new CompletableFuture<>();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
-      var unused = threads.submit(() -> broker.ask(node -> hangs.complete(true) && release.join()));
+      var unused =
+          threads.submit(() -> broker.query(node -> hangs.complete(true) && release.join()));
       hangs.join();
       List<Callable<HttpResponse<String>>> requests = new ArrayList<>();
       for (String path :
@@ -384,7 +386,7 @@ class BrokerMetricsTest {
         () -> {
           throw failure;
         });
-    broker.ask(insight -> true);
+    broker.query(insight -> true);
   }
 
   private static List<String> findings(BrokerProcess broker) throws IOException {

@@ -24,7 +24,7 @@ class BrokerProcessTest {
   @TempDir Path folder;
 
   @Test
-  void aStopThatFailsStillEndsThreadsAndLetsTheFolderGo() throws Exception {
+  void aFailedShutdownStillEndsTheThreadsAndUnlocksTheLogDir() throws Exception {
     long threadsBefore = brokerThreads();
     BrokerProcess broker = start(Map.of());
     Thread.currentThread().interrupt();
@@ -37,7 +37,7 @@ class BrokerProcessTest {
   }
 
   @Test
-  void connectionsOfOneAddressAreLimitedByTheirSetting() throws Exception {
+  void connectionsPerAddressAreLimitedByTheirConfig() throws Exception {
     BrokerProcess broker = start(Map.of("max.connections.per.ip", "1"));
     try (Socket first = connect(broker)) {
       assertServed(first); // so that it is the first to be accepted
@@ -89,7 +89,7 @@ class BrokerProcessTest {
   }
 
   @Test
-  void whatLeavesThePartsOfTheProcessAtOddsIsFatalAndWhatConcernsOneConnectionIsNot() {
+  void controlShardAndMemoryErrorsAreFatalAndRequestErrorsAreNot() {
     RuntimeException mistake = new IllegalStateException("for this test");
     assertThat(BrokerProcess.isFatal("shard-0", mistake)).isFalse();
     assertThat(BrokerProcess.isFatal("control", mistake)).isTrue();

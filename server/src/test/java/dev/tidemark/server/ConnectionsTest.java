@@ -38,15 +38,15 @@ class ConnectionsTest {
 
     @Test
     void idleConnectionsAreClosed() throws Exception {
-      listen(new NetworkSettings(-1, -1, 50, 1000, 1 << 20, 50, 10, 10, Map.of()), new Echo());
+      listen(new NetworkConfig(-1, -1, 50, 1000, 1 << 20, 50, 10, 10, Map.of()), new Echo());
       try (Socket socket = connect()) {
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
       }
     }
 
     @Test
-    void connectionsAboveTheLimitPerAddressAreRefused() throws Exception {
-      listen(new NetworkSettings(-1, -1, 50, 1000, 1 << 20, -1, 10, 1, Map.of()), new Echo());
+    void connectionsAboveTheLimitPerAddressAreRejected() throws Exception {
+      listen(new NetworkConfig(-1, -1, 50, 1000, 1 << 20, -1, 10, 1, Map.of()), new Echo());
       try (Socket first = connect()) {
         DataOutputStream out = new DataOutputStream(first.getOutputStream());
         out.writeInt(1);
@@ -62,8 +62,8 @@ class ConnectionsTest {
     }
 
     @Test
-    void aLimitThatIsChangedHoldsForTheNextConnection() throws Exception {
-      listen(new NetworkSettings(-1, -1, 50, 1000, 1 << 20, -1, 10, 1, Map.of()), new Echo());
+    void aChangedLimitAppliesToTheNextConnection() throws Exception {
+      listen(new NetworkConfig(-1, -1, 50, 1000, 1 << 20, -1, 10, 1, Map.of()), new Echo());
       try (Socket first = connect()) {
         assertThat(isAccepted(first)).isTrue();
         change(() -> network().connections().maxConnectionsPerIp(2));
@@ -100,10 +100,10 @@ class ConnectionsTest {
 
     @Test
     void aPortInUseIsNamedWithTheRemedy() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+      listen(NetworkConfig.defaults(), new Echo());
       NettyListener second = ClientListeners.create(network(), "PLAINTEXT", c -> new Echo());
       assertThatThrownBy(() -> second.bind(loopback(port())))
-          .isInstanceOf(BindFailure.class)
+          .isInstanceOf(BindFailedException.class)
           .hasMessageContaining("port " + port())
           .hasMessageContaining("in use")
           .hasMessageContaining("choose another port");
@@ -113,7 +113,7 @@ class ConnectionsTest {
     void connectionsOfAllListenersCountTogether() throws Exception {
       ShardNetwork shared =
           new ShardNetwork(
-              shard(), new NetworkSettings(-1, -1, 50, 1000, 1 << 20, -1, 2, 10, Map.of()));
+              shard(), new NetworkConfig(-1, -1, 50, 1000, 1 << 20, -1, 2, 10, Map.of()));
       listen(shared, c -> new Echo());
       try (Socket first = connect()) {
         assertThat(echoOf(first)).hasSize(10);
@@ -131,7 +131,7 @@ class ConnectionsTest {
     @Test
     void anAddressCanHaveAnotherLimit() throws Exception {
       listen(
-          new NetworkSettings(
+          new NetworkConfig(
               -1, -1, 50, 1000, 1 << 20, -1, 10, 1, Map.of(InetAddress.getLoopbackAddress(), 2)),
           new Echo());
       try (Socket first = connect()) {
@@ -146,8 +146,8 @@ class ConnectionsTest {
     }
 
     @Test
-    void aFloodOfConnectionsIsTurnedAwayAndForgotten() throws Exception {
-      listen(new NetworkSettings(-1, -1, 500, 1000, 1 << 20, -1, 20, 1000, Map.of()), new Echo());
+    void aFloodOfConnectionsIsRejectedAndLeavesNoState() throws Exception {
+      listen(new NetworkConfig(-1, -1, 500, 1000, 1 << 20, -1, 20, 1000, Map.of()), new Echo());
       try (Socket healthy = connect()) {
         assertThat(echoOf(healthy)).hasSize(10);
         for (int round = 0; round < 5; round++) {
@@ -160,7 +160,7 @@ class ConnectionsTest {
         }
         long left = 1000;
         while (left > 1) { // bounded by the test's timeout
-          left = onShard(() -> network().connections().all());
+          left = onShard(() -> network().connections().total());
         }
         assertThat(echoOf(healthy)).hasSize(10);
       }
@@ -168,11 +168,11 @@ class ConnectionsTest {
     }
 
     @Test
-    void nothingIsLeftOfAConnectionThatEnded() throws Exception {
+    void aClosedConnectionLeavesNoState() throws Exception {
       List<WeakReference<Connection>> ended = new ArrayList<>();
       Echo echo = new Echo();
       listen(
-          new ShardNetwork(shard(), NetworkSettings.defaults()),
+          new ShardNetwork(shard(), NetworkConfig.defaults()),
           connection -> {
             ended.add(new WeakReference<>(connection));
             return echo;
@@ -191,7 +191,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aPartOfTheFilesIsKeptFromConnections() {
+    void someFileDescriptorsAreReservedFromConnections() {
       assertThat(FileDescriptors.connections(Integer.MAX_VALUE, 256)).isEqualTo(128);
       assertThat(FileDescriptors.connections(Integer.MAX_VALUE, 1024)).isEqualTo(512);
       assertThat(FileDescriptors.connections(Integer.MAX_VALUE, 65_536)).isEqualTo(49_152);

@@ -83,7 +83,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aDamageIsToldOnceHoweverOftenItIsReadAndAskedFor() throws Exception {
+  void damageIsLoggedOnceHoweverOftenItIsRead() throws Exception {
     produce(3);
     broker.stop();
     try (RandomAccessFile file = segment()) {
@@ -118,7 +118,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aFileThatWasCutIsNotTakenForAFullDisk() throws Exception {
+  void aTruncatedFileIsNotReportedAsAFullDisk() throws Exception {
     produce(3);
     broker.stop();
     try (RandomAccessFile file = segment()) {

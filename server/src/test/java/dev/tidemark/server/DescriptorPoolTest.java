@@ -70,7 +70,7 @@ class DescriptorPoolTest {
   }
 
   @Test
-  void withoutDescriptorsIdleFilesAreClosedBeforeTheLimitIsNamed() throws IOException {
+  void withoutDescriptorsIdleFilesAreClosedBeforeTheLimitIsReported() throws IOException {
     evictAll();
     IOException exhausted = new IOException("Too many open files");
 
@@ -84,7 +84,8 @@ class DescriptorPoolTest {
         .isSameAs(exhausted);
 
     assertThat(pool.size()).isZero();
-    assertThat(FileFailure.of("open", root, exhausted)).hasMessageContaining("ulimit -n");
+    assertThat(FileOperationException.of("open", root, exhausted))
+        .hasMessageContaining("ulimit -n");
   }
 
   @Test

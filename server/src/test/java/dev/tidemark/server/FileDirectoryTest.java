@@ -51,7 +51,7 @@ class FileDirectoryTest {
   }
 
   @Test
-  void listsSortedRenamesReplacesAndDeletesFoldersWithAllTheyHold() throws IOException {
+  void listsRenamesReplacesAndDeletesDirectoriesWithTheirContents() throws IOException {
     Directory directory = new FileDirectory(folder);
     Directory inner = directory.directory("t-0");
     inner.create();
@@ -76,14 +76,14 @@ class FileDirectoryTest {
   void failuresNameThePathAndTheReason() {
     Directory directory = new FileDirectory(folder.resolve("none"));
     assertThatThrownBy(directory::list)
-        .isInstanceOf(FileFailure.class)
+        .isInstanceOf(FileOperationException.class)
         .hasMessage("cannot list " + directory.path() + ": it does not exist");
     assertThatThrownBy(() -> directory.open("x", Directory.OpenMode.READ))
         .hasMessage("cannot open " + directory.path() + "/x: it does not exist");
   }
 
   @Test
-  void refusesNamesThatLeadOutOfTheFolder() {
+  void rejectsNamesThatLeadOutOfTheDirectory() {
     Directory directory = new FileDirectory(folder);
     assertThatThrownBy(() -> directory.exists("../x")).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> directory.delete("..")).isInstanceOf(IllegalArgumentException.class);

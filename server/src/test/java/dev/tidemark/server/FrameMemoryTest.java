@@ -22,7 +22,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Frame memory is bounded, and no peer can starve the others of it. Every test runs on each available transport. */
+/**
+ * Frame memory is bounded, and no peer can starve the others of it. Every test runs on each
+ * available transport.
+ */
 class FrameMemoryTest {
   @Nested
   class OnEpoll extends Cases {
@@ -44,12 +47,12 @@ class FrameMemoryTest {
     }
 
     @Test
-    void framesInMemoryAreBoundedAndReadingGoesOnWhenTheyAreGivenBack() throws Exception {
+    void frameMemoryIsBoundedAndReadingResumesWhenFramesAreReleased() throws Exception {
       LinkedBlockingQueue<InboundFrame> held = new LinkedBlockingQueue<>();
-      NetworkSettings base = NetworkSettings.defaults();
+      NetworkConfig base = NetworkConfig.defaults();
       int limit = 64 * KIB;
       listen(
-          new NetworkSettings(-1, -1, 50, base.maxRequestBytes(), limit, -1, 1000, 1000, Map.of()),
+          new NetworkConfig(-1, -1, 50, base.maxRequestBytes(), limit, -1, 1000, 1000, Map.of()),
           new Quiet() {
             @Override
             public void onFrame(Connection connection, InboundFrame frame) {
@@ -82,21 +85,20 @@ class FrameMemoryTest {
     }
 
     @Test
-    void unfinishedBigFramesHoldUpNeitherOthersNorMoreMemoryThanOneOfThemAboveTheLimit()
-        throws Exception {
+    void unfinishedLargeFramesBlockNoOthersAndExceedTheLimitByAtMostOneFrame() throws Exception {
       int limit = 8 << 20;
       int frameBytes = 7 << 20;
       int sentBytes = 5 << 20;
       int peers = 4;
-      NetworkSettings settings =
-          new NetworkSettings(-1, -1, 50, frameBytes, limit, -1, 1000, 1000, Map.of());
+      NetworkConfig settings =
+          new NetworkConfig(-1, -1, 50, frameBytes, limit, -1, 1000, 1000, Map.of());
       HeldFrames unhurried = new HeldFrames(new StoppedClock(), shard().timers());
       listen(
           new ShardNetwork(
               shard(),
               settings,
               new FrameMemory(limit, shard(), FrameMemory.pooled(), unhurried),
-              new UnsentAnswers(UnsentAnswers.DEFAULT_MAX_BYTES)),
+              new PendingResponses(PendingResponses.DEFAULT_MAX_BYTES)),
           connection -> new Echo());
       AtomicLong mostUsed = new AtomicLong();
       shard().execute(() -> sample(mostUsed));
@@ -168,11 +170,10 @@ class FrameMemoryTest {
     }
 
     @Test
-    void aBigFrameThatIsBrokenOffLetsTheNextOneBegin() throws Exception {
+    void anAbortedLargeFrameLetsTheNextOneStart() throws Exception {
       int frameBytes = 4 << 20;
       listen(
-          new NetworkSettings(-1, -1, 50, frameBytes, 1 << 20, -1, 1000, 1000, Map.of()),
-          new Echo());
+          new NetworkConfig(-1, -1, 50, frameBytes, 1 << 20, -1, 1000, 1000, Map.of()), new Echo());
       try (Socket brokenOff = connect();
           Socket next = connect()) {
         new DataOutputStream(brokenOff.getOutputStream()).writeInt(frameBytes);
@@ -187,11 +188,10 @@ class FrameMemoryTest {
     }
 
     @Test
-    void peersThatDoNotFinishTheirFramesDoNotKeepSmallOnesOfOthersFromBeingServed()
-        throws Exception {
+    void unfinishedFramesDoNotBlockOtherPeersSmallFrames() throws Exception {
       int frameBytes = 100 * KIB;
       listen(
-          new NetworkSettings(-1, -1, 50, frameBytes, 256 * KIB, -1, 1000, 1000, Map.of()),
+          new NetworkConfig(-1, -1, 50, frameBytes, 256 * KIB, -1, 1000, 1000, Map.of()),
           new Echo());
       List<Socket> unfinished = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
@@ -216,9 +216,9 @@ class FrameMemoryTest {
     }
 
     @Test
-    void whoDoesNotGoOnWithItsFrameIsEndedWhenOthersWaitForTheMemory() throws Exception {
+    void aStalledPeerIsDisconnectedWhenOthersWaitForMemory() throws Exception {
       int frameBytes = 64 * KIB;
-      listen(settings(frameBytes, 4 * frameBytes), new Echo());
+      listen(config(frameBytes, 4 * frameBytes), new Echo());
       List<Socket> stalled = unfinished(12, frameBytes);
       try (Socket healthy = connect()) {
         assertThat(echoOf(healthy, frameBytes)).hasSize(frameBytes);
@@ -229,13 +229,13 @@ class FrameMemoryTest {
       while (ended < 8) { // bounded by the test's timeout
         ended = 0;
         for (Socket socket : stalled) {
-          ended += isEnded(socket) ? 1 : 0;
+          ended += isClosed(socket) ? 1 : 0;
         }
       }
       close(stalled);
     }
 
-    private static boolean isEnded(Socket socket) throws IOException {
+    private static boolean isClosed(Socket socket) throws IOException {
       socket.setSoTimeout(1);
       try {
         return socket.getInputStream().read() == -1;
@@ -247,11 +247,11 @@ class FrameMemoryTest {
     }
 
     @Test
-    void whoWaitsForAFrameInVainIsLeftAloneWhileNobodyWaitsForTheMemory() throws Exception {
+    void aStalledPeerIsLeftAloneWhileNoOtherWaitsForMemory() throws Exception {
       int frameBytes = 64 * KIB;
-      listen(settings(frameBytes, 8 * frameBytes), new Echo());
+      listen(config(frameBytes, 8 * frameBytes), new Echo());
       List<Socket> slow = unfinished(4, frameBytes);
-      long until = System.nanoTime() + 4L * HeldFrames.LOOK_EVERY_MS * 1_000_000;
+      long until = System.nanoTime() + 4L * HeldFrames.CHECK_INTERVAL_MS * 1_000_000;
       try (Socket healthy = connect()) {
         while (System.nanoTime() < until) {
           assertThat(echoOf(healthy, frameBytes)).hasSize(frameBytes);
@@ -268,7 +268,7 @@ class FrameMemoryTest {
     @Test
     void allListenersShareTheMemory() throws Exception {
       int frameBytes = 64 * KIB;
-      ShardNetwork shared = new ShardNetwork(shard(), settings(frameBytes, frameBytes));
+      ShardNetwork shared = new ShardNetwork(shard(), config(frameBytes, frameBytes));
       listen(shared, c -> new Echo());
       List<Socket> sockets = new ArrayList<>(unfinished(1, frameBytes));
       awaitUsed(frameBytes);
@@ -281,8 +281,8 @@ class FrameMemoryTest {
       close(sockets);
     }
 
-    private static NetworkSettings settings(int maxFrameBytes, int memoryBytes) {
-      return new NetworkSettings(-1, -1, 50, maxFrameBytes, memoryBytes, -1, 1000, 1000, Map.of());
+    private static NetworkConfig config(int maxFrameBytes, int memoryBytes) {
+      return new NetworkConfig(-1, -1, 50, maxFrameBytes, memoryBytes, -1, 1000, 1000, Map.of());
     }
 
     private List<Socket> unfinished(int peers, int frameBytes) throws IOException {

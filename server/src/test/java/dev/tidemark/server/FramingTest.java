@@ -47,7 +47,7 @@ class FramingTest {
 
     @Test
     void framesOfAllSizesComeBackWholeAndInOrder() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+      listen(NetworkConfig.defaults(), new Echo());
       Random random = new Random(42);
       List<byte[]> frames = new ArrayList<>();
       for (int i = 0; i < 400; i++) {
@@ -80,7 +80,7 @@ class FramingTest {
 
     @Test
     void aFrameThatArrivesByteByByteIsWhole() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+      listen(NetworkConfig.defaults(), new Echo());
       byte[] frame = "slowly".getBytes(java.nio.charset.StandardCharsets.UTF_8);
       try (Socket socket = connect()) {
         socket.setTcpNoDelay(true);
@@ -94,8 +94,8 @@ class FramingTest {
     }
 
     @Test
-    void aSizeThatIsNotAllowedEndsTheConnectionAndLeavesOthersAlone() throws Exception {
-      listen(new NetworkSettings(-1, -1, 50, 1000, 1 << 20, -1, 100, 100, Map.of()), new Echo());
+    void anInvalidFrameSizeClosesOnlyItsConnection() throws Exception {
+      listen(new NetworkConfig(-1, -1, 50, 1000, 1 << 20, -1, 100, 100, Map.of()), new Echo());
       try (Socket good = connect();
           Socket negative = connect();
           Socket tooBig = connect()) {
@@ -111,14 +111,14 @@ class FramingTest {
     }
 
     @Test
-    void fileSlicesGoOutBetweenBytesAndAreReleasedWhenSent() throws Exception {
+    void fileSlicesAreSentBetweenBuffersAndThenReleased() throws Exception {
       byte[] content = new byte[300 * KIB];
       new Random(1).nextBytes(content);
       LogFile file = new FileDirectory(folder).open("a.log", Directory.OpenMode.READ_WRITE);
       file.write(ByteBuffer.wrap(content), 0);
       AtomicReference<OpenFile> open = new AtomicReference<>();
       listen(
-          NetworkSettings.defaults(),
+          NetworkConfig.defaults(),
           new Quiet() {
             @Override
             public void onFrame(Connection connection, InboundFrame frame) {
@@ -165,7 +165,7 @@ class FramingTest {
     @Test
     void closeAfterSendingSendsFirst() throws Exception {
       listen(
-          NetworkSettings.defaults(),
+          NetworkConfig.defaults(),
           new Quiet() {
             @Override
             public void onFrame(Connection connection, InboundFrame frame) {

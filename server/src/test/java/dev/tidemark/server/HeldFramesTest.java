@@ -16,8 +16,8 @@ class HeldFramesTest {
   private final Peer peer = new Peer();
   private boolean waits = true;
 
-  private void look() {
-    time.nowMs += HeldFrames.LOOK_EVERY_MS;
+  private void runCheck() {
+    time.nowMs += HeldFrames.CHECK_INTERVAL_MS;
     Runnable due = time.due;
     time.due = null;
     if (due != null) {
@@ -31,110 +31,110 @@ class HeldFramesTest {
   }
 
   @Test
-  void aFrameThatDoesNotGoOnEndsItsConnectionAtTheNextLook() {
+  void aStalledFrameClosesItsConnectionAtTheNextCheck() {
     peer.unfinished = MIB;
     pressure();
     assertThat(peer.ended).as("it may have been idle before for its own reasons").isFalse();
-    look();
+    runCheck();
     assertThat(peer.ended).isTrue();
   }
 
   @Test
-  void aLargeFrameMayStartSlowlyButMustBeWholeInThirtySeconds() {
+  void aLargeFrameMayStartSlowlyButMustBeCompleteInThirtySeconds() {
     peer.unfinished = 95 * MIB;
     pressure();
     for (int i = 0; i < 60; i++) {
       peer.received += MIB / 4;
-      look();
+      runCheck();
     }
     assertThat(peer.ended).isFalse();
     peer.received += MIB;
-    look();
+    runCheck();
     assertThat(peer.ended).isTrue();
   }
 
   @Test
-  void progressPaysForAPauseOfAtMostFiveSeconds() {
+  void progressEarnsAPauseOfAtMostFiveSeconds() {
     peer.unfinished = 95 * MIB;
     pressure();
     peer.received += 50 * MIB;
     for (int i = 0; i <= 10; i++) {
-      look();
+      runCheck();
     }
     assertThat(peer.ended).isFalse();
-    look();
+    runCheck();
     assertThat(peer.ended).isTrue();
   }
 
   @Test
-  void aLookThatComesLateDoesNotAskForMore() {
+  void aLateCheckDoesNotRequireMoreProgress() {
     peer.unfinished = 30 * MIB;
     pressure();
     time.nowMs += 10_000;
     peer.received += MIB / 2;
-    look();
+    runCheck();
     assertThat(peer.ended).isFalse();
   }
 
   @Test
-  void aSmallFrameIsHurriedToo() {
+  void aSmallFrameHasTheMinimumRateToo() {
     peer.unfinished = 20_000;
     pressure();
-    peer.received += HeldFrames.SLOWEST_BYTES_PER_S / 2;
-    look();
+    peer.received += HeldFrames.MIN_REQUIRED_BYTES_PER_S / 2;
+    runCheck();
     assertThat(peer.ended).isFalse();
-    peer.received += HeldFrames.SLOWEST_BYTES_PER_S / 2 - 1;
-    look();
+    peer.received += HeldFrames.MIN_REQUIRED_BYTES_PER_S / 2 - 1;
+    runCheck();
     assertThat(peer.ended).isTrue();
   }
 
   @Test
-  void whoFinishedAFrameMeanwhileGetsOn() {
+  void completingAFrameCountsAsProgress() {
     peer.unfinished = MIB;
     pressure();
     peer.done++;
-    look();
+    runCheck();
     assertThat(peer.ended).isFalse();
   }
 
   @Test
-  void whatWaitsBehindOtherRequestsMustBeDoneWithInTime() {
+  void queuedFramesMustBeReleasedInTime() {
     peer.waiting = true;
     pressure();
-    int looks = HeldFrames.DONE_WITHIN_MS / HeldFrames.LOOK_EVERY_MS;
+    int looks = HeldFrames.RELEASE_TIMEOUT_MS / HeldFrames.CHECK_INTERVAL_MS;
     for (int i = 1; i < looks; i++) {
-      look();
+      runCheck();
     }
     peer.done++;
     for (int i = 0; i < looks; i++) {
-      look();
+      runCheck();
     }
     assertThat(peer.ended).as("one was done with").isFalse();
-    look();
+    runCheck();
     assertThat(peer.ended).isTrue();
   }
 
   @Test
-  void nobodyIsHurriedOnceNobodyWaits() {
+  void noDeadlineAppliesWithoutMemoryPressure() {
     peer.unfinished = MIB;
     pressure();
     waits = false;
-    look();
+    runCheck();
     assertThat(time.due).as("no more looks").isNull();
     waits = true;
     held.onPressure(() -> waits);
     assertThat(peer.ended).as("another time of waiting begins with a first look").isFalse();
-    look();
+    runCheck();
     assertThat(peer.ended).isTrue();
   }
 
   @Test
-  void whoHoldsNothingIsForgotten() {
+  void aPeerThatHoldsNoFrameIsUntracked() {
     pressure();
     assertThat(peer.isHolder).isFalse();
     peer.unfinished = MIB;
-    look();
-    look();
+    runCheck();
+    runCheck();
     assertThat(peer.ended).as("it is no longer checked").isFalse();
   }
 
@@ -188,17 +188,17 @@ class HeldFramesTest {
     }
 
     @Override
-    public long doneFrames() {
+    public long releasedFrames() {
       return done;
     }
 
     @Override
-    public void letGoOfHolders() {
+    public void onUntracked() {
       isHolder = false;
     }
 
     @Override
-    public void endForHoldingMemory() {
+    public void closeForHoldingMemory() {
       ended = true;
     }
   }

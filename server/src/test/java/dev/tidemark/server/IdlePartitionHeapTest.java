@@ -57,13 +57,13 @@ class IdlePartitionHeapTest {
       admin.createTopics(List.of(wanted)).all().get(60, TimeUnit.SECONDS);
     }
     long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (folders(topic) < partitions && System.nanoTime() < giveUpNs) {
+    while (partitionDirs(topic) < partitions && System.nanoTime() < giveUpNs) {
       TimeUnit.MILLISECONDS.sleep(50);
     }
-    assertThat(folders(topic)).isEqualTo(partitions);
+    assertThat(partitionDirs(topic)).isEqualTo(partitions);
   }
 
-  private long folders(String topic) throws IOException {
+  private long partitionDirs(String topic) throws IOException {
     try (Stream<Path> all = Files.list(folder)) {
       return all.filter(path -> String.valueOf(path.getFileName()).startsWith(topic + "-")).count();
     }

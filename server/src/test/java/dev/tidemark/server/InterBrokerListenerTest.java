@@ -91,7 +91,7 @@ class InterBrokerListenerTest {
 
   @Test
   void theControllerProbesTheListenerThatTheBrokerRegistered() throws Exception {
-    BrokerRegistration registration = broker.ask(node -> node.applied().cluster().broker(2));
+    BrokerRegistration registration = broker.query(node -> node.applied().cluster().broker(2));
 
     assertThat(InterBrokerListener.of(registration, "").port()).isEqualTo(ports.get(1));
   }

@@ -73,7 +73,7 @@ abstract class ListenerFixture {
     return port;
   }
 
-  void listen(NetworkSettings settings, Connection.Listener handler)
+  void listen(NetworkConfig settings, Connection.Listener handler)
       throws IOException, InterruptedException {
     listen(new ShardNetwork(shard, settings), connection -> handler);
   }

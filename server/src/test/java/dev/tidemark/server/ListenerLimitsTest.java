@@ -56,7 +56,7 @@ class ListenerLimitsTest {
   }
 
   @Test
-  void aListenersMaxConnectionsHoldsForItAlone() throws Exception {
+  void aListenersMaxConnectionsAppliesOnlyToIt() throws Exception {
     start("listener.name.client.max.connections", 1);
 
     try (Socket held = new Socket(InetAddress.getLoopbackAddress(), ports.get(0))) {

@@ -99,7 +99,7 @@ class LogDirectoryEntriesTest {
   }
 
   @Test
-  void anExceptionInAnEventOfTheStartEndsTheStart() {
+  void anExceptionInAStartupEventFailsStartup() {
     Embedding failing =
         new Embedding() {
           @Override

@@ -20,7 +20,7 @@ class LogLinesTest {
   @TempDir Path folder;
 
   @Test
-  void whatHappensToATopicIsToldInTheWordsPeopleGrepFor() throws Exception {
+  void topicChangesAreLoggedInTheWordsThatOperatorsGrepFor() throws Exception {
     try (LogLines lines = new LogLines()) {
       BrokerProcess broker =
           BrokerProcess.start(

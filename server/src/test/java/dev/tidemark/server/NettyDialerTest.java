@@ -108,7 +108,7 @@ class NettyDialerTest {
 
     private void dial(String host, int port) {
       if (dialer == null) {
-        own = new ShardNetwork(shard(), NetworkSettings.defaults());
+        own = new ShardNetwork(shard(), NetworkConfig.defaults());
         dialer = new NettyDialer(own);
       }
       shard().execute(() -> dialer.connect(host, port, 5_000, new Caller()));
@@ -134,7 +134,7 @@ class NettyDialerTest {
     }
 
     @Test
-    void whatACallerThrowsIsAFailureOfTheShard() throws Exception {
+    void anExceptionFromACallbackIsAFailureOfTheShard() throws Exception {
       Dialer.Attempt throwing =
           new Dialer.Attempt() {
             @Override
@@ -152,7 +152,7 @@ class NettyDialerTest {
               throw new IllegalStateException(why);
             }
           };
-      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      own = new ShardNetwork(shard(), NetworkConfig.defaults());
       dialer = new NettyDialer(own);
       int port;
       try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -166,7 +166,7 @@ class NettyDialerTest {
 
     @Test
     void framesGoBothWays() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+      listen(NetworkConfig.defaults(), new Echo());
       dial(HOST, port());
       assertThat(next()).isEqualTo("connected");
       for (int bytes : new int[] {1, 10, 20_000, 3 << 20}) {
@@ -183,7 +183,7 @@ class NettyDialerTest {
       int bytes = 2 << 20;
       own =
           new ShardNetwork(
-              shard(), new NetworkSettings(-1, -1, 50, bytes, bytes, -1, 10, 10, Map.of()));
+              shard(), new NetworkConfig(-1, -1, 50, bytes, bytes, -1, 10, 10, Map.of()));
       dialer = new NettyDialer(own);
       try (ServerSocket leader = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
         dial(HOST, leader.getLocalPort());
@@ -199,7 +199,8 @@ class NettyDialerTest {
                   () ->
                       shard()
                           .timers()
-                          .schedule(3 * HeldFrames.LOOK_EVERY_MS, () -> heard.add("still open")));
+                          .schedule(
+                              3 * HeldFrames.CHECK_INTERVAL_MS, () -> heard.add("still open")));
           assertThat(next()).isEqualTo("still open");
 
           for (Socket socket : List.of(slow, waiting)) {
@@ -212,8 +213,8 @@ class NettyDialerTest {
 
     @Test
     void aSilentAddressGetsAShareOfTheTimeoutAndIsNotTriedFirstAgain() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
-      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      listen(NetworkConfig.defaults(), new Echo());
+      own = new ShardNetwork(shard(), NetworkConfig.defaults());
       InetAddress silent = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
       List<InetAddress> addresses = List.of(silent, InetAddress.getLoopbackAddress());
       dialer = new NettyDialer(own, new UnreachablePeers(SystemClock.INSTANCE), host -> addresses);
@@ -248,10 +249,10 @@ class NettyDialerTest {
 
     @Test
     void aConnectionThatHangsFollowsItsNameToANewAddress() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+      listen(NetworkConfig.defaults(), new Echo());
       InetAddress silent = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
       AtomicInteger lookUps = new AtomicInteger();
-      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      own = new ShardNetwork(shard(), NetworkConfig.defaults());
       dialer =
           new NettyDialer(
               own,
@@ -277,7 +278,7 @@ class NettyDialerTest {
       Map<String, String> configs = TestCertificates.configs(node(), node());
       configs.put("listeners", "SSL://:0");
       NodeTls tls = new NodeTls(BrokerConfig.parse(configs));
-      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      own = new ShardNetwork(shard(), NetworkConfig.defaults());
       dialer = new NettyDialer(own);
       Dialer secured = dialer.with(tls.of("SSL"));
       try (ServerSocket slow =
@@ -301,13 +302,13 @@ class NettyDialerTest {
 
     @Test
     void aNameIsResolved() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+      listen(NetworkConfig.defaults(), new Echo());
       dial("localhost", port());
       assertThat(next()).isEqualTo("connected");
     }
 
     @Test
-    void aPortWhereNobodyListensRefuses() throws Exception {
+    void aClosedPortRefuses() throws Exception {
       int port;
       try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         port = socket.getLocalPort();
@@ -323,7 +324,7 @@ class NettyDialerTest {
     }
 
     @Test
-    void aPeerThatClosesIsHeardOf() throws Exception {
+    void aCloseByThePeerIsReported() throws Exception {
       try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         dial(HOST, socket.getLocalPort());
         try (Socket accepted = socket.accept()) {
@@ -335,8 +336,8 @@ class NettyDialerTest {
     }
 
     @Test
-    void manyCallsAtOnceAreAllAnswered() throws Exception {
-      listen(NetworkSettings.defaults(), new Echo());
+    void manyConcurrentConnectionsAllSucceed() throws Exception {
+      listen(NetworkConfig.defaults(), new Echo());
       for (int i = 0; i < 50; i++) {
         dial(HOST, port());
       }
@@ -348,8 +349,8 @@ class NettyDialerTest {
     }
 
     @Test
-    void aClosedDialerCallsNobody() throws IOException, InterruptedException {
-      listen(NetworkSettings.defaults(), new Echo());
+    void aClosedDialerOpensNoConnection() throws IOException, InterruptedException {
+      listen(NetworkConfig.defaults(), new Echo());
       dial(HOST, port());
       assertThat(next()).isEqualTo("connected");
       dialer.close();

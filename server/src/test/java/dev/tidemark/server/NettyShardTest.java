@@ -109,7 +109,7 @@ class NettyShardTest {
   }
 
   @Test
-  void reportsWhatAnEventThrowsAndGoesOn() throws InterruptedException {
+  void reportsAnExceptionFromAnEventAndContinues() throws InterruptedException {
     shard.execute(
         () -> {
           throw new IllegalStateException("broken event");

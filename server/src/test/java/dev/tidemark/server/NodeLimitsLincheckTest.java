@@ -30,12 +30,12 @@ class NodeLimitsLincheckTest {
               () -> exceeded[1] = limits.add(client, false));
           inParallel(() -> limits.remove(client), () -> limits.remove(client));
           assertTrue(exceeded[0] == null ^ exceeded[1] == null);
-          assertEquals(0, limits.all());
+          assertEquals(0, limits.total());
         });
   }
 
   @Test
-  void aShardThatAsksForTheOversizePermitDuringItsReleaseGetsIt() {
+  void aShardThatRequestsTheOversizePermitDuringItsReleaseGetsIt() {
     explore(
         () -> {
           OversizePermit permit = new OversizePermit();

@@ -2,9 +2,9 @@ package dev.tidemark.server;
 
 import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.ForeignBroker;
 import dev.tidemark.metadata.MetadataView;
@@ -13,9 +13,9 @@ import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.ReplicaRepairs;
-import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
-import dev.tidemark.replica.fetch.ServingSettings;
+import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import dev.tidemark.replica.fetch.ReplicaSessionConfig;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.replication.SharedThrottles;
 import dev.tidemark.shard.ShardPlacement.Share;
@@ -29,11 +29,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Tidemark's follower and fetcher for one partition of a foreign broker. Its replica id is -1, so it fetches as a consumer does and gets only committed records. */
+/**
+ * Tidemark's follower and fetcher for one partition of a foreign broker. Its replica id is -1, so
+ * it fetches as a consumer does and gets only committed records.
+ */
 public final class OutsideFollower implements AutoCloseable {
   private static final int OUTSIDER = -1;
   private static final String LISTENER = "PLAINTEXT";
-  private static final long LOOK_MS = 20;
+  private static final long POLL_INTERVAL_MS = 20;
   private static final int TIMEOUT_SECONDS = 60;
 
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
@@ -45,7 +48,7 @@ public final class OutsideFollower implements AutoCloseable {
           pool,
           new SecureRandomness(),
           (name, cause) -> failure.completeExceptionally(cause));
-  private final ShardNetwork network = new ShardNetwork(shard, NetworkSettings.defaults());
+  private final ShardNetwork network = new ShardNetwork(shard, NetworkConfig.defaults());
   private final NettyDialer dialer = new NettyDialer(network);
   private final MetadataView view = new MetadataView();
   private final Replication replication;
@@ -53,15 +56,15 @@ public final class OutsideFollower implements AutoCloseable {
   private final PartitionLog log;
 
   /**
- * Opens a log in an empty directory.
- *
- * @param fetchBytes the byte limit of each fetch
- */
+   * Opens a log in an empty directory.
+   *
+   * @param fetchBytes the byte limit of each fetch
+   */
   public OutsideFollower(Path folder, LogId id, int fetchBytes) throws Exception {
     Directory directory = new FileDirectory(folder);
     log =
         PartitionLog.open(
-            id, directory, LogSettings.defaults(), LogOpening.unknown(), shard.clock());
+            id, directory, LogConfig.defaults(), LogOpenOptions.unknown(), shard.clock());
     replication =
         new Replication(
             OUTSIDER,
@@ -75,8 +78,8 @@ public final class OutsideFollower implements AutoCloseable {
             () -> -1,
             new ReplicationConfig(
                 LISTENER,
-                new FetcherSettings(100, 1, fetchBytes, fetchBytes, 50, 10_000),
-                ServingSettings.defaults(),
+                new ReplicaFetcherConfig(100, 1, fetchBytes, fetchBytes, 50, 10_000),
+                ReplicaSessionConfig.defaults(),
                 QuotaWindow.defaults(),
                 LagRule.defaults(),
                 5_000,
@@ -115,7 +118,7 @@ public final class OutsideFollower implements AutoCloseable {
   /** Waits until the log ends at this offset and is fully committed. */
   public void awaitEnd(long endOffset) throws Exception {
     CompletableFuture<Void> reached = new CompletableFuture<>();
-    shard.execute(() -> look(endOffset, reached));
+    shard.execute(() -> pollEnd(endOffset, reached));
     try {
       CompletableFuture.anyOf(reached, failure).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
@@ -123,11 +126,11 @@ public final class OutsideFollower implements AutoCloseable {
     }
   }
 
-  private void look(long endOffset, CompletableFuture<Void> reached) {
+  private void pollEnd(long endOffset, CompletableFuture<Void> reached) {
     if (log.logEndOffset() == endOffset && replica.highWatermark() == endOffset) {
       reached.complete(null);
     } else {
-      shard.timers().schedule(LOOK_MS, () -> look(endOffset, reached));
+      shard.timers().schedule(POLL_INTERVAL_MS, () -> pollEnd(endOffset, reached));
     }
   }
 

@@ -30,7 +30,7 @@ class PausedPeerTest extends ListenerFixture {
 
   @ParameterizedTest
   @CsvSource({"PLAINTEXT, 10", "PLAINTEXT, 1000", "SSL, 10", "SSL, 1000"})
-  void allThatItSentIsDeliveredBeforeTheEnd(String protocol, int frameBytes) throws Exception {
+  void allFramesAreDeliveredBeforeTheClose(String protocol, int frameBytes) throws Exception {
     Map<String, String> configs = configs(node(), node());
     SocketFactory sockets =
         protocol.equals("SSL")
@@ -40,7 +40,7 @@ class PausedPeerTest extends ListenerFixture {
     NodeTls tls = new NodeTls(BrokerConfig.parse(configs));
     Throttling throttling = new Throttling();
     listen(
-        new ShardNetwork(shard(), NetworkSettings.defaults()),
+        new ShardNetwork(shard(), NetworkConfig.defaults()),
         protocol,
         tls.of(protocol),
         any -> throttling);

@@ -166,7 +166,7 @@ class ReplicationLimitsTest {
     Await.until(
         "a full ISR",
         () ->
-            leader.ask(
+            leader.query(
                 node ->
                     node.applied().topics().getTopic("t").partitions().values().stream()
                         .allMatch(partition -> partition.isr.length == 2)));

@@ -80,7 +80,7 @@ class ShardLoopTest {
 
     private void onFrames(Consumer<Connection> action) throws Exception {
       listen(
-          NetworkSettings.defaults(),
+          NetworkConfig.defaults(),
           new Quiet() {
             @Override
             public void onFrame(Connection connection, InboundFrame frame) {

@@ -47,10 +47,7 @@ class TlsFramingTest extends ListenerFixture {
     BrokerConfig config = BrokerConfig.parse(configs);
     tls = new NodeTls(config);
     listen(
-        new ShardNetwork(shard(), NetworkSettings.of(config)),
-        "SSL",
-        tls.of("SSL"),
-        any -> handler);
+        new ShardNetwork(shard(), NetworkConfig.of(config)), "SSL", tls.of("SSL"), any -> handler);
   }
 
   @AfterEach

@@ -71,7 +71,7 @@ class TlsListenerTest {
     Embedding observed =
         new Embedding() {
           @Override
-          public Connection.Acceptor accepts(Shard on, Connection.Acceptor acceptor) {
+          public Connection.Acceptor wrapAcceptor(Shard on, Connection.Acceptor acceptor) {
             return connection -> {
               accepted.add(
                   connection.securityProtocol() + " " + connection.tlsPrincipal().orElse("-"));
@@ -207,7 +207,7 @@ class TlsListenerTest {
     "ssl.client.auth=yes, 'required, requested, none'",
     "ssl.principal.mapping.rules=CN, RULE:pattern/replacement/"
   })
-  void aWrongConfigStopsTheStart(String mistake, String remedy) {
+  void anInvalidConfigFailsStartup(String mistake, String remedy) {
     assertThatThrownBy(() -> start(keyStore("PKCS12", node()), mistake))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessageContaining(remedy)
@@ -215,7 +215,7 @@ class TlsListenerTest {
   }
 
   @Test
-  void anUnusableCertificateStopsTheStart() {
+  void anUnusableCertificateFailsStartup() {
     SelfSigned mismatched = new SelfSigned(renewed().keyPem(), node().certificatePem());
 
     assertThatThrownBy(() -> start(Map.of())).hasMessageContaining("Set ssl.keystore.location");
@@ -257,7 +257,7 @@ class TlsListenerTest {
   }
 
   @Test
-  void aBrokerVerifiesTheControllersHostNameUnlessToldNotTo() throws Exception {
+  void aBrokerVerifiesTheControllersHostNameUnlessThatIsDisabled() throws Exception {
     int port = FreePorts.take(1).get(0);
     start(
         configs(alice(), node()),

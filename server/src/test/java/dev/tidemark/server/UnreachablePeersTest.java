@@ -22,7 +22,9 @@ class UnreachablePeersTest {
   private static final FormatOptions FORMAT =
       new FormatOptions(Uuid.randomUuid().toString(), FormatOptions.Voters.DEFAULT, "");
 
-  /** Far below the 10 s and 30 s for which the JVM caches names, with a margin for a busy machine. */
+  /**
+   * Far below the 10 s and 30 s for which the JVM caches names, with a margin for a busy machine.
+   */
   private static final int RECONNECT_MS = 6_000;
 
   @TempDir Path directory;

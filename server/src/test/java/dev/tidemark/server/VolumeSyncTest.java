@@ -21,17 +21,18 @@ class VolumeSyncTest {
     "Linux, unknown, false",
     "Mac OS X, 14.5, false"
   })
-  void itIsUsedWhereTheKernelTellsOfFailures(String system, String version, boolean used) {
-    assertThat(VolumeSync.tellsFailures(system, version)).isEqualTo(used);
+  void volumeSyncIsUsedWhereTheKernelReportsWriteErrors(
+      String system, String version, boolean used) {
+    assertThat(VolumeSync.reportsWriteErrors(system, version)).isEqualTo(used);
   }
 
   @Test
-  void aFolderThatIsNotThereIsNotTakenForSynced() {
+  void aMissingDirectoryDoesNotCountAsSynced() {
     assertThat(VolumeSync.of(folder.resolve("missing"))).isFalse();
   }
 
   @Test
-  void aFileThatIsGoneNeedsNoSync() throws Exception {
+  void aDeletedFileNeedsNoSync() throws Exception {
     new FileDirectory(folder).syncFile("gone");
   }
 }

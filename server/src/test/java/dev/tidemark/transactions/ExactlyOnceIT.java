@@ -79,7 +79,7 @@ class ExactlyOnceIT {
   @Test
   void eachApplicationProcessesEveryRecordExactlyOnce() throws Exception {
     Needed.of(Files.exists(PYTHON), "the clients of .ci/install-tools");
-    Path work = Installation.get().newFolder("exactly-once");
+    Path work = Installation.get().newDirectory("exactly-once");
     librdkafkaLog = work.resolve("librdkafka.log");
     try (NodeCluster started = NodeCluster.start(3, "group.initial.rebalance.delay.ms=0\n")) {
       cluster = started;

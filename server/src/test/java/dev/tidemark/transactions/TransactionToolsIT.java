@@ -49,8 +49,8 @@ class TransactionToolsIT {
   }
 
   /** Begins a transaction with one record, which is an hour old. */
-  private static void begin(KafkaProducer<String, String> producer, String topic, String value)
-      throws Exception {
+  private static void startTransaction(
+      KafkaProducer<String, String> producer, String topic, String value) throws Exception {
     producer.beginTransaction();
     producer
         .send(new ProducerRecord<>(topic, 0, System.currentTimeMillis() - 3_600_000, null, value))
@@ -74,11 +74,11 @@ class TransactionToolsIT {
   @Test
   void httpAndConsumeReadEitherIsolationLevel() throws Exception {
     try (var producer = producer("reads")) {
-      begin(producer, "reads", "aborted");
+      startTransaction(producer, "reads", "aborted");
       producer.abortTransaction();
-      begin(producer, "reads", "committed");
+      startTransaction(producer, "reads", "committed");
       producer.commitTransaction();
-      begin(producer, "reads", "open");
+      startTransaction(producer, "reads", "open");
 
       assertThat(read("reads", "").findValuesAsText("value"))
           .containsExactly("aborted", "committed", "open");
@@ -109,7 +109,8 @@ class TransactionToolsIT {
           .contains("--isolation-level");
 
       assertThat(tidemark("transaction list").out()).containsPattern("reads +\\d+ +Ongoing");
-      assertThat(tidemark("transaction abort-hanging").out()).contains("There are no hanging transactions");
+      assertThat(tidemark("transaction abort-hanging").out())
+          .contains("There are no hanging transactions");
       producer.commitTransaction();
     }
   }
@@ -118,8 +119,8 @@ class TransactionToolsIT {
   void transactionsThatTheirCoordinatorForgotAreFoundAndAborted() throws Exception {
     var first = producer("first");
     var second = producer("second");
-    begin(first, "one", "hangs");
-    begin(second, "two", "hangs");
+    startTransaction(first, "one", "hangs");
+    startTransaction(second, "two", "hangs");
     first.close(Duration.ZERO);
     second.close(Duration.ZERO);
     cluster.admin().deleteTopics(List.of("__transaction_state")).all().get();
@@ -147,7 +148,7 @@ class TransactionToolsIT {
     }
     assertThat(tidemark("doctor").out()).doesNotContain("hanging");
     try (var producer = producer("first")) {
-      begin(producer, "one", "works again");
+      startTransaction(producer, "one", "works again");
       producer.commitTransaction();
     }
     assertThat(kafkaTransactions("list")).contains("first");

@@ -57,9 +57,9 @@ public final class ClusterNode {
   private final InitialVoters voters;
   private final Map<String, String> properties = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
-  private @Nullable String lastReasonToGiveUp;
+  private @Nullable String lastFatalError;
   private List<String> onlineLogDirs;
-  private NodeWatch watch = NodeWatch.NONE;
+  private NodeObserver observer = NodeObserver.NONE;
   private Runnable afterEvents = () -> {};
   private @Nullable Broker broker;
   private @Nullable NodeInsight insight;
@@ -68,8 +68,8 @@ public final class ClusterNode {
   private HeapBudget heap = HeapBudget.UNLIMITED;
   private boolean supervised;
   private int powerLosses;
-  private int gaveUp;
-  private int life;
+  private int fatalErrors;
+  private int incarnation;
   private boolean ready;
   private boolean stopped;
   private boolean running;
@@ -88,7 +88,7 @@ public final class ClusterNode {
       String roles,
       List<Integer> controllers,
       InitialVoters voters,
-      Map<String, String> more)
+      Map<String, String> overrides)
       throws IOException {
     this.id = id;
     this.roles = roles;
@@ -116,7 +116,7 @@ public final class ClusterNode {
     // The scenario files depend on these values, which differ from the defaults.
     properties.put("broker.session.timeout.ms", "9000");
     properties.put("broker.heartbeat.interval.ms", "2000");
-    properties.putAll(more);
+    properties.putAll(overrides);
     properties.values().removeIf(UNSET::equals);
     onlineLogDirs = List.of(requireNonNull(properties.get("log.dirs")).split(",", -1));
     this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
@@ -141,13 +141,16 @@ public final class ClusterNode {
 
   /** Restores the disk from the last backup, without a reboot. Call while the node is down. */
   public void restoreBackup() {
-    watch.beforeEmptied(this);
+    observer.beforeDiskLoss(this);
     machine.disk().restore();
   }
 
-  /** Replaces and formats the disk. A voter keeps its directory id; any other node gets a new one. Call while the node is down. */
-  public void beginAnew() {
-    watch.beforeEmptied(this);
+  /**
+   * Replaces and formats the disk. A voter keeps its directory id; any other node gets a new one.
+   * Call while the node is down.
+   */
+  public void replaceDisk() {
+    observer.beforeDiskLoss(this);
     machine.disk().replace();
     powerLosses++;
     try {
@@ -158,8 +161,8 @@ public final class ClusterNode {
   }
 
   /** Notifies the observer that files in a partition directory are about to be damaged. */
-  public void noteDamage(String folderName) {
-    watch.beforeDamage(this, folderName);
+  public void notifyDamage(String dirName) {
+    observer.beforeDamage(this, dirName);
   }
 
   public int id() {
@@ -184,7 +187,7 @@ public final class ClusterNode {
   }
 
   /** The first log directory, which holds the metadata log. */
-  public Directory folder() {
+  public Directory metadataLogDir() {
     return machine.disk().root().directory("data");
   }
 
@@ -199,7 +202,7 @@ public final class ClusterNode {
         return logDir; // only the directory that holds the partition fails
       }
     }
-    return folder();
+    return metadataLogDir();
   }
 
   /** A partition's directory, which may not exist. */
@@ -219,7 +222,7 @@ public final class ClusterNode {
 
   /** Starts the process, which becomes ready some virtual time later. */
   public void start() {
-    life++;
+    incarnation++;
     ready = false;
     stopped = false;
     running = true;
@@ -229,26 +232,26 @@ public final class ClusterNode {
             .toList();
     data.forEach(SimShard::forbidSyncs);
     SimShard control = machine.newShard("control");
-    BrokerConfig settings = BrokerConfig.parse(properties, heap);
+    BrokerConfig config = BrokerConfig.parse(properties, heap);
     Broker started =
         new Broker(
-            settings,
+            config,
             List.copyOf(data),
             control,
             logDirectories(),
-            this::onGivingUp,
+            this::onFatalError,
             "boot " + powerLosses,
             NodeControls.none(),
             new NodeDialers(
                 data.stream().<Dialer>map(VirtualDialer::new).toList(),
                 new VirtualDialer(control)));
     broker = started;
-    lookInto(started.insight(), data, control);
-    if (settings.cluster().isBroker()) {
+    attachObserver(started.insight(), data, control);
+    if (config.cluster().isBroker()) {
       network.bind(data.get(0), PORT);
     }
     boolean hasControllerListener =
-        settings.cluster().isController() && !settings.cluster().isAlone();
+        config.cluster().isController() && !config.cluster().isStandalone();
     if (hasControllerListener) {
       network.bind(control, CONTROLLER_PORT);
       started.whenControllerServes(
@@ -261,7 +264,7 @@ public final class ClusterNode {
                   started.controllerAcceptor()));
     }
     started.start(
-        settings.cluster().isBroker() ? List.of(address("PLAINTEXT", PORT)) : List.of(),
+        config.cluster().isBroker() ? List.of(address("PLAINTEXT", PORT)) : List.of(),
         hasControllerListener ? List.of(address("CONTROLLER", CONTROLLER_PORT)) : List.of(),
         new Broker.Outcome() {
           @Override
@@ -273,24 +276,24 @@ public final class ClusterNode {
 
           @Override
           public void onFailed(Throwable cause) {
-            onGivingUp(String.valueOf(cause));
+            onFatalError(String.valueOf(cause));
           }
         });
   }
 
-  private void lookInto(NodeInsight known, List<SimShard> data, SimShard control) {
-    insight = known;
+  private void attachObserver(NodeInsight nodeInsight, List<SimShard> data, SimShard control) {
+    insight = nodeInsight;
     shards = new Shards(data, control);
-    machine.holdsLeaseWhile(known::mayServe);
+    machine.holdsLeaseWhile(nodeInsight::mayServe);
     Runnable afterData =
         () -> {
-          watch.afterData(this);
+          observer.afterData(this);
           afterEvents.run();
         };
     data.forEach(shard -> shard.afterEach(afterData));
     control.afterEach(
         () -> {
-          watch.afterControl(this);
+          observer.afterControl(this);
           afterEvents.run();
         });
   }
@@ -332,15 +335,15 @@ public final class ClusterNode {
   }
 
   /** Handles a fatal error. If the node is supervised, its process is killed and restarted. */
-  private void onGivingUp(String why) {
+  private void onFatalError(String reason) {
     if (!supervised) {
-      failures.add(why);
+      failures.add(reason);
       return;
     }
-    gaveUp += machine.hasThrown() ? 0 : 1;
-    lastReasonToGiveUp = why;
+    fatalErrors += machine.hasThrown() ? 0 : 1;
+    lastFatalError = reason;
     kill();
-    int endedLife = life;
+    int endedIncarnation = incarnation;
     var unused =
         network
             .scheduler()
@@ -349,26 +352,28 @@ public final class ClusterNode {
                 machine.host(),
                 "restart",
                 () -> {
-                  if (life == endedLife) {
+                  if (incarnation == endedIncarnation) {
                     start();
                   }
                 });
   }
 
-  /** Restarts the process after each fatal error, unless it was killed or started in the meantime. */
+  /**
+   * Restarts the process after each fatal error, unless it was killed or started in the meantime.
+   */
   public void supervise() {
     supervised = true;
   }
 
   /** The last fatal error, if the node is supervised and not ready. */
-  public Optional<String> whyDown() {
-    return Optional.ofNullable(ready ? null : lastReasonToGiveUp)
-        .map(why -> "node %d had a fatal error: %s".formatted(id, why));
+  public Optional<String> downReason() {
+    return Optional.ofNullable(ready ? null : lastFatalError)
+        .map(reason -> "node %d had a fatal error: %s".formatted(id, reason));
   }
 
   /** The number of fatal errors, excluding those after an injected exception. */
-  public int timesGivenUp() {
-    return gaveUp;
+  public int fatalErrorCount() {
+    return fatalErrors;
   }
 
   private BrokerIncarnation.Listener address(String name, int port) {
@@ -377,22 +382,22 @@ public final class ClusterNode {
 
   /** Kills the process, like kill -9. */
   public void kill() {
-    ended(false);
+    onProcessEnded(false);
     machine.kill();
   }
 
   /** Cuts the machine's power until the next start. */
   public void powerLoss() {
-    ended(true);
+    onProcessEnded(true);
     powerLosses++;
     machine.powerLoss();
-    watch.afterPowerLoss(this);
+    observer.afterPowerLoss(this);
   }
 
-  private void ended(boolean losesPower) {
-    life++;
+  private void onProcessEnded(boolean losesPower) {
+    incarnation++;
     if (running) {
-      watch.beforeEnd(this, losesPower);
+      observer.beforeProcessEnd(this, losesPower);
     }
     running = false;
     ready = false;
@@ -405,7 +410,7 @@ public final class ClusterNode {
     if (stopping == null) {
       throw new IllegalStateException("the node was not started");
     }
-    stopping.leave(
+    stopping.controlledShutdown(
         new Broker.Outcome() {
           @Override
           public void onDone() {
@@ -423,7 +428,7 @@ public final class ClusterNode {
   private final class Stopped implements Broker.Outcome {
     @Override
     public void onDone() {
-      watch.afterStop(ClusterNode.this);
+      observer.afterStop(ClusterNode.this);
       stopped = true;
       running = false;
       ready = false;
@@ -457,8 +462,8 @@ public final class ClusterNode {
     return insight;
   }
 
-  public void watch(NodeWatch newWatch) {
-    watch = newWatch;
+  public void setObserver(NodeObserver newObserver) {
+    observer = newObserver;
   }
 
   /** Runs {@code action} after each event of the process, replacing any earlier action. */

@@ -36,7 +36,7 @@ final class ComparisonSetup {
   private final SeededRandomness randomness;
   private final boolean isFrequent;
   private @Nullable String forgedTopic;
-  private boolean isCalm;
+  private boolean isQuiesced;
 
   ComparisonSetup(SimulatedCluster cluster, ClusterChecks checks, boolean drawsNothing) {
     this.cluster = cluster;
@@ -46,7 +46,7 @@ final class ComparisonSetup {
   }
 
   /** Additions to the nodes' {@code server.properties}. */
-  Map<String, String> drawSettings() {
+  Map<String, String> drawConfigs() {
     return isFrequent
         ? Map.of(
             "tidemark.replica.compare.interval.ms",
@@ -72,7 +72,7 @@ final class ComparisonSetup {
             "faults",
             "forge",
             () -> {
-              if (!isCalm && !forge(topic)) {
+              if (!isQuiesced && !forge(topic)) {
                 forgeLater(topic);
               }
             });
@@ -85,20 +85,20 @@ final class ComparisonSetup {
     NodeInsight insight = node.insight();
     PartitionReplica replica = insight == null ? null : insight.replica(topic, 0);
     long endOffset = replica == null ? 0 : replica.log().compaction().cleanEndOffset();
-    if (replica == null || endOffset <= 0 || !checks.isWhole()) {
+    if (replica == null || endOffset <= 0 || !checks.isFullyInSync()) {
       return false;
     }
     int offset = randomness.nextInt((int) endOffset);
     checks.expectForgery(replica.log().id(), offset);
     try {
-      return Forgery.forge(node, replica.log().id().folderName(), offset);
+      return Forgery.forge(node, replica.log().id().dirName(), offset);
     } catch (IOException e) {
       return true; // a partial write is damage for the scrubber
     }
   }
 
-  void calmDown() {
-    isCalm = true;
+  void quiesce() {
+    isQuiesced = true;
   }
 
   /** Waits for the replicas to agree on the forged record. */
@@ -106,11 +106,11 @@ final class ComparisonSetup {
     String topic = forgedTopic;
     if (topic != null) {
       boolean unused =
-          end.reached(
+          end.await(
               () ->
                   "equal live records of %s: %s %s"
                       .formatted(topic, unequal(topic), checks.notInSync()),
-              () -> checks.isWhole() && unequal(topic).isEmpty());
+              () -> checks.isFullyInSync() && unequal(topic).isEmpty());
     }
   }
 

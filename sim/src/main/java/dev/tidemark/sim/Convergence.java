@@ -30,13 +30,19 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** The final phase of a simulation, after the last fault has started. The cluster must recover, each step within a bounded virtual time, and the replicas must then match the clients' histories. */
+/**
+ * The final phase of a simulation, after the last fault has started. The cluster must recover, each
+ * step within a bounded virtual time, and the replicas must then match the clients' histories.
+ */
 final class Convergence {
-  private static final long WITHIN_MS = 90_000;
-  private static final long LOOK_MS = 50;
+  private static final long STEP_TIMEOUT_MS = 90_000;
+  private static final long POLL_INTERVAL_MS = 50;
 
-  /** Longer than a session timeout, so that state from before a fault does not count as availability. */
-  private static final long TAKES_EFFECT_MS = 10_000;
+  /**
+   * Longer than a session timeout, so that state from before a fault does not count as
+   * availability.
+   */
+  private static final long SETTLE_MS = 10_000;
 
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
@@ -54,27 +60,28 @@ final class Convergence {
   }
 
   /** Waits for the cluster to recover; returns false if a step timed out. */
-  boolean heals(FaultMix faults, GroupHistory group) {
-    load.calmDown();
-    if (!reached(() -> "the last fault to end: " + checks.notInSync(), faults::isOver)) {
+  boolean awaitRecovery(FaultMix faults, GroupHistory group) {
+    load.quiesce();
+    if (!await(() -> "the last fault to end: " + checks.notInSync(), faults::isOver)) {
       return false;
     }
     electAmongDivergedLogs();
-    boolean isWhole =
-        reached(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())
-            && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole)
-            && survives(faults);
+    boolean recovered =
+        await(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())
+            && await(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isFullyInSync)
+            && survivesLastingFault(faults);
     int commits = group.commits();
-    if (!isWhole || !reached(() -> "an offset commit of the group", () -> group.commits() > commits)) {
+    if (!recovered
+        || !await(() -> "an offset commit of the group", () -> group.commits() > commits)) {
       return false;
     }
     load.finish();
-    load.reader().readOn();
-    return reached(() -> "pending writes to be acknowledged", load::isWritten)
-        && reached(() -> "linearizable reads", load.sessions()::isServed)
-        && reached(
+    load.reader().stopRereading();
+    return await(() -> "pending writes to be acknowledged", load::isWritten)
+        && await(() -> "linearizable reads", load.sessions()::isServed)
+        && await(
             () -> "all high watermarks to reach the LEO",
-            () -> checks.isWhole() && replicas.isKnownToBeCommitted());
+            () -> checks.isFullyInSync() && replicas.isFullyCommitted());
   }
 
   /**
@@ -85,7 +92,7 @@ final class Convergence {
     if (replicas.offlineAndDiverged().isEmpty()) {
       return;
     }
-    cluster.scheduler.runForMs(WITHIN_MS); // the controller's own election comes first
+    cluster.scheduler.runForMs(STEP_TIMEOUT_MS); // the controller's own election comes first
     for (LogId id : replicas.offlineAndDiverged()) {
       checks.expectUncleanElection(id);
       var request = new ElectLeadersRequestData().setElectionType(ElectionType.UNCLEAN.value);
@@ -101,40 +108,41 @@ final class Convergence {
     }
   }
 
-  private boolean survives(FaultMix faults) {
-    cluster.scheduler.runForMs(TAKES_EFFECT_MS); // so that no earlier fault can cause a fencing
-    if (!reached(() -> "full ISRs: " + checks.notInSync(), checks::isWhole)) {
+  private boolean survivesLastingFault(FaultMix faults) {
+    cluster.scheduler.runForMs(SETTLE_MS); // so that no earlier fault can cause a fencing
+    if (!await(() -> "full ISRs: " + checks.notInSync(), checks::isFullyInSync)) {
       return false;
     }
-    LastingFault fault = faults.beginLasting();
-    checks.expectNoFencingBut(fault == null ? List.of() : fault.suspects());
+    LastingFault fault = faults.startLasting();
+    checks.expectNoFencingExcept(fault == null ? List.of() : fault.suspects());
     if (fault == null) {
       return true;
     }
-    cluster.scheduler.runForMs(TAKES_EFFECT_MS);
+    cluster.scheduler.runForMs(SETTLE_MS);
     Availability availability =
         new Availability(cluster, checks, fault.suspects(), fault.isOutage());
-    if (!reached(
+    if (!await(
         () -> "service while " + fault.description() + ": " + availability.unavailable(),
         () -> availability.unavailable().isEmpty())) {
       return false;
     }
     fault.undo().run();
-    return reached(
-        () -> "full ISRs after the lasting fault: " + checks.notInSync(), checks::isWhole);
+    return await(
+        () -> "full ISRs after the lasting fault: " + checks.notInSync(), checks::isFullyInSync);
   }
 
-  boolean reached(Supplier<String> what, BooleanSupplier condition) {
-    for (long ms = 0; !condition.getAsBoolean(); ms += LOOK_MS) {
-      if (ms > WITHIN_MS) {
+  boolean await(Supplier<String> description, BooleanSupplier condition) {
+    for (long ms = 0; !condition.getAsBoolean(); ms += POLL_INTERVAL_MS) {
+      if (ms > STEP_TIMEOUT_MS) {
         String down =
             cluster.all().stream()
-                .flatMap(node -> node.whyDown().stream())
+                .flatMap(node -> node.downReason().stream())
                 .collect(Collectors.joining("; "));
-        violations.add("timed out waiting for " + what.get() + (down.isEmpty() ? "" : "; " + down));
+        violations.add(
+            "timed out waiting for " + description.get() + (down.isEmpty() ? "" : "; " + down));
         return false;
       }
-      cluster.scheduler.runForMs(LOOK_MS);
+      cluster.scheduler.runForMs(POLL_INTERVAL_MS);
     }
     return true;
   }
@@ -144,7 +152,7 @@ final class Convergence {
     long nowNs = cluster.scheduler.nowNs();
     HeldFrames held = cluster.network.heldFrames();
     boolean unused =
-        reached(
+        await(
             () -> "the release of frames received on " + held.since(nowNs),
             () -> held.since(nowNs).isEmpty());
   }
@@ -152,18 +160,18 @@ final class Convergence {
   /** Compares a partition with its history, which records any violations. */
   void verify(String topic, int partition, PartitionHistory history) throws IOException {
     String name = topic + "-" + partition;
-    boolean isLoose = topic.equals(ClusterChecks.LOOSE_TOPIC);
+    boolean isUnsafe = topic.equals(ClusterChecks.UNSAFE_TOPIC);
     // Check both at one instant: an election under quorum commit can append a marker at any time.
-    if (!reached(
+    if (!await(
         () -> "equal logs of %s, read to their end".formatted(name),
         () ->
-            (isLoose || load.reader().position(partition) >= replicas.endOffset(topic, partition))
+            (isUnsafe || load.reader().position(partition) >= replicas.endOffset(topic, partition))
                 && isEqual(topic, partition))) {
       return;
     }
     long start = replicas.startOffset(topic, partition);
     history.sawLogStart(replicas.lowestStartOffset(topic, partition));
-    history.beginsAt(start);
+    history.setFinalStartOffset(start);
     ByteBuffer log = log(topic, partition, checks.assigned(topic, partition).get(0));
     // A replica copied after a deletion has no state for the producers of the deleted batches.
     Set<Long> remaining = new HashSet<>();
@@ -174,20 +182,22 @@ final class Convergence {
     List<StoredRecord> records =
         StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
 
-    if (isLoose) {
-      var unused = history.verifyBeyondPromise(records, checks.lost(topic, partition));
+    if (isUnsafe) {
+      var unused = history.verifyUnsafe(records, checks.lost(topic, partition));
     } else {
       var unused = history.verify(records, checks.lost(topic, partition));
     }
   }
 
-  /** Checks that every transaction ends, and that the logs then hold exactly the committed records. */
+  /**
+   * Checks that every transaction ends, and that the logs then hold exactly the committed records.
+   */
   void verify(TransactionWorkload clients, TransactionHistory history) {
     Supplier<String> hanging =
         () -> Invariant.HANGING_TRANSACTION.word() + " " + replicas.unstable();
-    if (reached(() -> "a commit of each producer; " + hanging.get(), clients::isWritten)
-        && reached(hanging, () -> replicas.unstable().isEmpty())
-        && reached(
+    if (await(() -> "a commit of each producer; " + hanging.get(), clients::isWritten)
+        && await(hanging, () -> replicas.unstable().isEmpty())
+        && await(
             () -> "the read_committed consumers; " + hanging.get(),
             () -> clients.isRead() && history.isInputConsumed() && replicas.unstable().isEmpty())) {
       history.verify();

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Topics whose policies a seed draws, with limits small enough to be reached within a run. They are checked only against the model, so any combination can be drawn. */
+/**
+ * Topics whose policies a seed draws, with limits small enough to be reached within a run. They are
+ * checked only against the model, so any combination can be drawn.
+ */
 final class DrawnTopics {
   static final int REPLICAS = 3;
 
@@ -42,52 +45,54 @@ final class DrawnTopics {
   private final List<Topic> topics = new ArrayList<>();
   private final List<DrawnProducer> producers = new ArrayList<>();
 
-  DrawnTopics(SimulatedCluster cluster, Reach reach) {
+  DrawnTopics(SimulatedCluster cluster, Coverage coverage) {
     this.cluster = cluster;
     for (String name : NAMES) {
       SeededRandomness randomness = cluster.randomness(name);
       if (randomness.chance(PERCENT_EACH)) {
-        topics.add(draw(name, randomness, reach));
+        topics.add(draw(name, randomness, coverage));
       }
     }
   }
 
-  private static Topic draw(String name, SeededRandomness randomness, Reach reach) {
+  private static Topic draw(String name, SeededRandomness randomness, Coverage coverage) {
     Map<String, String> configs = new TreeMap<>();
     String policy = POLICIES.get(randomness.nextInt(POLICIES.size()));
     configs.put("cleanup.policy", policy);
     configs.put("internal.segment.bytes", "1024");
-    if (reach.note(Feature.TOMBSTONES, policy.contains("compact"))) {
+    if (coverage.addIf(Feature.TOMBSTONES, policy.contains("compact"))) {
       configs.put("min.cleanable.dirty.ratio", "0.1");
       configs.put(
           "delete.retention.ms", String.valueOf(randomness.nextInt(MAX_DELETE_RETENTION_MS)));
     }
-    if (reach.note(Feature.RETENTION, policy.contains("delete"))) {
+    if (coverage.addIf(Feature.RETENTION, policy.contains("delete"))) {
       if (randomness.chance(50)) {
         configs.put("retention.ms", String.valueOf(randomness.nextInt(MAX_RETENTION_MS)));
       } else {
         configs.put("retention.bytes", String.valueOf(randomness.nextInt(MAX_RETENTION_BYTES)));
       }
     }
-    boolean isCompressed = reach.note(Feature.COMPRESSION, randomness.chance(PERCENT_COMPRESSED));
+    boolean isCompressed =
+        coverage.addIf(Feature.COMPRESSION, randomness.chance(PERCENT_COMPRESSED));
     if (isCompressed) {
       configs.put("compression.type", CODECS.get(randomness.nextInt(CODECS.size())));
     }
-    if (reach.note(Feature.QUORUM_COMMIT, randomness.chance(Simulation.PERCENT_QUORUM))) {
+    if (coverage.addIf(Feature.QUORUM_COMMIT, randomness.chance(Simulation.PERCENT_QUORUM))) {
       configs.put(CommitConfig.SLACK, "1");
     }
-    if (reach.note(Feature.BOUNDED_READS, randomness.chance(PERCENT_BOUNDED))) {
+    if (coverage.addIf(Feature.BOUNDED_READS, randomness.chance(PERCENT_BOUNDED))) {
       configs.put(
           ReadConfig.MAX_STALENESS_MS, String.valueOf(randomness.nextInt(MAX_STALENESS_MS)));
     }
-    if (reach.note(Feature.INVALID_BATCHES, randomness.fork("invalid").chance(PERCENT_INVALID))) {
+    if (coverage.addIf(
+        Feature.INVALID_BATCHES, randomness.fork("invalid").chance(PERCENT_INVALID))) {
       configs.putAll(InvalidBatches.LIMITS);
     }
     return new Topic(name, 1 + randomness.nextInt(MAX_PARTITIONS), isCompressed, configs);
   }
 
   /** Additions to the nodes' {@code server.properties}. */
-  Map<String, String> settings() {
+  Map<String, String> nodeConfigs() {
     return topics.isEmpty()
         ? Map.of()
         : Map.of("log.cleaner.backoff.ms", "1000", "log.retention.check.interval.ms", "1000");
@@ -105,7 +110,8 @@ final class DrawnTopics {
   void start(Violations violations, ReadChecks reads, boolean hasShortLivedProducers) {
     for (Topic topic : topics) {
       if (hasShortLivedProducers) {
-        topic.configs.put("message.timestamp.type", "CreateTime"); // so that producers count as idle
+        topic.configs.put(
+            "message.timestamp.type", "CreateTime"); // so that producers count as idle
       }
       Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
       if (created != Errors.NONE) {
@@ -122,7 +128,7 @@ final class DrawnTopics {
     }
   }
 
-  void calmDown() {
+  void quiesce() {
     producers.forEach(DrawnProducer::stop);
   }
 }

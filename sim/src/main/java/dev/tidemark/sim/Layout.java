@@ -8,12 +8,13 @@ import java.util.List;
  * The size of a simulation's cluster and workload.
  *
  * @param nodes the number of brokers, 3 or more
- * @param votersApart whether three additional nodes are the controllers; if false, the seed decides, mostly for combined nodes
+ * @param votersApart whether three additional nodes are the controllers; if false, the seed
+ *     decides, mostly for combined nodes
  * @param partitions of the main topic, 3 or more, initially with three replicas each
  * @param recordsPerSecond the rate of the idempotent writers, 1 or more
  */
 public record Layout(int nodes, boolean votersApart, int partitions, int recordsPerSecond) {
-  public static final Layout USUAL = new Layout(3, false, 3, 200);
+  public static final Layout DEFAULT = new Layout(3, false, 3, 200);
 
   private static final int VOTERS = 3;
 

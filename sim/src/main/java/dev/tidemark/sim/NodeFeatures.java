@@ -35,13 +35,13 @@ final class NodeFeatures {
 
   private final SimulatedCluster cluster;
   private final SeededRandomness randomness;
-  private final Reach reach;
+  private final Coverage coverage;
   private final int recordsPerSecond;
 
-  NodeFeatures(SimulatedCluster cluster, Reach reach, Layout layout) {
+  NodeFeatures(SimulatedCluster cluster, Coverage coverage, Layout layout) {
     this.cluster = cluster;
     this.randomness = cluster.randomness("features");
-    this.reach = reach;
+    this.coverage = coverage;
     this.recordsPerSecond = layout.recordsPerSecond();
     draw(Feature.DRAWN_CONFIGS, has(Feature.DEFAULTS) ? 0 : PERCENT_DRAWN_CONFIGS);
     draw(Feature.LOG_DIRS, PERCENT_LOG_DIRS);
@@ -54,11 +54,11 @@ final class NodeFeatures {
   }
 
   private void draw(Feature feature, int percent) {
-    boolean unused = reach.note(feature, randomness.fork(feature.name()).chance(percent));
+    boolean unused = coverage.addIf(feature, randomness.fork(feature.name()).chance(percent));
   }
 
   boolean has(Feature feature) {
-    return reach.features().contains(feature);
+    return coverage.features().contains(feature);
   }
 
   /** One node's {@code server.properties}. */
@@ -84,7 +84,7 @@ final class NodeFeatures {
       configs.put("super.users", "User:node");
       cluster.network.certify("n" + id, "node");
     }
-    reach.noteNodeConfigs(configs.keySet());
+    coverage.addNodeConfigs(configs.keySet());
     return configs;
   }
 
@@ -147,7 +147,10 @@ final class NodeFeatures {
     new DeniedClient(cluster, DENIED_TOPIC, violations);
   }
 
-  /** Sets quotas and replication throttles on the running cluster. They delay bursts, but stay above the steady load. */
+  /**
+   * Sets quotas and replication throttles on the running cluster. They delay bursts, but stay above
+   * the steady load.
+   */
   void setRates() {
     int bytesPerSecond = Math.max(200, recordsPerSecond) * (100 + randomness.nextInt(400));
     if (has(Feature.CLIENT_QUOTAS)) {

@@ -53,10 +53,10 @@ public final class SimulatedCluster {
   private final Map<String, PeerConnection> connections = new TreeMap<>();
 
   /**
- * Creates a cluster without nodes.
- *
- * @param lines receives a trace line for each event; null for no trace
- */
+   * Creates a cluster without nodes.
+   *
+   * @param lines receives a trace line for each event; null for no trace
+   */
   public SimulatedCluster(long seed, @Nullable Consumer<String> lines) {
     this.seed = seed;
     this.scheduler = new Scheduler(new Trace(lines));
@@ -65,13 +65,13 @@ public final class SimulatedCluster {
   }
 
   /** Formats nodes 1 to {@code roles.size()}; those with the controller role are the voters. */
-  public SimulatedCluster formatted(List<String> roles, Map<String, String> more)
+  public SimulatedCluster formatted(List<String> roles, Map<String, String> overrides)
       throws IOException {
-    return formatted(roles, Collections.nCopies(roles.size(), more));
+    return formatted(roles, Collections.nCopies(roles.size(), overrides));
   }
 
   /** Formats the nodes, each with its own configs. */
-  public SimulatedCluster formatted(List<String> roles, List<Map<String, String>> more)
+  public SimulatedCluster formatted(List<String> roles, List<Map<String, String>> overrides)
       throws IOException {
     List<Integer> controllers = new ArrayList<>();
     List<QuorumVoter> voters = new ArrayList<>();
@@ -94,13 +94,13 @@ public final class SimulatedCluster {
               roles.get(id - 1),
               controllers,
               new InitialVoters.Listed("CONTROLLER", voters),
-              more.get(id - 1)));
+              overrides.get(id - 1)));
     }
     return this;
   }
 
   /** Formats node 1 as a standalone node. */
-  SimulatedCluster standalone(Map<String, String> more) throws IOException {
+  SimulatedCluster standalone(Map<String, String> overrides) throws IOException {
     nodes.put(
         1,
         new ClusterNode(
@@ -109,8 +109,8 @@ public final class SimulatedCluster {
             network,
             "broker,controller",
             List.of(),
-            new InitialVoters.Alone(more),
-            more));
+            new InitialVoters.Standalone(overrides),
+            overrides));
     return this;
   }
 
@@ -157,11 +157,11 @@ public final class SimulatedCluster {
   }
 
   /** Advances virtual time until a condition holds, for at most a minute. */
-  public void await(String what, BooleanSupplier condition) {
+  public void await(String description, BooleanSupplier condition) {
     if (!scheduler.runUntil(condition, LIMIT_MS)) {
       throw new AssertionError(
           "waited in vain for "
-              + what
+              + description
               + "; failures: "
               + nodes.values().stream().map(ClusterNode::failures).toList());
     }
@@ -177,22 +177,22 @@ public final class SimulatedCluster {
                     new VirtualDialer(client), client.timers(), "client", host, ClusterNode.PORT));
     Sent sent = send(peer, api, version, request, () -> {});
     await("the end of " + api, () -> !sent.isPending());
-    return sent.answer();
+    return sent.response();
   }
 
   /** A request that was sent, and its outcome so far. */
   public static final class Sent {
-    private @Nullable ApiMessage answer;
-    private boolean ended;
+    private @Nullable ApiMessage response;
+    private boolean completed;
 
     /** Whether the call has neither completed nor failed. */
     public boolean isPending() {
-      return !ended;
+      return !completed;
     }
 
     /** Null until a response has arrived. */
-    public @Nullable ApiMessage answer() {
-      return answer;
+    public @Nullable ApiMessage response() {
+      return response;
     }
   }
 
@@ -205,7 +205,7 @@ public final class SimulatedCluster {
   }
 
   private Sent send(
-      PeerConnection peer, ApiKeys api, int version, ApiMessage request, Runnable atItsEnd) {
+      PeerConnection peer, ApiKeys api, int version, ApiMessage request, Runnable onComplete) {
     Sent sent = new Sent();
     client.execute(
         () ->
@@ -214,18 +214,18 @@ public final class SimulatedCluster {
                 (short) version,
                 request,
                 CALL_MS,
-                new PeerConnection.Answer() {
+                new PeerConnection.ResponseHandler() {
                   @Override
                   public void onResponse(ApiMessage response) {
-                    sent.answer = response;
-                    sent.ended = true;
-                    atItsEnd.run();
+                    sent.response = response;
+                    sent.completed = true;
+                    onComplete.run();
                   }
 
                   @Override
                   public void onFailed(PeerConnection.Failure failure) {
-                    sent.ended = true;
-                    atItsEnd.run();
+                    sent.completed = true;
+                    onComplete.run();
                   }
                 }));
     return sent;
@@ -234,11 +234,11 @@ public final class SimulatedCluster {
   /** Sends a request and waits for the response, which must arrive. */
   public <T extends ApiMessage> T call(
       int nodeId, ApiKeys api, int version, ApiMessage request, Class<T> type) {
-    ApiMessage answer = tryCall(nodeId, api, version, request);
-    if (answer == null) {
+    ApiMessage response = tryCall(nodeId, api, version, request);
+    if (response == null) {
       throw new AssertionError("node " + nodeId + " did not answer " + api);
     }
-    return type.cast(answer);
+    return type.cast(response);
   }
 
   /** Sets default configs, by topic name, for the topics that {@link #create} creates. */
@@ -255,12 +255,12 @@ public final class SimulatedCluster {
   Errors create(
       int nodeId, String topic, int partitions, int replicas, Map<String, String> configs) {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(10_000);
-    var given = new CreateTopicsRequestData.CreatableTopicConfigCollection();
+    var topicConfigs = new CreateTopicsRequestData.CreatableTopicConfigCollection();
     Map<String, String> all = new TreeMap<>(addedTopicConfigs.apply(topic));
     all.putAll(configs);
     all.forEach(
         (name, value) ->
-            given.add(
+            topicConfigs.add(
                 new CreateTopicsRequestData.CreatableTopicConfig().setName(name).setValue(value)));
     request
         .topics()
@@ -268,7 +268,7 @@ public final class SimulatedCluster {
             new CreatableTopic()
                 .setName(topic)
                 .setNumPartitions(partitions)
-                .setConfigs(given)
+                .setConfigs(topicConfigs)
                 .setReplicationFactor((short) replicas));
     CreateTopicsResponseData response =
         call(nodeId, ApiKeys.CREATE_TOPICS, 7, request, CreateTopicsResponseData.class);

@@ -5,8 +5,8 @@ import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.sim.check.Anomaly;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
+import dev.tidemark.sim.check.HighWatermarkPropagation;
 import dev.tidemark.sim.check.PartitionHistory;
-import dev.tidemark.sim.check.ToldHighWatermarks;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.FaultKind;
@@ -34,7 +34,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** One seeded run of a cluster with clients and faults. At the end all faults are healed. Within a bounded virtual time, every partition must then have a full ISR and equal logs that match the clients' histories. */
+/**
+ * One seeded run of a cluster with clients and faults. At the end all faults are healed. Within a
+ * bounded virtual time, every partition must then have a full ISR and equal logs that match the
+ * clients' histories.
+ */
 public final class Simulation {
   /** The prefix of a trace line that reports a violation. */
   public static final String BROKEN = "BROKEN: ";
@@ -43,7 +47,7 @@ public final class Simulation {
   private static final int REPLICAS = 3;
   private static final int PERCENT_DEFAULTS = 33;
   private static final int PERCENT_VOTERS_APART = 15;
-  private static final int PERCENT_LOOSE = 25;
+  private static final int PERCENT_UNSAFE = 25;
   static final int PERCENT_QUORUM = 35;
   private static final int PERCENT_BOUNDED = 20;
   private static final int PERCENT_SHARDED = 50;
@@ -62,21 +66,21 @@ public final class Simulation {
   private final Violations violations;
   private final ClusterChecks checks;
   private final GroupHistory group;
-  private final Surroundings surroundings;
+  private final RunParameters parameters;
   private final @Nullable TransactionSetup transactionSetup;
   private final TransactionHistory transactions;
-  private final Reach reach = new Reach();
+  private final Coverage coverage = new Coverage();
   private @Nullable FaultMix mix;
   private int comparisons;
   private boolean comparesReplicas = true;
 
   /**
- * The parameters of a run.
- *
- * @param seconds the virtual time with faults, 1 or more
- * @param faults the kinds that may be injected, with their rates and durations
- * @param without the numbers of faults to skip; the others keep their times and kinds
- */
+   * The parameters of a run.
+   *
+   * @param seconds the virtual time with faults, 1 or more
+   * @param faults the kinds that may be injected, with their rates and durations
+   * @param without the numbers of faults to skip; the others keep their times and kinds
+   */
   public record Plan(
       Layout layout, int seconds, Map<FaultKind, FaultShape> faults, Set<Integer> without) {
     /** A plan with all kinds of faults, as the seed draws them. */
@@ -86,39 +90,39 @@ public final class Simulation {
   }
 
   /**
- * The result of a run.
- *
- * @param violations empty if the run passed
- * @param story a line for each fault
- * @param faultNumbers of all faults, including skipped ones
- * @param virtualMs the run's duration in virtual time
- * @param commits the number of successful offset commits
- * @param transactions the number of committed transactions
- * @param anomalies the anomalies that clients observed, in Jepsen's terms
- * @param hash the hash of the run's trace
- * @param reach the features, APIs and configs that the run used
- */
+   * The result of a run.
+   *
+   * @param violations empty if the run passed
+   * @param faultLog a line for each fault
+   * @param faultNumbers of all faults, including skipped ones
+   * @param virtualMs the run's duration in virtual time
+   * @param commits the number of successful offset commits
+   * @param transactions the number of committed transactions
+   * @param anomalies the anomalies that clients observed, in Jepsen's terms
+   * @param hash the hash of the run's trace
+   * @param coverage the features, APIs and configs that the run used
+   */
   public record Outcome(
       long seed,
       List<String> violations,
       Map<FaultKind, Integer> faults,
-      List<String> story,
+      List<String> faultLog,
       List<Integer> faultNumbers,
       int acknowledged,
-      int answers,
+      int leaderResponses,
       int commits,
       int transactions,
       Map<Anomaly, Integer> anomalies,
       long virtualMs,
       long events,
       long hash,
-      Reach reach) {}
+      Coverage coverage) {}
 
   /**
- * Creates a run without starting it.
- *
- * @param lines receives a trace line for each event; null for no trace, which is much faster
- */
+   * Creates a run without starting it.
+   *
+   * @param lines receives a trace line for each event; null for no trace, which is much faster
+   */
   public Simulation(long seed, Plan plan, @Nullable Consumer<String> lines) {
     this.seed = seed;
     this.plan = plan;
@@ -127,13 +131,13 @@ public final class Simulation {
         new Violations(
             () -> cluster.scheduler.nowNs() / NS_PER_MS,
             lines == null ? one -> {} : one -> lines.accept(BROKEN + one));
-    this.surroundings =
-        Surroundings.draw(
+    this.parameters =
+        RunParameters.draw(
             cluster.randomness("surroundings"),
             cluster.randomness("defaults").chance(PERCENT_DEFAULTS),
             plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
     this.transactionSetup =
-        TransactionSetup.draw(cluster.randomness("transactions"), surroundings.hasDefaults());
+        TransactionSetup.draw(cluster.randomness("transactions"), parameters.hasDefaults());
     this.transactions = new TransactionHistory(violations);
     this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
@@ -163,33 +167,34 @@ public final class Simulation {
       violations.add("an event failed: " + text);
     }
 
-    requireNoGivingUp();
+    requireNoFatalErrors();
     cluster.failures().forEach(failure -> violations.add("a node failed: " + failure));
     Scheduler scheduler = cluster.scheduler;
     return new Outcome(
         seed,
         List.copyOf(violations.all()),
         mix == null ? Map.of() : mix.counts(),
-        mix == null ? List.of() : mix.story(),
+        mix == null ? List.of() : mix.faultLog(),
         mix == null ? List.of() : mix.numbers(),
         histories.stream().mapToInt(PartitionHistory::acknowledged).sum(),
-        histories.stream().mapToInt(PartitionHistory::answers).sum(),
+        histories.stream().mapToInt(PartitionHistory::leaderResponseCount).sum(),
         group.commits(),
         transactions.commits(),
         anomalies(),
         scheduler.nowNs() / NS_PER_MS,
         scheduler.trace().events(),
         scheduler.trace().hash(),
-        reach);
+        coverage);
   }
 
-  private void requireNoGivingUp() {
+  private void requireNoFatalErrors() {
     Map<FaultKind, Integer> counts = mix == null ? Map.of() : mix.counts();
     boolean disksFailed =
         counts.containsKey(FaultKind.DISK_ERRORS) || counts.containsKey(FaultKind.FULL_DISK);
     for (ClusterNode node : cluster.all()) {
-      if (node.timesGivenUp() > 0 && !disksFailed) {
-        violations.add("node %d had a fatal error, although no disk had failed".formatted(node.id()));
+      if (node.fatalErrorCount() > 0 && !disksFailed) {
+        violations.add(
+            "node %d had a fatal error, although no disk had failed".formatted(node.id()));
       }
     }
   }
@@ -203,59 +208,59 @@ public final class Simulation {
   }
 
   private void runAll() throws IOException {
-    Map<String, String> settings = new TreeMap<>(surroundings.settings());
+    Map<String, String> nodeConfigs = new TreeMap<>(parameters.nodeConfigs());
     if (transactionSetup != null) {
-      settings.putAll(transactionSetup.settings());
+      nodeConfigs.putAll(transactionSetup.nodeConfigs());
     }
     ComparisonSetup comparison =
-        new ComparisonSetup(cluster, checks, surroundings.hasDefaults() || !comparesReplicas);
-    DrawnTopics drawn = new DrawnTopics(cluster, reach);
-    settings.putAll(drawn.settings());
-    settings.putAll(comparison.drawSettings());
+        new ComparisonSetup(cluster, checks, parameters.hasDefaults() || !comparesReplicas);
+    DrawnTopics drawn = new DrawnTopics(cluster, coverage);
+    nodeConfigs.putAll(drawn.nodeConfigs());
+    nodeConfigs.putAll(comparison.drawConfigs());
     if (!comparesReplicas) {
-      settings.put("tidemark.replica.compare.interval.ms", "0");
+      nodeConfigs.put("tidemark.replica.compare.interval.ms", "0");
     }
-    reach.note(Feature.DEFAULTS, surroundings.hasDefaults());
-    reach.note(Feature.SYNCS, surroundings.syncs());
+    coverage.addIf(Feature.DEFAULTS, parameters.hasDefaults());
+    coverage.addIf(Feature.SYNCS, parameters.syncs());
     boolean votersApart =
-        reach.note(
+        coverage.addIf(
             Feature.SEPARATE_CONTROLLERS,
             plan.layout.votersApart()
                 || cluster.randomness("controllers").chance(PERCENT_VOTERS_APART));
 
-    reach.note(Feature.TRANSACTIONS, transactionSetup != null);
-    reach.note(
+    coverage.addIf(Feature.TRANSACTIONS, transactionSetup != null);
+    coverage.addIf(
         Feature.COMPACTED_TRANSACTIONS, transactionSetup != null && transactionSetup.compacted());
-    reach.note(Feature.EXPIRING_PRODUCERS, expiresProducers());
-    reach.note(
+    coverage.addIf(Feature.EXPIRING_PRODUCERS, expiresProducers());
+    coverage.addIf(
         Feature.EXPIRING_TRANSACTIONAL_IDS,
         transactionSetup != null && transactionSetup.idExpirationMs() > 0);
-    NodeFeatures features = new NodeFeatures(cluster, reach, plan.layout);
+    NodeFeatures features = new NodeFeatures(cluster, coverage, plan.layout);
     List<String> roles = (votersApart ? plan.layout.withVotersApart() : plan.layout).roles();
     cluster.formatted(
         roles,
         IntStream.range(0, roles.size())
-            .mapToObj(i -> features.ofNode(i + 1, roles.get(i), settings))
+            .mapToObj(i -> features.ofNode(i + 1, roles.get(i), nodeConfigs))
             .toList());
     features.limitHeaps();
     cluster.addTopicConfigs(features::ofTopic);
-    cluster.network.tap(reach);
-    surroundings.place(cluster);
-    cluster.network.tap(new ToldHighWatermarks(cluster.brokers(), violations));
+    cluster.network.tap(coverage);
+    parameters.applyTo(cluster);
+    cluster.network.tap(new HighWatermarkPropagation(cluster.brokers(), violations));
     SeededRandomness shards = cluster.randomness("shards");
-    int maxShards = reach.note(Feature.SHARDS, shards.chance(PERCENT_SHARDED)) ? MAX_SHARDS : 1;
+    int maxShards = coverage.addIf(Feature.SHARDS, shards.chance(PERCENT_SHARDED)) ? MAX_SHARDS : 1;
     for (ClusterNode node : cluster.all()) {
       SeededRandomness counts = shards.fork(node.host());
       node.drawShards(() -> 1 + counts.nextInt(maxShards));
 
       node.supervise();
     }
-    checks.watch(cluster);
-    compareLogsNowAndThen();
+    checks.observe(cluster);
+    compareLogsPeriodically();
     cluster.startAll();
     features.setRates();
     features.denyOneTopic(violations);
-    Surroundings.delayNewTopics(cluster);
+    RunParameters.delayNewTopics(cluster);
     createMainTopic();
     Workload load =
         new Workload(
@@ -266,28 +271,26 @@ public final class Simulation {
     if (features.has(Feature.SMALL_HEAP)) {
       load.expectThrottling();
     }
-    SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
-    PartitionHistory looseHistory =
-        new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
-    checks.reportEpochs(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
-    boolean hasLoose = loose.chance(surroundings.syncs() ? 2 * PERCENT_LOOSE : PERCENT_LOOSE);
+    SeededRandomness unsafe = cluster.randomness(ClusterChecks.UNSAFE_TOPIC);
+    PartitionHistory unsafeHistory =
+        new PartitionHistory(0, one -> violations.add(ClusterChecks.UNSAFE_TOPIC + ", " + one));
+    checks.reportEpochs(ClusterChecks.UNSAFE_TOPIC, 0, unsafeHistory);
+    boolean hasUnsafe = unsafe.chance(parameters.syncs() ? 2 * PERCENT_UNSAFE : PERCENT_UNSAFE);
     List<String> lossy = List.of();
-    if (reach.note(Feature.UNCLEAN_TOPIC, hasLoose)) {
-      boolean anyLeads = !surroundings.syncs() || loose.chance(50);
-      lossy = anyLeads ? List.of(ClusterChecks.LOOSE_TOPIC) : lossy;
-      Map<String, String> configs = new TreeMap<>(looseConfigs(anyLeads));
-      if (loose.chance(PERCENT_QUORUM)) {
+    if (coverage.addIf(Feature.UNCLEAN_TOPIC, hasUnsafe)) {
+      boolean uncleanElection = !parameters.syncs() || unsafe.chance(50);
+      lossy = uncleanElection ? List.of(ClusterChecks.UNSAFE_TOPIC) : lossy;
+      Map<String, String> configs = new TreeMap<>(unsafeConfigs(uncleanElection));
+      if (unsafe.chance(PERCENT_QUORUM)) {
         configs.put("min.insync.replicas", "2");
         configs.put(CommitConfig.SLACK, "1");
       }
-      create(ClusterChecks.LOOSE_TOPIC, 1, REPLICAS, configs);
-      load.writeLoosely(ClusterChecks.LOOSE_TOPIC, looseHistory);
-      new DrawnConsumer(cluster, ClusterChecks.LOOSE_TOPIC, 1, violations);
+      create(ClusterChecks.UNSAFE_TOPIC, 1, REPLICAS, configs);
+      load.writeUnsafeTopic(ClusterChecks.UNSAFE_TOPIC, unsafeHistory);
+      new DrawnConsumer(cluster, ClusterChecks.UNSAFE_TOPIC, 1, violations);
     }
     TransactionWorkload transactional =
-        transactionSetup == null
-            ? null
-            : transactionSetup.start(cluster, surroundings, transactions);
+        transactionSetup == null ? null : transactionSetup.start(cluster, parameters, transactions);
     drawn.start(violations, checks.reads(), features.has(Feature.SMALL_HEAP));
     if (features.has(Feature.MISCONFIGURED_BROKER)) {
       new MisconfiguredBroker(cluster, TOPIC, violations);
@@ -301,7 +304,7 @@ public final class Simulation {
           cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, checks.reads());
     }
     Operator operator =
-        reach.note(Feature.OPERATOR, cluster.randomness("operator").chance(PERCENT_OPERATOR))
+        coverage.addIf(Feature.OPERATOR, cluster.randomness("operator").chance(PERCENT_OPERATOR))
             ? new Operator(
                 cluster,
                 List.of(TOPIC, TransactionHistory.TOPIC),
@@ -313,20 +316,20 @@ public final class Simulation {
     if (operator != null) {
       operator.stop();
     }
-    comparison.calmDown();
-    drawn.calmDown();
+    comparison.quiesce();
+    drawn.quiesce();
     if (transactional != null) {
-      transactional.calmDown();
+      transactional.quiesce();
     }
     Convergence end = new Convergence(cluster, checks, load, violations);
-    if (isBroken() || !end.heals(faults, group)) {
+    if (hasViolations() || !end.awaitRecovery(faults, group)) {
       return;
     }
     for (int i = 0; i < histories.size(); i++) {
       end.verify(TOPIC, i, histories.get(i));
     }
-    if (hasLoose) {
-      end.verify(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
+    if (hasUnsafe) {
+      end.verify(ClusterChecks.UNSAFE_TOPIC, 0, unsafeHistory);
     }
     if (transactional != null) {
       end.verify(transactional, transactions);
@@ -336,13 +339,17 @@ public final class Simulation {
     end.verifyFramesAreReleased();
   }
 
-  /** The configs of the unsafe topic, which may lose records. It never syncs, although all machines may lose power at once in runs where the other topics do. With {@code uncleanElection}, a single fault can lose records. */
-  private static Map<String, String> looseConfigs(boolean anyLeads) {
+  /**
+   * The configs of the unsafe topic, which may lose records. It never syncs, although all machines
+   * may lose power at once in runs where the other topics do. With {@code uncleanElection}, a
+   * single fault can lose records.
+   */
+  private static Map<String, String> unsafeConfigs(boolean uncleanElection) {
     return Map.of(
         "unclean.leader.election.enable",
-        String.valueOf(anyLeads),
+        String.valueOf(uncleanElection),
         "min.insync.replicas",
-        anyLeads ? "1" : "2",
+        uncleanElection ? "1" : "2",
         "flush.messages",
         String.valueOf(Long.MAX_VALUE));
   }
@@ -357,15 +364,16 @@ public final class Simulation {
             plan.without,
             TOPIC,
             histories.size(),
-            surroundings.syncs(),
+            parameters.syncs(),
             checks);
     mix = faults;
-    faults.begin();
-    long leftMs = plan.seconds * MS_PER_S * 2 / 5;
-    boolean unused = cluster.scheduler.runUntil(this::isBroken, plan.seconds * MS_PER_S - leftMs);
-    load.leaveOnePartition();
-    unused = cluster.scheduler.runUntil(this::isBroken, leftMs);
-    faults.end();
+    faults.start();
+    long remainingMs = plan.seconds * MS_PER_S * 2 / 5;
+    boolean unused =
+        cluster.scheduler.runUntil(this::hasViolations, plan.seconds * MS_PER_S - remainingMs);
+    load.abandonOnePartition();
+    unused = cluster.scheduler.runUntil(this::hasViolations, remainingMs);
+    faults.stop();
     return faults;
   }
 
@@ -373,21 +381,21 @@ public final class Simulation {
     return transactionSetup != null && transactionSetup.expiresProducers();
   }
 
-  private boolean isBroken() {
+  private boolean hasViolations() {
     return !violations.all().isEmpty();
   }
 
   /** With quorum commit, the topic gets any replication factor and slack that the brokers allow. */
   private void createMainTopic() {
     SeededRandomness commit = cluster.randomness("commit");
-    Map<String, String> configs = new TreeMap<>(surroundings.topicConfigs());
+    Map<String, String> configs = new TreeMap<>(parameters.topicConfigs());
     int replicas = REPLICAS;
-    if (reach.note(Feature.QUORUM_COMMIT, commit.chance(PERCENT_QUORUM))) {
+    if (coverage.addIf(Feature.QUORUM_COMMIT, commit.chance(PERCENT_QUORUM))) {
       replicas += commit.nextInt(plan.layout.nodes() - REPLICAS + 1);
       configs.put(CommitConfig.SLACK, String.valueOf(1 + commit.nextInt(replicas - 2)));
     }
     SeededRandomness reads = cluster.randomness("reads");
-    if (reach.note(Feature.BOUNDED_READS, reads.chance(PERCENT_BOUNDED))) {
+    if (coverage.addIf(Feature.BOUNDED_READS, reads.chance(PERCENT_BOUNDED))) {
       int boundMs = reads.chance(30) ? 0 : reads.nextInt(3_000);
       configs.put(ReadConfig.MAX_STALENESS_MS, String.valueOf(boundMs));
       configs.put(ReadConfig.CONFIRM, reads.chance(15) ? "round" : "lease");
@@ -405,13 +413,13 @@ public final class Simulation {
     }
   }
 
-  private void compareLogsNowAndThen() {
+  private void compareLogsPeriodically() {
     checks.compareLogs();
     if (++comparisons % WHOLE_LOGS_EVERY == 0) {
       checks.checkWholeLogs(false);
     }
     Scheduler.Event unused =
         cluster.scheduler.after(
-            COMPARE_MS * NS_PER_MS, "checks", "compare logs", this::compareLogsNowAndThen);
+            COMPARE_MS * NS_PER_MS, "checks", "compare logs", this::compareLogsPeriodically);
   }
 }

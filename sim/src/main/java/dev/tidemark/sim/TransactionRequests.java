@@ -35,7 +35,10 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the requests of one transactional producer, and tracks its producer id, epoch and sequences. The caller sends the requests. */
+/**
+ * Builds the requests of one transactional producer, and tracks its producer id, epoch and
+ * sequences. The caller sends the requests.
+ */
 public final class TransactionRequests {
   private static final int PRODUCE_TIMEOUT_MS = 2_000;
 

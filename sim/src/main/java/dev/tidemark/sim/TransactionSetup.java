@@ -58,25 +58,25 @@ record TransactionSetup(
   }
 
   /** Additions to the nodes' {@code server.properties}. */
-  Map<String, String> settings() {
-    Map<String, String> settings = new TreeMap<>();
-    settings.put("transaction.state.log.num.partitions", String.valueOf(STATE_PARTITIONS));
-    settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "500");
-    settings.put("log.cleaner.backoff.ms", "2000");
+  Map<String, String> nodeConfigs() {
+    Map<String, String> nodeConfigs = new TreeMap<>();
+    nodeConfigs.put("transaction.state.log.num.partitions", String.valueOf(STATE_PARTITIONS));
+    nodeConfigs.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "500");
+    nodeConfigs.put("log.cleaner.backoff.ms", "2000");
     if (expiresProducers()) {
-      settings.put("producer.id.expiration.ms", String.valueOf(producerExpirationMs));
+      nodeConfigs.put("producer.id.expiration.ms", String.valueOf(producerExpirationMs));
     }
     if (idExpirationMs > 0) {
-      settings.put("transactional.id.expiration.ms", String.valueOf(idExpirationMs));
-      settings.put("transaction.remove.expired.transaction.cleanup.interval.ms", "500");
+      nodeConfigs.put("transactional.id.expiration.ms", String.valueOf(idExpirationMs));
+      nodeConfigs.put("transaction.remove.expired.transaction.cleanup.interval.ms", "500");
     }
-    return settings;
+    return nodeConfigs;
   }
 
   /** Creates the topics and starts the clients. */
   TransactionWorkload start(
-      SimulatedCluster cluster, Surroundings surroundings, TransactionHistory history) {
-    Map<String, String> configs = new TreeMap<>(surroundings.topicConfigs());
+      SimulatedCluster cluster, RunParameters parameters, TransactionHistory history) {
+    Map<String, String> configs = new TreeMap<>(parameters.topicConfigs());
     if (compacted) {
       configs.put("cleanup.policy", "compact");
       configs.put("internal.segment.bytes", SHORT_SEGMENT_BYTES);

@@ -3,7 +3,7 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.sim.check.PartitionHistory;
-import dev.tidemark.sim.load.LeaderWatch;
+import dev.tidemark.sim.load.LeaderPoller;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
 import dev.tidemark.sim.stage.Write;
@@ -41,19 +41,22 @@ class ClockJumpTest {
                 plan.replicas(),
                 Map.of("min.insync.replicas", "2", "message.timestamp.type", "LogAppendTime")));
     PartitionHistory history = new PartitionHistory(0);
-    new LeaderWatch(stage.cluster, plan.topic(), List.of(history));
+    new LeaderPoller(stage.cluster, plan.topic(), List.of(history));
     NodeClock jumping =
         stage.cluster.node(onController ? stage.controller() : LEADER).machine().clock();
     for (long jumpMs : new long[] {HOUR_MS, -HOUR_MS}) {
       jumping.jumpWallMs(jumpMs);
       writeAndWatch(stage);
     }
-    assertThat(history.answers()).isGreaterThan(100);
+    assertThat(history.leaderResponseCount()).isGreaterThan(100);
     assertThat(history.verify(List.of())).isEmpty();
     assertThat(stage.cluster.failures()).isEmpty();
   }
 
-  /** Checks that writes continue with the leader's timestamps, and that no fencing or election occurs. */
+  /**
+   * Checks that writes continue with the leader's timestamps, and that no fencing or election
+   * occurs.
+   */
   private static void writeAndWatch(ReplicaStage stage) {
     NodeClock leaders = stage.cluster.node(LEADER).machine().clock();
     for (int i = 0; i < WATCHED_MS / STEP_MS; i++) {
@@ -73,17 +76,17 @@ class ClockJumpTest {
   }
 
   @Test
-  void anHourForwardAndBackOnALeaderFencesNobodyAndElectsNobody() throws IOException {
+  void aOneHourJumpOnALeaderCausesNoFencingOrElection() throws IOException {
     jumpForwardAndBack(false);
   }
 
   @Test
-  void anHourForwardAndBackOnTheActiveControllerFencesNobodyAndElectsNobody() throws IOException {
+  void aOneHourJumpOnTheActiveControllerCausesNoFencingOrElection() throws IOException {
     jumpForwardAndBack(true);
   }
 
   @Test
-  void whoFallsSilentAsTheControllersClockGoesBackIsFencedAllTheSame() throws IOException {
+  void aSilentBrokerIsFencedAlthoughTheControllersClockGoesBack() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     stage.cluster.node(3).machine().freeze();
     stage.cluster.node(stage.controller()).machine().clock().jumpWallMs(-HOUR_MS);

@@ -153,13 +153,16 @@ final class ClusterDriver {
 
   boolean hasDirectory(int id, String topic) {
     try {
-      return broker(id).folder().exists(topic + "-0");
+      return broker(id).metadataLogDir().exists(topic + "-0");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Delays a broker's next access to a partition's directory. The result reports whether that access has started. */
+  /**
+   * Delays a broker's next access to a partition's directory. The result reports whether that
+   * access has started.
+   */
   BooleanSupplier delayNextAccess(int id, String topic, long delayMs) {
     return delayNextAccess(id, topic, delayMs, false);
   }
@@ -208,7 +211,10 @@ final class ClusterDriver {
 
   // --- topics ---
 
-  /** Creates a topic with one partition on these replicas; {@code configs} are alternating keys and values. */
+  /**
+   * Creates a topic with one partition on these replicas; {@code configs} are alternating keys and
+   * values.
+   */
   void create(String topic, List<Integer> replicas, String... configs) {
     create(topic, 1, replicas, configs);
   }
@@ -269,10 +275,11 @@ final class ClusterDriver {
   }
 
   /**
- * Sets a topic config, or a cluster-wide broker config if the name is empty. A null value deletes it.
- *
- * @return the error
- */
+   * Sets a topic config, or a cluster-wide broker config if the name is empty. A null value deletes
+   * it.
+   *
+   * @return the error
+   */
   Errors configure(ConfigResource.Type type, String name, String key, @Nullable String value) {
     AlterConfigsResource resource =
         new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
@@ -309,7 +316,7 @@ final class ClusterDriver {
         cluster.send(
             controller.id(), ClusterNode.CONTROLLER_PORT, api, api.latestVersion(), request);
     await(() -> !sent.isPending());
-    return Objects.requireNonNull(sent.answer(), "no response to " + api);
+    return Objects.requireNonNull(sent.response(), "no response to " + api);
   }
 
   /** The controller's state of partition 0. */
@@ -354,7 +361,7 @@ final class ClusterDriver {
   // --- a client ---
 
   /** A request and its eventual result. */
-  static final class Exchange implements PeerConnection.Answer {
+  static final class Exchange implements PeerConnection.ResponseHandler {
     private final List<Object> answers = new ArrayList<>();
     private final Function<ApiMessage, Object> take;
 
@@ -372,11 +379,11 @@ final class ClusterDriver {
       answers.add(failure);
     }
 
-    boolean isAnswered() {
+    boolean isDone() {
       return !answers.isEmpty();
     }
 
-    @Nullable Object answer() {
+    @Nullable Object awaitResult() {
       return answers.get(0);
     }
   }
@@ -406,13 +413,13 @@ final class ClusterDriver {
   }
 
   /** Closes the client's connection to a broker, even with requests in flight. */
-  void hangUp(int broker) {
+  void disconnect(int broker) {
     client.execute(() -> Objects.requireNonNull(connections.remove(broker)).close());
   }
 
-  @Nullable Object answer(Exchange exchange) {
-    await(exchange::isAnswered);
-    return exchange.answer();
+  @Nullable Object awaitResult(Exchange exchange) {
+    await(exchange::isDone);
+    return exchange.awaitResult();
   }
 
   /** Builds a request for partition 0, by the topic's name. */
@@ -467,7 +474,7 @@ final class ClusterDriver {
 
   /** Writes with acks=all and waits for the response. */
   @Nullable Object produceAll(int broker, String topic, String... values) {
-    return answer(produce(broker, topic, -1, 5_000, values));
+    return awaitResult(produce(broker, topic, -1, 5_000, values));
   }
 
   /** Writes an idempotent producer's next value with acks=all and waits for the response. */
@@ -475,7 +482,7 @@ final class ClusterDriver {
     SimpleRecord record = new SimpleRecord(WALL_MS, value.getBytes(StandardCharsets.UTF_8));
     MemoryRecords records =
         MemoryRecords.withIdempotentRecords(Compression.NONE, 9, (short) 0, sequence, record);
-    return answer(produce(broker, produceRequest(topic, -1, 5_000, records)));
+    return awaitResult(produce(broker, produceRequest(topic, -1, 5_000, records)));
   }
 
   /** The result of a fetch of partition 0. */
@@ -523,7 +530,7 @@ final class ClusterDriver {
   List<String> read(int broker, String topic) {
     List<String> all = new ArrayList<>();
     while (true) {
-      Fetched part = (Fetched) answer(fetch(broker, topic, all.size(), 0, ""));
+      Fetched part = (Fetched) awaitResult(fetch(broker, topic, all.size(), 0, ""));
       if (part.error() != Errors.NONE) {
         throw new AssertionError("fetch from " + broker + ": " + part);
       }
@@ -546,7 +553,7 @@ final class ClusterDriver {
                         new ListOffsetsRequestData.ListOffsetsPartition()
                             .setPartitionIndex(0)
                             .setTimestamp(timestamp))));
-    return answer(
+    return awaitResult(
         send(
             broker,
             ApiKeys.LIST_OFFSETS,

@@ -19,7 +19,10 @@ class ClusterReplayTest {
   private static final int WRITING_MS = 300;
   private static final String SHORTER_LAG_MS = "5000";
 
-  /** Writes to a replicated topic whose leader is killed and restarted, and hashes the trace of every frame. */
+  /**
+   * Writes to a replicated topic whose leader is killed and restarted, and hashes the trace of
+   * every frame.
+   */
   private static long hash(long seed, List<String> lines) throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(seed, lines::add)

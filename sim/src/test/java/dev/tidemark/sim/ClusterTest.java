@@ -60,7 +60,7 @@ class ClusterTest {
   }
 
   @Test
-  void aTopicThatIsUsedAtABrokerThatIsNotTheControllerIsThereInTheAnswer() throws IOException {
+  void aTopicAutoCreatedAtABrokerThatIsNotTheControllerIsInTheResponse() throws IOException {
     SimulatedCluster cluster = started(3, THREE);
     int other = otherThan(cluster.controller(1));
 
@@ -72,7 +72,7 @@ class ClusterTest {
   }
 
   @Test
-  void anotherControllerTakesOverFromOneThatIsKilledAndBrokersGoOn() throws IOException {
+  void anotherControllerReplacesAKilledOneAndBrokersContinue() throws IOException {
     SimulatedCluster cluster = started(4, THREE);
     int first = cluster.controller(1);
     cluster.node(first).kill();
@@ -102,7 +102,7 @@ class ClusterTest {
   }
 
   @Test
-  void aKilledBrokerIsFencedAtOnceBecauseNobodyServesThere() throws IOException {
+  void aKilledBrokerIsFencedAtOnceBecauseItsListenerRefusesConnections() throws IOException {
     SimulatedCluster cluster = started(6, ONE_VOTER);
     cluster.node(3).kill();
     long killedMs = cluster.scheduler.nowNs() / 1_000_000;
@@ -116,7 +116,7 @@ class ClusterTest {
   }
 
   @Test
-  void aBrokerThatStopsHandsItsPartitionsOverFirst() throws IOException {
+  void aBrokerHandsItsPartitionsOverBeforeItShutsDown() throws IOException {
     SimulatedCluster cluster = started(7, ONE_VOTER);
     assertThat(cluster.create(1, "t", 3, 1)).isEqualTo(Errors.NONE);
 
@@ -137,13 +137,14 @@ class ClusterTest {
   }
 
   @Test
-  void aTopicThatIsDeletedWhileABrokerIsDownLeavesItsFolderWhenThatIsBack() throws IOException {
+  void aRestartedBrokerRemovesTheDirectoryOfATopicDeletedWhileItWasDown() throws IOException {
     SimulatedCluster cluster = started(12, ONE_VOTER);
     assertThat(cluster.create(1, "t", 1, 3)).isEqualTo(Errors.NONE);
     assertThat(cluster.create(1, "kept", 1, 3)).isEqualTo(Errors.NONE);
-    cluster.await("the folders", () -> foldersOf(cluster, 3).contains("t-0"));
+    cluster.await("the folders", () -> dirsOf(cluster, 3).contains("t-0"));
     cluster.node(3).kill();
-    var left = cluster.node(3).folder().directory("t-1." + text(topicId(cluster)) + "-losttails");
+    var left =
+        cluster.node(3).metadataLogDir().directory("t-1." + text(topicId(cluster)) + "-losttails");
     left.create();
     left.writeAtomically("lost-tails", "0\n0\n".getBytes(StandardCharsets.UTF_8));
     left.writeAtomically(
@@ -154,9 +155,9 @@ class ClusterTest {
     cluster.node(3).start();
     cluster.awaitReady();
 
-    assertThat(foldersOf(cluster, 3)).doesNotContain("t-0").contains("kept-0");
+    assertThat(dirsOf(cluster, 3)).doesNotContain("t-0").contains("kept-0");
     cluster.scheduler.runForMs(61_000);
-    assertThat(foldersOf(cluster, 3)).noneMatch(name -> name.startsWith("t-"));
+    assertThat(dirsOf(cluster, 3)).noneMatch(name -> name.startsWith("t-"));
   }
 
   private static Uuid topicId(SimulatedCluster cluster) {
@@ -167,16 +168,16 @@ class ClusterTest {
     return topicId.toString().replace('-', '_');
   }
 
-  private static List<String> foldersOf(SimulatedCluster cluster, int node) {
+  private static List<String> dirsOf(SimulatedCluster cluster, int node) {
     try {
-      return cluster.node(node).folder().list();
+      return cluster.node(node).metadataLogDir().list();
     } catch (IOException e) {
       throw new AssertionError(e);
     }
   }
 
   @Test
-  void controllersAndBrokersMayBeApart() throws IOException {
+  void controllersAndBrokersMayBeSeparateNodes() throws IOException {
     SimulatedCluster cluster =
         started(8, List.of("controller", "controller", "controller", "broker", "broker"));
 
@@ -188,7 +189,7 @@ class ClusterTest {
   }
 
   @Test
-  void aBrokerThatIsBehindTellsOfMovesWhatTheActiveControllerKnows() throws IOException {
+  void aLaggingBrokerListsTheActiveControllersReassignments() throws IOException {
     SimulatedCluster cluster = started(13, List.of("controller", "broker", "broker", "broker"));
     assertThat(cluster.create(2, "t", 1, 1)).isEqualTo(Errors.NONE);
     int leader = cluster.metadata(2, "t").topics().find("t").partitions().get(0).leaderId();
@@ -206,29 +207,29 @@ class ClusterTest {
             0,
             new ListPartitionReassignmentsRequestData().setTopics(null));
     cluster.scheduler.runForMs(2_000);
-    assertThat(sent.answer()).as("while it cannot ask").isNull();
+    assertThat(sent.response()).as("while it cannot ask").isNull();
     cluster.network.heal();
     cluster.await("the answer", () -> !sent.isPending());
-    var answer = (ListPartitionReassignmentsResponseData) sent.answer();
+    var answer = (ListPartitionReassignmentsResponseData) sent.response();
     assertThat(answer).isNotNull();
     assertThat(answer.topics()).hasSize(1);
     assertThat(answer.topics().get(0).partitions().get(0).addingReplicas()).containsExactly(target);
   }
 
   @Test
-  void theSameSeedGivesTheSameRunAndAnotherOneAnother() throws IOException {
+  void theSameSeedGivesTheSameRunAndAnotherSeedADifferentOne() throws IOException {
     List<String> lines = new ArrayList<>();
-    long hash = life(9, lines);
+    long hash = runHistory(9, lines);
     List<String> firstRun = List.copyOf(lines);
     lines.clear();
-    long again = life(9, lines);
+    long again = runHistory(9, lines);
 
     assertThat(lines).isEqualTo(firstRun);
     assertThat(again).isEqualTo(hash);
-    assertThat(life(10, new ArrayList<>())).isNotEqualTo(hash);
+    assertThat(runHistory(10, new ArrayList<>())).isNotEqualTo(hash);
   }
 
-  private static long life(long seed, List<String> lines) throws IOException {
+  private static long runHistory(long seed, List<String> lines) throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(seed, lines::add).formatted(THREE, Map.of()).startAll();
     int first = cluster.controller(1);

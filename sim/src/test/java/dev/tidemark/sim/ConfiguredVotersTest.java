@@ -22,7 +22,7 @@ class ConfiguredVotersTest {
   private void reformat(ClusterNode node, InitialVoters voters) throws IOException {
     node.machine().disk().replace();
     LogDirectories.format(
-        List.of(node.folder()),
+        List.of(node.metadataLogDir()),
         ClusterNode.CLUSTER,
         node.id(),
         voters,
@@ -31,7 +31,8 @@ class ConfiguredVotersTest {
   }
 
   @Test
-  void aStaticQuorumStartsWithAMajorityAndLaterTellsAnEmptyDiskFromItsVoter() throws IOException {
+  void aStaticQuorumStartsWithAMajorityAndLaterDistinguishesAnEmptyDiskFromItsVoter()
+      throws IOException {
     cluster.formatted(
         List.of("controller", "controller", "controller", "broker"),
         Map.of(

@@ -17,7 +17,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers and three controllers with the default timeouts lose the active controller. No write is retried, so every error counts. */
+/**
+ * Three brokers and three controllers with the default timeouts lose the active controller. No
+ * write is retried, so every error counts.
+ */
 class ControllerFailoverTest {
   private static final int SEEDS = Integer.getInteger("tidemark.failover.seeds", 20);
   private static final int WRITE_INTERVAL_MS = 50;
@@ -25,30 +28,30 @@ class ControllerFailoverTest {
 
   @Test
   void freezingTheActiveControllerFencesNoBrokerAndFailsNoWrite() throws IOException {
-    assertThat(troubles(node -> node.machine().freeze())).isEmpty();
+    assertThat(problems(node -> node.machine().freeze())).isEmpty();
   }
 
   @Test
   void killingTheActiveControllerFencesNoBrokerAndFailsNoWrite() throws IOException {
-    assertThat(troubles(ClusterNode::kill)).isEmpty();
+    assertThat(problems(ClusterNode::kill)).isEmpty();
   }
 
   @Test
   void poweringOffTheActiveControllerFencesNoBrokerAndFailsNoWrite() throws IOException {
-    assertThat(troubles(ClusterNode::powerLoss)).isEmpty();
+    assertThat(problems(ClusterNode::powerLoss)).isEmpty();
   }
 
   /** The dead node's partitions get new leaders before the other brokers have their leases back. */
   @Test
   void killingACombinedNodeFailsNoWriteToTheOtherBrokers() throws IOException {
-    assertThat(troubles(false, ClusterNode::kill)).isEmpty();
+    assertThat(problems(false, ClusterNode::kill)).isEmpty();
   }
 
-  private static List<String> troubles(Consumer<ClusterNode> fault) throws IOException {
-    return troubles(true, fault);
+  private static List<String> problems(Consumer<ClusterNode> fault) throws IOException {
+    return problems(true, fault);
   }
 
-  private static List<String> troubles(boolean votersApart, Consumer<ClusterNode> fault)
+  private static List<String> problems(boolean votersApart, Consumer<ClusterNode> fault)
       throws IOException {
     List<String> all = new ArrayList<>();
     for (int seed = 1; seed <= SEEDS; seed++) {
@@ -86,7 +89,7 @@ class ControllerFailoverTest {
         writes.add(cluster.send(leader, ClusterNode.PORT, ApiKeys.PRODUCE, 9, request));
       }
       cluster.scheduler.runForMs(WRITE_INTERVAL_MS);
-      noteFenced(cluster, active, troubles);
+      recordFenced(cluster, active, troubles);
     }
     cluster.await("all responses", () -> writes.stream().noneMatch(one -> one.isPending()));
     writes.stream()
@@ -97,7 +100,7 @@ class ControllerFailoverTest {
     return troubles;
   }
 
-  private static void noteFenced(SimulatedCluster cluster, int lost, Set<String> troubles) {
+  private static void recordFenced(SimulatedCluster cluster, int lost, Set<String> troubles) {
     for (ClusterNode node : cluster.all()) {
       NodeInsight insight = node.insight();
       if (insight != null) {
@@ -109,7 +112,7 @@ class ControllerFailoverTest {
   }
 
   private static Errors error(SimulatedCluster.Sent write) {
-    return write.answer() instanceof ProduceResponseData response
+    return write.response() instanceof ProduceResponseData response
         ? Errors.forCode(
             response.responses().iterator().next().partitionResponses().get(0).errorCode())
         : Errors.NETWORK_EXCEPTION;

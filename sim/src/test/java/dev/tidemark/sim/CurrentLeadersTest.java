@@ -19,11 +19,11 @@ class CurrentLeadersTest {
   private static final int NONE = -1;
 
   /** A response's current leader of partition 0, and the hosts of the brokers that it names. */
-  private record Told(Errors error, int leader, int epoch, List<String> hosts) {}
+  private record LeaderHint(Errors error, int leader, int epoch, List<String> hosts) {}
 
-  private static Told produce(ClusterDriver cluster, int broker, String topic, int version) {
-    return told(
-        cluster.answer(
+  private static LeaderHint produce(ClusterDriver cluster, int broker, String topic, int version) {
+    return leaderHint(
+        cluster.awaitResult(
             cluster.send(
                 broker,
                 ApiKeys.PRODUCE,
@@ -32,7 +32,7 @@ class CurrentLeadersTest {
                 response -> {
                   ProduceResponseData answer = (ProduceResponseData) response;
                   var part = answer.responses().iterator().next().partitionResponses().get(0);
-                  return new Told(
+                  return new LeaderHint(
                       Errors.forCode(part.errorCode()),
                       part.currentLeader().leaderId(),
                       part.currentLeader().leaderEpoch(),
@@ -40,7 +40,7 @@ class CurrentLeadersTest {
                 })));
   }
 
-  private static Told fetch(
+  private static LeaderHint fetch(
       ClusterDriver cluster, int broker, Uuid topicId, int leaderEpoch, int version) {
     FetchRequestData data =
         new FetchRequestData().setMaxBytes(1 << 20).setMaxWaitMs(0).setSessionEpoch(-1);
@@ -54,8 +54,8 @@ class CurrentLeadersTest {
                             .setPartition(0)
                             .setCurrentLeaderEpoch(leaderEpoch)
                             .setPartitionMaxBytes(1 << 20))));
-    return told(
-        cluster.answer(
+    return leaderHint(
+        cluster.awaitResult(
             cluster.send(
                 broker,
                 ApiKeys.FETCH,
@@ -64,7 +64,7 @@ class CurrentLeadersTest {
                 response -> {
                   FetchResponseData answer = (FetchResponseData) response;
                   var part = answer.responses().get(0).partitions().get(0);
-                  return new Told(
+                  return new LeaderHint(
                       Errors.forCode(part.errorCode()),
                       part.currentLeader().leaderId(),
                       part.currentLeader().leaderEpoch(),
@@ -72,29 +72,30 @@ class CurrentLeadersTest {
                 })));
   }
 
-  private static Told told(@Nullable Object answer) {
-    assertThat(answer).isInstanceOf(Told.class);
-    return (Told) answer;
+  private static LeaderHint leaderHint(@Nullable Object answer) {
+    assertThat(answer).isInstanceOf(LeaderHint.class);
+    return (LeaderHint) answer;
   }
 
   @Test
-  void aProducerAtAFollowerIsToldTheLeaderAndWhereItIs() throws IOException {
+  void aProducerAtAFollowerGetsTheLeaderAndItsAddress() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", ALL);
     cluster.await(() -> cluster.follows(2, "t", 1));
     int epoch = cluster.state("t").leaderEpoch;
     assertThat(produce(cluster, 2, "t", 12))
         .isEqualTo(
-            new Told(Errors.NOT_LEADER_OR_FOLLOWER, 1, epoch, List.of(cluster.broker(1).host())));
+            new LeaderHint(
+                Errors.NOT_LEADER_OR_FOLLOWER, 1, epoch, List.of(cluster.broker(1).host())));
     assertThat(produce(cluster, 1, "t", 12))
-        .isEqualTo(new Told(Errors.NONE, NONE, NONE, List.of()));
+        .isEqualTo(new LeaderHint(Errors.NONE, NONE, NONE, List.of()));
     assertThat(produce(cluster, 2, "t", 9))
         .as("an older client has no field for it")
-        .isEqualTo(new Told(Errors.NOT_LEADER_OR_FOLLOWER, NONE, NONE, List.of()));
+        .isEqualTo(new LeaderHint(Errors.NOT_LEADER_OR_FOLLOWER, NONE, NONE, List.of()));
   }
 
   @Test
-  void aConsumerWithAnOldEpochIsToldTheNewOne() throws IOException {
+  void aConsumerWithAnOldEpochGetsTheNewOne() throws IOException {
     ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", ALL);
     cluster.await(() -> cluster.follows(2, "t", 1));
@@ -105,10 +106,11 @@ class CurrentLeadersTest {
     int epoch = cluster.state("t").leaderEpoch;
     cluster.broker(1).start();
     cluster.await(() -> cluster.follows(1, "t", 2));
-    Told fenced = new Told(Errors.FENCED_LEADER_EPOCH, 2, epoch, List.of(cluster.broker(2).host()));
+    LeaderHint fenced =
+        new LeaderHint(Errors.FENCED_LEADER_EPOCH, 2, epoch, List.of(cluster.broker(2).host()));
     assertThat(fetch(cluster, 1, topicId, oldEpoch, 17)).isEqualTo(fenced);
     assertThat(fetch(cluster, 1, topicId, oldEpoch, 15))
         .as("an older client has no field for it")
-        .isEqualTo(new Told(Errors.FENCED_LEADER_EPOCH, NONE, NONE, List.of()));
+        .isEqualTo(new LeaderHint(Errors.FENCED_LEADER_EPOCH, NONE, NONE, List.of()));
   }
 }

@@ -13,10 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The state that remains after a damaged replica is copied again. The scenarios cover the repair itself. */
+/**
+ * The state that remains after a damaged replica is copied again. The scenarios cover the repair
+ * itself.
+ */
 class DamageOnBrokersTest {
   @Test
-  void damagedFilesStayThroughRestarts() throws IOException {
+  void damagedFilesAreKeptAcrossRestarts() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     produce(stage, 1, "a");
     produce(stage, 1, "b");
@@ -33,7 +36,7 @@ class DamageOnBrokersTest {
     }
 
     assertThat(stage.logBytes(3)).isEqualTo(stage.logBytes(1));
-    Directory data = stage.node(3).folder();
+    Directory data = stage.node(3).metadataLogDir();
     String aside =
         data.list().stream().filter(name -> name.endsWith("-damaged")).findAny().orElseThrow();
     assertThat(ByteBuffer.wrap(data.directory(aside).readAll("00000000000000000000.log")))
@@ -41,8 +44,7 @@ class DamageOnBrokersTest {
   }
 
   @Test
-  void aLeaderThatCameBackWithoutItsLogStaysListedThroughARestartOfItsSuccessor()
-      throws IOException {
+  void aLeaderThatReturnedWithoutItsLogStaysListedAfterItsSuccessorRestarts() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     produce(stage, 1, "a");
     stage.kill(List.of(1));
@@ -55,7 +57,7 @@ class DamageOnBrokersTest {
     stage.start(List.of(2));
     stage.cluster.scheduler.runForMs(60_000);
 
-    assertThat(stage.node(2).folder().readAll("tidemark-open-losses"))
+    assertThat(stage.node(2).metadataLogDir().readAll("tidemark-open-losses"))
         .asString()
         .contains(" GONE 1 ");
   }

@@ -45,7 +45,7 @@ class DamagedLastBatchTest {
       var partition = request.topicData().iterator().next().partitionData().get(0);
       partition.setRecords(MemoryRecords.withRecords(Compression.NONE, record));
       long before = cluster.endOffset(1, TOPIC);
-      cluster.answer(cluster.send(1, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+      cluster.awaitResult(cluster.send(1, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
       assertThat(cluster.highWatermark(1, TOPIC)).isGreaterThan(before);
       acknowledged.add(key);
     }
@@ -70,7 +70,7 @@ class DamagedLastBatchTest {
   private void assertAllHaveTheAcknowledgedRecords() throws IOException {
     cluster.runForMs(60_000);
     for (int broker : BROKERS) {
-      ByteBuffer log = ReplicaLog.read(cluster.broker(broker).folder(), TOPIC, 0);
+      ByteBuffer log = ReplicaLog.read(cluster.broker(broker).metadataLogDir(), TOPIC, 0);
       assertThat(StoredRecords.of(log).stream().map(one -> UTF_8.decode(one.key()).toString()))
           .as("broker %d", broker)
           .filteredOn(key -> key.startsWith("k"))

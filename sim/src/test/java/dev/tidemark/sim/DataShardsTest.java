@@ -68,7 +68,7 @@ class DataShardsTest {
   }
 
   @Test
-  void aBrokerWithOneHungShardLosesItsPartitionsAndComesBack() {
+  void aBrokerWithOneHungShardLosesItsPartitionsAndRecovers() {
     restart(1, 2);
     cluster.create("a", List.of(1, 2, 3));
     shardOf(1, "a").stall(true);

@@ -88,7 +88,8 @@ class DivergedReplicasTest {
     int leader = cluster.state(TOPIC).leader;
     cluster.await(() -> cluster.leads(leader, TOPIC));
     long before = cluster.endOffset(leader, TOPIC);
-    cluster.answer(cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+    cluster.awaitResult(
+        cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
     assertThat(cluster.highWatermark(leader, TOPIC)).isGreaterThan(before);
   }
 
@@ -107,13 +108,13 @@ class DivergedReplicasTest {
     }
   }
 
-  private Directory folder(int broker) {
-    return cluster.broker(broker).folder().directory(TOPIC + "-0");
+  private Directory partitionDir(int broker) {
+    return cluster.broker(broker).metadataLogDir().directory(TOPIC + "-0");
   }
 
   private ByteBuffer log(int broker) {
     try {
-      return ReplicaLog.read(cluster.broker(broker).folder(), TOPIC, 0);
+      return ReplicaLog.read(cluster.broker(broker).metadataLogDir(), TOPIC, 0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -137,7 +138,7 @@ class DivergedReplicasTest {
   }
 
   private List<LostTail> lostTails(int broker) throws IOException {
-    return LostTails.listedIn(folder(broker));
+    return LostTails.listedIn(partitionDir(broker));
   }
 
   private boolean isElectable(int broker) {
@@ -277,7 +278,7 @@ class DivergedReplicasTest {
   }
 
   @Test
-  void twoFollowersThatDifferInOtherPlacesAreBothRepaired() throws IOException {
+  void twoFollowersThatDifferAtDifferentOffsetsAreBothRepaired() throws IOException {
     start(THREE, "min.insync.replicas", "1");
     write(40);
     ByteBuffer intact = log(1);
@@ -289,7 +290,7 @@ class DivergedReplicasTest {
   }
 
   @Test
-  void twoOfFiveReplicasThatAgreeWithEachOtherLoseAlthoughOneLeads() throws IOException {
+  void twoMatchingReplicasOfFiveAreOutvotedAlthoughOneLeads() throws IOException {
     start(List.of(1, 2, 3, 4, 5));
     write(40);
     ByteBuffer intact = log(3);
@@ -301,11 +302,11 @@ class DivergedReplicasTest {
   }
 
   @Test
-  void aDamagedHeaderIsPatchedAndIsNoDifference() throws IOException {
+  void aDamagedHeaderIsPatchedAndIsNotADifference() throws IOException {
     start(THREE);
     write(40);
     ByteBuffer intact = log(1);
-    cluster.broker(2).machine().disk().rot(folder(2).path() + "/" + FIRST, 18); // in the CRC
+    cluster.broker(2).machine().disk().rot(partitionDir(2).path() + "/" + FIRST, 18); // in the CRC
     int partitionEpoch = cluster.state(TOPIC).partitionEpoch;
     cluster.runForMs(3 * INTERVAL_MS);
     assertThat(log(2)).isEqualTo(intact);
@@ -393,7 +394,7 @@ class DivergedReplicasTest {
     compactTwice();
     for (int broker : List.of(1, 2)) {
       stop(broker);
-      folder(broker).delete(PurgeMark.FILE);
+      partitionDir(broker).delete(PurgeMark.FILE);
       cluster.broker(broker).start();
       cluster.await(() -> cluster.isr(TOPIC).contains(broker));
     }
@@ -448,7 +449,7 @@ class DivergedReplicasTest {
   }
 
   @Test
-  void recordsWithoutAKeyThatOnlyOneCleanerRemovedAreNoDifference() throws IOException {
+  void keylessRecordsThatOnlyOneCleanerRemovedAreNotADifference() throws IOException {
     start(List.of(1, 2), "min.insync.replicas", "1", "min.cleanable.dirty.ratio", "0.01");
     for (int i = 0; i < 20; i++) {
       write(null, "value");
@@ -522,8 +523,8 @@ class DivergedReplicasTest {
   void twoRunningFollowersThatLoseASegmentAreCopiedFromTheirIntactLeader() throws IOException {
     start(THREE, "min.insync.replicas", "1");
     write(40);
-    folder(2).delete(FIRST);
-    folder(3).delete(FIRST);
+    partitionDir(2).delete(FIRST);
+    partitionDir(3).delete(FIRST);
     cluster.runForMs(600_000);
     assertThat(List.of(log(2), log(3))).containsOnly(log(1));
   }

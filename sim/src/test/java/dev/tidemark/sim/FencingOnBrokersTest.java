@@ -21,7 +21,10 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.junit.jupiter.api.Test;
 
-/** Brokers reject a follower's fetch with the wrong leader epoch and change no state. The scenarios cover the errors that clients get. */
+/**
+ * Brokers reject a follower's fetch with the wrong leader epoch and change no state. The scenarios
+ * cover the errors that clients get.
+ */
 class FencingOnBrokersTest {
   private static final int OLD = 0;
   private static final int CURRENT = 1;
@@ -68,9 +71,12 @@ class FencingOnBrokersTest {
     assertThat(leader.highWatermark()).isEqualTo(1); // no follower has reported offset 3 in epoch 1
   }
 
-  /** KAFKA-14078: a broker that does not lead checks the epoch first, and returns NOT_LEADER_OR_FOLLOWER only for the current one. */
+  /**
+   * KAFKA-14078: a broker that does not lead checks the epoch first, and returns
+   * NOT_LEADER_OR_FOLLOWER only for the current one.
+   */
   @Test
-  void aFollowersFetchAtABrokerThatDoesNotLeadIsRefusedByItsEpochFirst() throws IOException {
+  void aFollowersFetchAtANonLeaderIsCheckedForItsEpochFirst() throws IOException {
     ReplicaStage stage = afterAPromotion();
     assertThat(fetchAs(stage, 1, 3, 1, OLD)).isEqualTo(Errors.FENCED_LEADER_EPOCH);
     assertThat(fetchAs(stage, 1, 3, 1, CURRENT)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -109,12 +115,14 @@ class FencingOnBrokersTest {
   }
 
   @Test
-  void aFetchThatComesLateOverAnOldConnectionCostsAnIdleFollowerNothing() throws IOException {
+  void aLateFetchOverAnOldConnectionDoesNotAffectAnIdleFollower() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     List<ReceivedRequest> fetches = new ArrayList<>();
     stage.cluster.network.tap(
         frame -> {
-          if (frame.from().equals("n2") && frame.to().equals("n1") && frame.asks(ApiKeys.FETCH)) {
+          if (frame.from().equals("n2")
+              && frame.to().equals("n1")
+              && frame.isRequest(ApiKeys.FETCH)) {
             fetches.add(ReceivedRequest.parse(frame.payload()));
           }
         });

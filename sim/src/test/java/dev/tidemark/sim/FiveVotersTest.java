@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReplicaLog;
 import dev.tidemark.sim.check.StoredRecord;
-import dev.tidemark.sim.load.LeaderWatch;
+import dev.tidemark.sim.load.LeaderPoller;
 import dev.tidemark.sim.load.Writer;
 import java.io.IOException;
 import java.util.Collections;
@@ -37,7 +37,7 @@ class FiveVotersTest {
         .orElseThrow();
   }
 
-  private void assertWritesGoOn(SimulatedCluster cluster) {
+  private void assertWritesContinue(SimulatedCluster cluster) {
     List<Integer> before = histories.stream().map(PartitionHistory::acknowledged).toList();
     cluster.scheduler.runForMs(WHILE_MS);
     for (int i = 0; i < PARTITIONS; i++) {
@@ -47,17 +47,20 @@ class FiveVotersTest {
     }
   }
 
-  /** Kills the active controller and another node together, then the next active one once a node is back. */
+  /**
+   * Kills the active controller and another node together, then the next active one once a node is
+   * back.
+   */
   @Test
-  void withTwoOfThemDeadTheOthersElectAndServe() throws IOException {
+  void withTwoNodesDeadTheOthersElectAndServe() throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(1, null)
             .formatted(Collections.nCopies(NODES, "broker,controller"), Map.of())
             .startAll();
     assertThat(cluster.create(1, TOPIC, PARTITIONS, NODES)).isEqualTo(Errors.NONE);
     Writer writer = new Writer(cluster, "a", TOPIC, histories, 100);
-    new LeaderWatch(cluster, TOPIC, histories);
-    assertWritesGoOn(cluster);
+    new LeaderPoller(cluster, TOPIC, histories);
+    assertWritesContinue(cluster);
 
     int first = cluster.controller(1);
     int second = otherThan(first);
@@ -66,7 +69,7 @@ class FiveVotersTest {
     cluster.node(second).kill();
     assertThat(cluster.create(alive, "after-two", 1, 3)).isEqualTo(Errors.NONE);
     awaitLeadersOtherThan(cluster, alive, first, second);
-    assertWritesGoOn(cluster);
+    assertWritesContinue(cluster);
 
     cluster.node(first).start();
     cluster.awaitReady();
@@ -76,14 +79,14 @@ class FiveVotersTest {
     cluster.node(third).kill();
     assertThat(cluster.create(left, "after-three", 1, 3)).isEqualTo(Errors.NONE);
     awaitLeadersOtherThan(cluster, left, second, third);
-    assertWritesGoOn(cluster);
+    assertWritesContinue(cluster);
 
     cluster.node(second).start();
     cluster.node(third).start();
     cluster.awaitReady();
     writer.stop();
     cluster.await("the end of what was written", writer::isIdle);
-    assertAllIsOnAll(cluster);
+    assertAllReplicasComplete(cluster);
   }
 
   private static void awaitLeadersOtherThan(
@@ -96,14 +99,14 @@ class FiveVotersTest {
                 .noneMatch(leader -> leader < 0 || leader == dead || leader == alsoDead));
   }
 
-  private void assertAllIsOnAll(SimulatedCluster cluster) throws IOException {
+  private void assertAllReplicasComplete(SimulatedCluster cluster) throws IOException {
     cluster.await(
         "full ISRs",
         () -> partitions(cluster, 1).stream().allMatch(one -> one.isrNodes().size() == NODES));
     for (int i = 0; i < PARTITIONS; i++) {
-      var first = ReplicaLog.read(cluster.node(1).folder(), TOPIC, i);
+      var first = ReplicaLog.read(cluster.node(1).metadataLogDir(), TOPIC, i);
       for (int id = 2; id <= NODES; id++) {
-        assertThat(ReplicaLog.read(cluster.node(id).folder(), TOPIC, i)).isEqualTo(first);
+        assertThat(ReplicaLog.read(cluster.node(id).metadataLogDir(), TOPIC, i)).isEqualTo(first);
       }
       assertThat(histories.get(i).verify(StoredRecord.of(first))).isEmpty();
     }

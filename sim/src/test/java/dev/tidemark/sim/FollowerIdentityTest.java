@@ -35,7 +35,7 @@ class FollowerIdentityTest {
     SimulatedCluster.Sent sent =
         stage.cluster.send(1, ClusterNode.PORT, ApiKeys.FETCH, 15, request);
     stage.await("the response", () -> !sent.isPending());
-    return (FetchResponseData) sent.answer();
+    return (FetchResponseData) sent.response();
   }
 
   @Test

@@ -36,7 +36,7 @@ class ForwardedRequestsTest {
 
     assertThat(recreation.isPending()).isTrue();
     cluster.await("the creation", () -> !recreation.isPending());
-    assertThat(recreation.answer())
+    assertThat(recreation.response())
         .isInstanceOfSatisfying(
             CreateTopicsResponseData.class,
             response -> assertThat(response.topics().find("t").errorCode()).isZero());

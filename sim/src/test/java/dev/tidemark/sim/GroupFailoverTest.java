@@ -23,7 +23,8 @@ class GroupFailoverTest {
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
 
   private static Errors commit(ClusterDriver cluster, int broker, long offset) {
-    return (Errors) Objects.requireNonNull(cluster.answer(sendCommit(cluster, broker, offset)));
+    return (Errors)
+        Objects.requireNonNull(cluster.awaitResult(sendCommit(cluster, broker, offset)));
   }
 
   private static ClusterDriver.Exchange sendCommit(ClusterDriver cluster, int broker, long offset) {
@@ -63,7 +64,7 @@ class GroupFailoverTest {
                 List.of(
                     new OffsetFetchRequestTopic().setName("t").setPartitionIndexes(List.of(0))));
     return Objects.requireNonNull(
-        cluster.answer(
+        cluster.awaitResult(
             cluster.send(
                 broker,
                 ApiKeys.OFFSET_FETCH,
@@ -96,7 +97,7 @@ class GroupFailoverTest {
   }
 
   @Test
-  void whatAGroupCommittedIsKnownToTheNextCoordinatorAndTheLastOneGivesItUp() throws IOException {
+  void committedOffsetsMoveToTheNextCoordinatorAndTheOldOneUnloadsThem() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", List.of(1, 2, 3));
     cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "2");
@@ -118,8 +119,7 @@ class GroupFailoverTest {
   }
 
   @Test
-  void aCommitThatIsUnderWayWhenTheLeadershipIsLostFailsAndIsUnknownToTheNextCoordinator()
-      throws IOException {
+  void aCommitInFlightAtALeadershipLossFailsAndIsUnknownToTheNextCoordinator() throws IOException {
     ClusterDriver cluster = new ClusterDriver(2, 3);
     cluster.create("t", List.of(1, 2, 3));
     cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "2");
@@ -134,10 +134,10 @@ class GroupFailoverTest {
     cluster.cut(2, 3);
     ClusterDriver.Exchange underWay = sendCommit(cluster, 2, 43);
     cluster.runForMs(50);
-    assertThat(underWay.isAnswered()).isFalse();
+    assertThat(underWay.isDone()).isFalse();
     cluster.elect(OFFSETS);
 
-    assertThat(cluster.answer(underWay)).isEqualTo(Errors.NOT_COORDINATOR);
+    assertThat(cluster.awaitResult(underWay)).isEqualTo(Errors.NOT_COORDINATOR);
     cluster.await(() -> cluster.leads(1, OFFSETS));
     cluster.heal();
     assertThat(committedOnceLoaded(cluster, 1)).isEqualTo(42L);

@@ -31,7 +31,7 @@ class IdleClusterTest {
   }
 
   @Test
-  void one_record_in_an_interval_answers_the_heartbeats_of_all_voters() throws IOException {
+  void one_record_per_interval_acknowledges_the_heartbeats_of_all_voters() throws IOException {
     SimulatedCluster cluster = started(1, List.of(BOTH, BOTH, BOTH));
 
     assertThat(recordsInAMinute(cluster)).isBetween(15L, 31L);
@@ -40,7 +40,7 @@ class IdleClusterTest {
   }
 
   @Test
-  void one_record_in_an_interval_answers_the_heartbeats_of_many_brokers() throws IOException {
+  void one_record_per_interval_acknowledges_the_heartbeats_of_many_brokers() throws IOException {
     SimulatedCluster cluster =
         started(2, List.of(BOTH, "broker", "broker", "broker", "broker", "broker"));
 
@@ -50,7 +50,7 @@ class IdleClusterTest {
   }
 
   @Test
-  void they_meet_again_under_another_controller() throws IOException {
+  void heartbeats_align_again_under_another_controller() throws IOException {
     SimulatedCluster cluster = started(3, List.of(BOTH, BOTH, BOTH));
     int first = cluster.controller(1);
     cluster.node(first).kill();

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exceptions that a request catches after they have passed through state that other requests share. */
+/**
+ * Exceptions that a request catches after they have passed through state that other requests share.
+ */
 class InjectedExceptionsTest {
   private final List<RuntimeException> uncaught = new ArrayList<>();
 
@@ -63,11 +65,11 @@ class InjectedExceptionsTest {
   }
 
   @Test
-  void theGroupCoordinatorGoesOnAfterAnEventWasNotScheduled() throws IOException {
+  void theGroupCoordinatorContinuesAfterAnEventWasNotScheduled() throws IOException {
     ClusterDriver cluster =
         new ClusterDriver(1, 1, Map.of("offsets.topic.replication.factor", "1"));
     var find = new FindCoordinatorRequestData().setKey("g");
-    cluster.answer(cluster.send(1, ApiKeys.FIND_COORDINATOR, (short) 3, find, response -> ""));
+    cluster.awaitResult(cluster.send(1, ApiKeys.FIND_COORDINATOR, (short) 3, find, response -> ""));
     cluster.runForMs(2_000);
     ExceptionTrap trap = setTrap(cluster.broker(1), "ShardEvents", PortCall.EXECUTE);
 
@@ -78,7 +80,7 @@ class InjectedExceptionsTest {
   }
 
   private static @Nullable Object heartbeat(ClusterDriver cluster) {
-    return cluster.answer(
+    return cluster.awaitResult(
         cluster.send(
             1,
             ApiKeys.HEARTBEAT,
@@ -105,7 +107,7 @@ class InjectedExceptionsTest {
   }
 
   @Test
-  void checkpointsGoOnAfterAnEarlyOneWasNotScheduled() throws IOException {
+  void checkpointsContinueAfterAnEarlyOneWasNotScheduled() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 1);
     cluster.create("a", List.of(1));
     assertThat(cluster.produceAll(1, "a", "x")).isEqualTo(Errors.NONE);
@@ -125,7 +127,7 @@ class InjectedExceptionsTest {
         new DeleteRecordsRequestData.DeleteRecordsTopic()
             .setName("a")
             .setPartitions(List.of(partition));
-    return cluster.answer(
+    return cluster.awaitResult(
         cluster.send(
             1,
             ApiKeys.DELETE_RECORDS,
@@ -157,7 +159,7 @@ class InjectedExceptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ConsumerReads", "FollowerSessions"})
+  @ValueSource(strings = {"ConsumerReads", "ReplicaFetchSessions"})
   void aFetchResultThatDidNotReachItsShardReleasesItsFileSlices(String reader) throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 2);
     ClusterNode leader = cluster.broker(1);
@@ -182,7 +184,7 @@ class InjectedExceptionsTest {
                       new FetchRequestData.FetchTopic()
                           .setTopic(topic)
                           .setPartitions(List.of(partition))));
-      cluster.answer(cluster.send(1, ApiKeys.FETCH, (short) 12, fetch, response -> ""));
+      cluster.awaitResult(cluster.send(1, ApiKeys.FETCH, (short) 12, fetch, response -> ""));
     }
     cluster.runForMs(20_000);
 

@@ -1,9 +1,9 @@
 package dev.tidemark.sim;
 
-import static dev.tidemark.sim.LostTailLifeTest.afterAFailover;
-import static dev.tidemark.sim.LostTailLifeTest.change;
-import static dev.tidemark.sim.LostTailLifeTest.list;
-import static dev.tidemark.sim.LostTailLifeTest.read;
+import static dev.tidemark.sim.LostTailLifecycleTest.afterAFailover;
+import static dev.tidemark.sim.LostTailLifecycleTest.change;
+import static dev.tidemark.sim.LostTailLifecycleTest.list;
+import static dev.tidemark.sim.LostTailLifecycleTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.replica.LostTailEntry;
@@ -30,8 +30,8 @@ class KeptLostTailsTest {
     cluster.await(() -> cluster.role(1, "t") == null);
   }
 
-  private static List<String> foldersOfOne(ClusterDriver cluster) throws IOException {
-    return cluster.broker(1).folder().list().stream()
+  private static List<String> dirsOfBrokerOne(ClusterDriver cluster) throws IOException {
+    return cluster.broker(1).metadataLogDir().list().stream()
         .filter(name -> name.startsWith("t-0"))
         .toList();
   }
@@ -44,7 +44,7 @@ class KeptLostTailsTest {
     assertThat(list(cluster, 1)).as("at once").isEqualTo(before);
     cluster.runForMs(FILES_DELETED_MS);
     assertThat(list(cluster, 1)).as("when its files are gone").isEqualTo(before);
-    assertThat(foldersOfOne(cluster)).hasSize(1);
+    assertThat(dirsOfBrokerOne(cluster)).hasSize(1);
     cluster.broker(1).kill();
     cluster.broker(1).start();
     cluster.await(() -> cluster.broker(1).isReady());
@@ -53,33 +53,33 @@ class KeptLostTailsTest {
     String place = "t 0 " + before.get(0).name();
     assertThat(read(cluster, 1, "read " + place + " 0").content().remaining())
         .isEqualTo((int) before.get(0).bytes());
-    assertThat(change(cluster, 1, "drop " + place).done()).isTrue();
+    assertThat(change(cluster, 1, "drop " + place).succeeded()).isTrue();
     assertThat(list(cluster, 1)).isEmpty();
-    assertThat(foldersOfOne(cluster)).isEmpty();
+    assertThat(dirsOfBrokerOne(cluster)).isEmpty();
   }
 
   @Test
-  void ofAReplicaWithoutALostTailNothingStays() throws IOException {
+  void aReplicaWithoutALostTailLeavesNothingBehind() throws IOException {
     ClusterDriver cluster = withALostTailAtBrokerOne(2);
     String place = "t 0 " + list(cluster, 1).get(0).name();
-    assertThat(change(cluster, 1, "drop " + place).done()).isTrue();
+    assertThat(change(cluster, 1, "drop " + place).succeeded()).isTrue();
     moveAwayFromBrokerOne(cluster);
     cluster.runForMs(FILES_DELETED_MS);
-    assertThat(foldersOfOne(cluster)).isEmpty();
+    assertThat(dirsOfBrokerOne(cluster)).isEmpty();
   }
 
   @Test
-  void itGoesWithItsTopic() throws IOException {
+  void aLostTailIsDeletedWithItsTopic() throws IOException {
     ClusterDriver cluster = withALostTailAtBrokerOne(3);
     moveAwayFromBrokerOne(cluster);
     cluster.delete("t");
     cluster.runForMs(FILES_DELETED_MS);
     assertThat(list(cluster, 1)).isEmpty();
-    assertThat(foldersOfOne(cluster)).isEmpty();
+    assertThat(dirsOfBrokerOne(cluster)).isEmpty();
   }
 
   @Test
-  void whereTheBrokerWasDownWhenItsReplicaWasMovedTheLostTailIsListedToo() throws IOException {
+  void aLostTailIsListedEvenIfTheBrokerWasDownDuringTheReassignment() throws IOException {
     ClusterDriver cluster = withALostTailAtBrokerOne(4);
     List<LostTailEntry> before = list(cluster, 1);
     cluster.broker(1).kill();
@@ -91,9 +91,13 @@ class KeptLostTailsTest {
   }
 
   @Test
-  void aListThatCannotBeReadIsToldBesideTheOthers() throws IOException {
+  void anUnreadableListIsReportedAlongWithTheOthers() throws IOException {
     ClusterDriver cluster = withALostTailAtBrokerOne(5);
-    cluster.broker(1).folder().directory("t-0").writeAtomically("lost-tails", new byte[] {1, 2});
+    cluster
+        .broker(1)
+        .metadataLogDir()
+        .directory("t-0")
+        .writeAtomically("lost-tails", new byte[] {1, 2});
     assertThat(read(cluster, 1, "list").text().lines()).hasSize(2).first().isEqualTo("0");
     assertThat(read(cluster, 1, "list").text().lines().skip(1))
         .first()
@@ -110,7 +114,8 @@ class KeptLostTailsTest {
     cluster.cut(1, 2);
     String value = "v".repeat(900_000);
     for (int i = 0; i < 8; i++) {
-      assertThat(cluster.answer(cluster.produce(1, "t", 1, 1_000, value))).isEqualTo(Errors.NONE);
+      assertThat(cluster.awaitResult(cluster.produce(1, "t", 1, 1_000, value)))
+          .isEqualTo(Errors.NONE);
     }
     cluster.broker(1).kill();
     cluster.await(() -> cluster.leads(2, "t"));
@@ -123,7 +128,7 @@ class KeptLostTailsTest {
     long beganMs = cluster.nowMs();
     while (cluster.endOffset(1, "t") != 1) {
       long sentMs = cluster.nowMs();
-      assertThat(cluster.answer(cluster.produce(1, "alone", 1, 30_000, "v")))
+      assertThat(cluster.awaitResult(cluster.produce(1, "alone", 1, 30_000, "v")))
           .isEqualTo(Errors.NONE);
       longestMs = Math.max(longestMs, cluster.nowMs() - sentMs);
     }

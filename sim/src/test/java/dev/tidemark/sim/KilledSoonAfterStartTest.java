@@ -18,7 +18,7 @@ class KilledSoonAfterStartTest {
   private static final String TOPIC = "t";
 
   @Test
-  void aBrokerThatIsKilledSoonAfterALossOfPowerStaysInSync() throws IOException {
+  void aBrokerThatIsKilledSoonAfterAPowerLossStaysInSync() throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(1, null).formatted(List.of(BOTH, BOTH, BOTH), Map.of()).startAll();
     cluster.node(1).powerLoss();
@@ -31,14 +31,14 @@ class KilledSoonAfterStartTest {
     cluster.scheduler.runForMs(SOON_MS);
     cluster.node(1).start();
     AtomicBoolean lostIsr = new AtomicBoolean();
-    cluster.node(2).watch(new IsrWatch(lostIsr));
+    cluster.node(2).setObserver(new IsrWatch(lostIsr));
     cluster.awaitReady();
 
     assertThat(lostIsr).isFalse();
   }
 
   /** Records whether a partition ever has no replica that is known to be complete. */
-  private record IsrWatch(AtomicBoolean lost) implements NodeWatch {
+  private record IsrWatch(AtomicBoolean lost) implements NodeObserver {
     @Override
     public void afterControl(ClusterNode node) {
       TopicImage topic =

@@ -25,7 +25,7 @@ class LeadershipOnBrokersTest {
 
   /** KAFKA-15489: clients still reach the old leader and would get stale responses. */
   @Test
-  void aLeaderThatIsCutOffFromAllOthersGivesUpBeforeAnotherOneLeads() throws IOException {
+  void anIsolatedLeaderStopsServingBeforeAnotherOneLeads() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     Write a = produce(stage, 1, "a");
     stage.await("the answer", () -> !a.isPending());
@@ -56,7 +56,7 @@ class LeadershipOnBrokersTest {
     stage.heal();
     stage.awaitIsr(List.of(1, 2, 3));
     stage.await("the ends", () -> all.stream().noneMatch(Write::isPending));
-    assertThat(all).noneMatch(write -> write.isAnswered() && write.error() == Errors.NONE);
+    assertThat(all).noneMatch(write -> write.hasResponse() && write.error() == Errors.NONE);
     for (int broker = 1; broker <= 3; broker++) {
       assertThat(stage.log(broker)).hasToString("[0:a, 1:b]");
     }

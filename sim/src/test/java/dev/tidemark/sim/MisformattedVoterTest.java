@@ -36,7 +36,7 @@ class MisformattedVoterTest {
     node.kill();
     node.machine().disk().replace();
     LogDirectories.format(
-        List.of(node.folder()),
+        List.of(node.metadataLogDir()),
         ClusterNode.CLUSTER,
         id,
         voters,
@@ -60,14 +60,14 @@ class MisformattedVoterTest {
   }
 
   private byte[] metadataLog(int id) throws IOException {
-    return ReplicaLog.read(cluster.node(id).folder(), "__cluster_metadata", 0).array();
+    return ReplicaLog.read(cluster.node(id).metadataLogDir(), "__cluster_metadata", 0).array();
   }
 
   @Test
   void aStandaloneVoterWithAHigherEpochIsIgnoredAndStops() throws IOException {
     cluster.node(1).kill();
     cluster.node(2).kill();
-    reformat(3, new InitialVoters.Itself("CONTROLLER", address(3)));
+    reformat(3, new InitialVoters.SelfOnly("CONTROLLER", address(3)));
     restartRepeatedly(3);
 
     cluster.node(1).start();

@@ -72,7 +72,7 @@ public class MovesDuringFailoverTest {
   }
 
   @Test
-  void aReplicaThatIsRemovedAndAddedWhileItsMovePausesItIsCopiedAgain() throws IOException {
+  void aReplicaThatIsRemovedAndAddedWhilePausedForAMoveIsCopiedAgain() throws IOException {
     randomness = new SeededRandomness(1);
     driver = new ClusterDriver(1, BROKERS.size(), Map.of());
     addLogDirectory(driver.broker(3));
@@ -141,7 +141,7 @@ public class MovesDuringFailoverTest {
     if (randomness.chance(25)) {
       driver.runForMs(randomness.nextInt(5_000));
       driver.broker(id).kill();
-      driver.hangUp(id);
+      driver.disconnect(id);
       driver.broker(id).start();
     }
     driver.runForMs(20_000);

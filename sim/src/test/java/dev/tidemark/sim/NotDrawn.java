@@ -3,13 +3,15 @@ package dev.tidemark.sim;
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.CommitConfig;
-import dev.tidemark.metadata.TopicSettings;
+import dev.tidemark.metadata.EffectiveTopicConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The features that no seed uses, with the reasons. Every other feature must be drawn by some seed. */
+/**
+ * The features that no seed uses, with the reasons. Every other feature must be drawn by some seed.
+ */
 final class NotDrawn {
   private static final Map<String, String> REASONS =
       Map.ofEntries(
@@ -37,13 +39,15 @@ final class NotDrawn {
 
   private NotDrawn() {}
 
-  /** The APIs, topic configs and {@code tidemark.*} keys that are unused and have no reason listed. */
-  static List<String> withoutReason(Reach reach) {
+  /**
+   * The APIs, topic configs and {@code tidemark.*} keys that are unused and have no reason listed.
+   */
+  static List<String> withoutReason(Coverage reach) {
     Stream<String> apis =
         Stream.of(ApiKeys.values()).filter(api -> !reach.apis().contains(api)).map(api -> api.name);
     Stream<String> configs =
         Stream.of(
-                TopicSettings.keys().stream(),
+                EffectiveTopicConfig.keys().stream(),
                 Stream.of(CommitConfig.SLACK),
                 SupportedConfigs.all().stream()
                     .map(ConfigDefinition::name)

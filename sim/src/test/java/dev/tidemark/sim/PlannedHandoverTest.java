@@ -34,7 +34,7 @@ class PlannedHandoverTest {
     CONTROLLED_SHUTDOWN
   }
 
-  private void begin(Move move) {
+  private void startMove(Move move) {
     switch (move) {
       case PREFERRED_ELECTION -> {
         var unused = stage.operator().reassign(3, List.of(2, 1, 3));
@@ -65,10 +65,10 @@ class PlannedHandoverTest {
 
   private void assertNoLostTailIsListed(int broker) {
     DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
-    LostTailField.ask(request, "list");
+    LostTailField.putCommand(request, "list");
     ApiMessage response =
         stage.cluster.call(broker, ApiKeys.DESCRIBE_LOG_DIRS, 4, request, ApiMessage.class);
-    assertThat(LostTailField.answerIn(response).text()).isEqualTo("0\n");
+    assertThat(LostTailField.resultIn(response).text()).isEqualTo("0\n");
   }
 
   @ParameterizedTest
@@ -78,14 +78,14 @@ class PlannedHandoverTest {
     List<Write> writes = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       if (i == 20) {
-        begin(move);
+        startMove(move);
       }
       writes.add(produce(1, 1));
       stage.cluster.scheduler.runForMs(5);
     }
 
     assertThat(leads(2)).isTrue();
-    writes.removeIf(write -> !write.isAnswered() || write.error() != Errors.NONE);
+    writes.removeIf(write -> !write.hasResponse() || write.error() != Errors.NONE);
     assertThat(writes).hasSizeGreaterThanOrEqualTo(20);
     assertThat(stage.log(2)).hasSameSizeAs(writes);
     assertThat(stage.lostTails(1)).isEmpty();
@@ -96,7 +96,7 @@ class PlannedHandoverTest {
   @EnumSource(Move.class)
   void anEmptyPartitionMovesQuicklyAndListsNoLostTail(Move move) {
     long startMs = nowMs();
-    begin(move);
+    startMove(move);
     stage.await("the new leader", () -> leads(2));
 
     assertThat(nowMs() - startMs).isLessThan(200);
@@ -107,9 +107,9 @@ class PlannedHandoverTest {
   void aSuccessorThatCannotCatchUpDelaysTheMoveOnlyUntilTheTimeout() throws IOException {
     stage.hold();
     Write write = produce(1, 1);
-    stage.await("the response", write::isAnswered);
+    stage.await("the response", write::hasResponse);
     long startMs = nowMs();
-    begin(Move.PREFERRED_ELECTION);
+    startMove(Move.PREFERRED_ELECTION);
     stage.await("the new leader", () -> leads(2));
 
     assertThat(nowMs() - startMs).isBetween(2_250L, 2_500L);
@@ -125,12 +125,12 @@ class PlannedHandoverTest {
     assertThat(stage.cluster.create(1, "other", 3, 3)).isEqualTo(Errors.NONE);
     stage.cluster.scheduler.runForMs(2_000);
     stage.node(lateBroker).delayMetadata(30);
-    begin(Move.PREFERRED_ELECTION);
+    startMove(Move.PREFERRED_ELECTION);
     stage.await("the new leader", () -> leads(2));
 
     long startMs = nowMs();
     Write write = produce(2, -1);
-    stage.await("the response", write::isAnswered);
+    stage.await("the response", write::hasResponse);
 
     assertThat(write.error()).isEqualTo(Errors.NONE);
     assertThat(nowMs() - startMs).isLessThan(100);

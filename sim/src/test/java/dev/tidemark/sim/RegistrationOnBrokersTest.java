@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 class RegistrationOnBrokersTest {
 
   @Test
-  void thatOfAnEarlierRunComesLateAndProvesNobodyDead() throws IOException {
+  void aLateRegistrationOfAnEarlierIncarnationDoesNotFenceTheBroker() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     List<ReceivedRequest> sent = new ArrayList<>();
     stage.cluster.network.tap(
         frame -> {
-          if (frame.asks(ApiKeys.BROKER_REGISTRATION)) {
+          if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
             sent.add(ReceivedRequest.parse(frame.payload()));
           }
         });
@@ -46,12 +46,12 @@ class RegistrationOnBrokersTest {
     stage.settle();
 
     assertThat(stage.partition().leader).isEqualTo(2);
-    assertThat(((BrokerRegistrationResponseData) late.answer()).errorCode())
+    assertThat(((BrokerRegistrationResponseData) late.response()).errorCode())
         .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
   }
 
   @Test
-  void whoRegistersAgainWithoutARestartComesBackIntoTheIsrOfAnIdlePartition() throws IOException {
+  void aBrokerThatRegistersAgainWithoutARestartRejoinsTheIsrOfAnIdlePartition() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     var unused =
         stage.cluster.send(

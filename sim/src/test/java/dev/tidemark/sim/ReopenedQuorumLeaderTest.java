@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 /** With one broker of three down, an election under quorum commit needs the leader's vote. */
 class ReopenedQuorumLeaderTest {
   @Test
-  void aLeaderThatMovesToAnotherLogDirectoryLeadsOnWhileABrokerIsDown() throws IOException {
+  void aLeaderThatMovesToAnotherLogDirectoryKeepsLeadingWhileABrokerIsDown() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3);
     ClusterNode leader = cluster.broker(1);
     leader.kill();
     leader.setLogDirs(List.of("data", "second"), List.of());
-    leader.beginAnew();
+    leader.replaceDisk();
     leader.start();
     cluster.await(() -> cluster.isUnfenced(1));
     cluster.create("t", List.of(1, 2, 3), "tidemark.commit.slack", "1");
@@ -36,7 +36,8 @@ class ReopenedQuorumLeaderTest {
     target.topics().mustAdd(new AlterReplicaLogDirTopic().setName("t").setPartitions(List.of(0)));
     AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
     request.dirs().mustAdd(target);
-    cluster.answer(cluster.send(1, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, any -> any));
+    cluster.awaitResult(
+        cluster.send(1, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, any -> any));
     cluster.await(() -> cluster.state("t").leaderEpoch > epoch);
     cluster.runForMs(1_000);
 
@@ -55,13 +56,13 @@ class ReopenedQuorumLeaderTest {
     cluster.broker(3).kill();
     cluster.await(() -> !cluster.isr("t").contains(3));
     leader.machine().denyAccess(path -> path.contains("/t-0"));
-    assertThat(cluster.answer(cluster.produce(1, "t", 1, 1_000, "b")))
+    assertThat(cluster.awaitResult(cluster.produce(1, "t", 1, 1_000, "b")))
         .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     cluster.runForMs(2_000);
     assertThat(cluster.state("t").leader).isEqualTo(1);
 
     leader.machine().denyAccess(path -> false);
-    Directory partition = leader.folder().directory("t-0");
+    Directory partition = leader.metadataLogDir().directory("t-0");
     try (var segment = partition.open("00000000000000000000.log", Directory.OpenMode.READ_WRITE)) {
       segment.truncate(0);
     }

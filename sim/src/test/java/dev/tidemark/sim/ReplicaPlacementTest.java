@@ -14,7 +14,7 @@ class ReplicaPlacementTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
   @Test
-  void aPartitionMovesToOtherBrokersWithAllItHoldsAndLeavesNothingBehind() throws IOException {
+  void aPartitionMovesToOtherBrokersWithAllRecordsAndLeavesNothingBehind() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", List.of(1, 2), "file.delete.delay.ms", "100");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
@@ -28,7 +28,7 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  void aDeletedTopicLeavesAllItsBrokers() throws IOException {
+  void aDeletedTopicIsRemovedFromAllItsBrokers() throws IOException {
     ClusterDriver cluster = new ClusterDriver(2, 2);
     cluster.create("t", List.of(1, 2));
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -65,7 +65,7 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  void aLeaderWhoseLogFailedHandsOverAndComesBackAsAFollower() throws IOException {
+  void aLeaderWhoseLogFailedHandsOverAndReturnsAsAFollower() throws IOException {
     ClusterDriver cluster = new ClusterDriver(4, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -79,7 +79,7 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  void aBrokerThatStartsWhileItsPartitionsChangeTakesInWhatItMissed() throws IOException {
+  void aBrokerThatStartsWhileItsPartitionsChangeAppliesTheMissedChanges() throws IOException {
     ClusterDriver cluster = new ClusterDriver(5, 3);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -107,7 +107,7 @@ class ReplicaPlacementTest {
     cluster.broker(1).start();
     cluster.await(() -> cluster.isUnfenced(1));
     assertThat(cluster.role(1, "t")).isNull();
-    assertThat(cluster.broker(1).folder().list())
+    assertThat(cluster.broker(1).metadataLogDir().list())
         .noneMatch("t-0"::equals)
         .anyMatch(name -> name.startsWith("t-0.") && name.endsWith("-stray"));
     cluster.reassign("t", List.of(1, 2));
@@ -118,7 +118,7 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  void aReplicaMayComeBackToABrokerThatWasKilledSoonAfterItHadLeft() throws IOException {
+  void aReplicaMayReturnToABrokerThatWasKilledSoonAfterItsRemoval() throws IOException {
     ClusterDriver cluster = new ClusterDriver(9, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -126,11 +126,11 @@ class ReplicaPlacementTest {
     cluster.reassign("t", List.of(2, 3));
     cluster.await(() -> cluster.role(1, "t") == null && !cluster.leads(1, "t"));
     cluster.broker(1).kill();
-    comesBack(cluster);
+    assertReplicaReturns(cluster);
   }
 
   @Test
-  void aReplicaMayComeBackToABrokerThatWasKilledSoonAfterItSetItAside() throws IOException {
+  void aReplicaMayReturnToABrokerThatWasKilledSoonAfterSettingItAside() throws IOException {
     ClusterDriver cluster = new ClusterDriver(10, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -142,10 +142,10 @@ class ReplicaPlacementTest {
     cluster.broker(1).start();
     cluster.await(() -> cluster.isUnfenced(1));
     cluster.broker(1).kill();
-    comesBack(cluster);
+    assertReplicaReturns(cluster);
   }
 
-  private static void comesBack(ClusterDriver cluster) throws IOException {
+  private static void assertReplicaReturns(ClusterDriver cluster) throws IOException {
     cluster.reassign("t", List.of(1, 2, 3));
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").contains(1));
@@ -154,7 +154,7 @@ class ReplicaPlacementTest {
 
   /** Metadata keeps changing while a starting broker opens its logs. */
   @Test
-  void aBrokerThatOpensItsLogsMissesNothingOfTheMetadata() throws IOException {
+  void aBrokerMissesNoMetadataWhileItOpensItsLogs() throws IOException {
     ClusterDriver cluster = new ClusterDriver(7, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -171,7 +171,7 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  void aHighWatermarkOutlivesTheProcess() throws IOException {
+  void aHighWatermarkSurvivesARestart() throws IOException {
     ClusterDriver cluster = new ClusterDriver(6, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);

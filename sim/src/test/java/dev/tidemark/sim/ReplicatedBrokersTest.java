@@ -15,7 +15,7 @@ class ReplicatedBrokersTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
   @Test
-  void recordsThatAllHaveAreAcknowledgedAndReadable() throws IOException {
+  void fullyReplicatedRecordsAreAcknowledgedAndReadable() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
@@ -27,14 +27,14 @@ class ReplicatedBrokersTest {
   }
 
   @Test
-  void whatWasAcknowledgedSurvivesTheLeaderAndItRejoinsByTruncating() throws IOException {
+  void acknowledgedRecordsSurviveTheLeaderWhichRejoinsByTruncating() throws IOException {
     ClusterDriver cluster = new ClusterDriver(2, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.cut(1, 2);
     cluster.cut(1, 3);
     var lost = cluster.produce(1, "t", 1, 1000, "only here");
-    assertThat(cluster.answer(lost)).isEqualTo(Errors.NONE);
+    assertThat(cluster.awaitResult(lost)).isEqualTo(Errors.NONE);
     cluster.broker(1).kill();
     cluster.await(() -> cluster.state("t").leader == 2 && cluster.leads(2, "t"));
     assertThat(cluster.produceAll(2, "t", "c")).isEqualTo(Errors.NONE);
@@ -48,13 +48,13 @@ class ReplicatedBrokersTest {
   }
 
   @Test
-  void tooFewInSyncReplicasRefuseAcksAllAndReturnWhenTheyAreBack() throws IOException {
+  void acksAllIsRejectedBelowMinIsrAndAcceptedWhenReplicasReturn() throws IOException {
     ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", ALL, "min.insync.replicas", "3");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.broker(3).machine().freeze();
     var waiting = cluster.produce(1, "t", -1, 50_000, "b");
-    assertThat(cluster.answer(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    assertThat(cluster.awaitResult(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     assertThat(cluster.isr("t")).containsExactly(1, 2);
     assertThat(cluster.produceAll(1, "t", "c")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     assertThat(cluster.read(1, "t")).containsExactly("a");
@@ -66,13 +66,12 @@ class ReplicatedBrokersTest {
   }
 
   @Test
-  void theFirstBatchOfAProducerIsNotOvertakenWhenInSyncReplicasWereTooFewForItOnly()
-      throws IOException {
+  void aProducersFirstBatchIsNotOvertakenAfterItWasRejectedBelowMinIsr() throws IOException {
     ClusterDriver cluster = new ClusterDriver(17, 3);
     cluster.create("t", ALL, "min.insync.replicas", "3");
     cluster.broker(3).machine().freeze();
     var waiting = cluster.produce(1, "t", -1, 50_000, "a"); // the ISR shrinks meanwhile
-    assertThat(cluster.answer(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    assertThat(cluster.awaitResult(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     assertThat(cluster.produceNext(1, "t", 0, "b")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     cluster.broker(3).machine().wake();
     cluster.await(() -> cluster.isr("t").size() == 3);
@@ -84,7 +83,7 @@ class ReplicatedBrokersTest {
   }
 
   @Test
-  void aLeaderWhoseDiskIsFullHandsOverAtOnceAndFollowsOnceThereIsRoom() throws IOException {
+  void aLeaderWhoseDiskIsFullHandsOverAtOnceAndFollowsOnceSpaceIsFree() throws IOException {
     ClusterDriver cluster = new ClusterDriver(11, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -99,7 +98,10 @@ class ReplicatedBrokersTest {
     assertThat(cluster.read(1, "t")).containsExactly("a", "b");
   }
 
-  /** Elects as the leader balancer does: the preferred replica stays in sync until it has lagged for a while. */
+  /**
+   * Elects as the leader balancer does: the preferred replica stays in sync until it has lagged for
+   * a while.
+   */
   @Test
   void aReplicaWhoseDiskIsFullWithdrawsAsLeaderAndAsFollower() throws IOException {
     ClusterDriver cluster = new ClusterDriver(12, 3);
@@ -116,7 +118,7 @@ class ReplicatedBrokersTest {
       cluster.awaitMetadata(1);
       cluster.faults(1).capacityBytes(0);
       var written = cluster.produce(2, "t", 1, 1_000, "a");
-      assertThat(cluster.answer(written)).isEqualTo(Errors.NONE);
+      assertThat(cluster.awaitResult(written)).isEqualTo(Errors.NONE);
       cluster.runForMs(200);
       assertThat(cluster.isr("t")).doesNotContain(1);
       cluster.await(() -> cluster.leads(2, "t"));
@@ -128,12 +130,12 @@ class ReplicatedBrokersTest {
   }
 
   @Test
-  void aProduceThatNobodyAcknowledgesInTimeIsToldSo() throws IOException {
+  void aProduceThatIsNotReplicatedInTimeGetsATimeout() throws IOException {
     ClusterDriver cluster = new ClusterDriver(4, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     cluster.broker(2).machine().freeze();
     var sent = cluster.produce(1, "t", -1, 100, "a");
-    assertThat(cluster.answer(sent)).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    assertThat(cluster.awaitResult(sent)).isEqualTo(Errors.REQUEST_TIMED_OUT);
     cluster.await(() -> cluster.isr("t").size() == 1);
     cluster.await(() -> cluster.highWatermark(1, "t") == 1);
   }
@@ -145,20 +147,20 @@ class ReplicatedBrokersTest {
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.await(() -> cluster.highWatermark(2, "t") == 2);
     assertThat(cluster.read(2, "t")).containsExactly("a", "b");
-    var beyond = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(2, "t", 9, 0, ""));
+    var beyond = (ClusterDriver.Fetched) cluster.awaitResult(cluster.fetch(2, "t", 9, 0, ""));
     assertThat(beyond.error()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
     var waits = cluster.fetch(2, "t", 2, 10_000, "");
     cluster.runForMs(50);
-    assertThat(waits.isAnswered()).isFalse();
+    assertThat(waits.isDone()).isFalse();
     assertThat(cluster.produceAll(1, "t", "c")).isEqualTo(Errors.NONE);
     cluster.runForMs(200);
-    assertThat(waits.isAnswered()).as("long before its time is over").isTrue();
-    var found = (ClusterDriver.Fetched) cluster.answer(waits);
+    assertThat(waits.isDone()).as("long before its time is over").isTrue();
+    var found = (ClusterDriver.Fetched) cluster.awaitResult(waits);
     assertThat(found.values()).containsExactly("c");
   }
 
   @Test
-  void onlyTheLeaderTakesRecordsAndTellsOffsets() throws IOException {
+  void onlyTheLeaderAcceptsRecordsAndListsOffsets() throws IOException {
     ClusterDriver cluster = new ClusterDriver(6, 3);
     cluster.create("t", List.of(1, 2));
     assertThat(cluster.produceAll(2, "t", "a")).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -169,7 +171,7 @@ class ReplicatedBrokersTest {
     assertThat(cluster.offset(1, "t", ListOffsetsRequest.LATEST_TIMESTAMP)).isEqualTo(0L);
   }
 
-  private static ClusterDriver thatKnowsRacks(long seed) throws IOException {
+  private static ClusterDriver rackAwareCluster(long seed) throws IOException {
     return new ClusterDriver(
         seed,
         3,
@@ -179,61 +181,63 @@ class ReplicatedBrokersTest {
 
   @Test
   void consumersAreSentToAReplicaInTheirRack() throws IOException {
-    ClusterDriver cluster = thatKnowsRacks(7);
+    ClusterDriver cluster = rackAwareCluster(7);
     cluster.create("t", ALL);
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    var sent = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-3"));
+    var sent = (ClusterDriver.Fetched) cluster.awaitResult(cluster.fetch(1, "t", 0, 0, "rack-3"));
     assertThat(sent.preferredReplica()).isEqualTo(3);
     assertThat(sent.values()).isEmpty();
-    var here = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-1"));
+    var here = (ClusterDriver.Fetched) cluster.awaitResult(cluster.fetch(1, "t", 0, 0, "rack-1"));
     assertThat(here.preferredReplica()).isEqualTo(-1);
     assertThat(here.values()).containsExactly("a");
-    var nowhere = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "elsewhere"));
+    var nowhere =
+        (ClusterDriver.Fetched) cluster.awaitResult(cluster.fetch(1, "t", 0, 0, "elsewhere"));
     assertThat(nowhere.values()).containsExactly("a");
   }
 
   @Test
-  void aConsumerAtTheEndIsSentElsewhereAtOnce() throws IOException {
+  void aConsumerAtTheLogEndIsRedirectedAtOnce() throws IOException {
     // KAFKA-13767
-    ClusterDriver cluster = thatKnowsRacks(13);
+    ClusterDriver cluster = rackAwareCluster(13);
     cluster.create("t", ALL);
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     var sent = cluster.fetch(1, "t", 1, 10_000, "rack-3");
     cluster.runForMs(50);
-    assertThat(sent.isAnswered()).isTrue();
-    var answer = (ClusterDriver.Fetched) cluster.answer(sent);
+    assertThat(sent.isDone()).isTrue();
+    var answer = (ClusterDriver.Fetched) cluster.awaitResult(sent);
     assertThat(answer.preferredReplica()).isEqualTo(3);
   }
 
   @Test
-  void onlyTheLeaderSendsConsumersElsewhereAndOnlyToWhoIsInSync() throws IOException {
+  void onlyTheLeaderRedirectsConsumersAndOnlyToInSyncReplicas() throws IOException {
     // KAFKA-14372, KAFKA-13778
-    ClusterDriver cluster = thatKnowsRacks(14);
+    ClusterDriver cluster = rackAwareCluster(14);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.await(() -> cluster.highWatermark(2, "t") == 1);
-    var follower = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(2, "t", 0, 0, "rack-3"));
+    var follower =
+        (ClusterDriver.Fetched) cluster.awaitResult(cluster.fetch(2, "t", 0, 0, "rack-3"));
     assertThat(follower.preferredReplica()).isEqualTo(-1);
     assertThat(follower.values()).containsExactly("a");
 
     cluster.cut(1, 3);
     var sent = cluster.produce(1, "t", -1, 50_000, "b");
     cluster.await(() -> cluster.isr("t").equals(List.of(1, 2)));
-    assertThat(cluster.answer(sent)).isEqualTo(Errors.NONE);
+    assertThat(cluster.awaitResult(sent)).isEqualTo(Errors.NONE);
     assertThat(cluster.isUnfenced(3)).isTrue();
-    var leader = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-3"));
+    var leader = (ClusterDriver.Fetched) cluster.awaitResult(cluster.fetch(1, "t", 0, 0, "rack-3"));
     assertThat(leader.preferredReplica()).as("3 has offset 0, and lags").isEqualTo(-1);
     assertThat(leader.values()).containsExactly("a", "b");
   }
 
   @Test
-  void aSlowFollowerLeavesTheIsrAndComesBack() throws IOException {
+  void aSlowFollowerLeavesTheIsrAndRejoins() throws IOException {
     ClusterDriver cluster = new ClusterDriver(8, 3);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     cluster.cut(1, 3);
     var sent = cluster.produce(1, "t", -1, 50_000, "a");
     cluster.await(() -> cluster.isr("t").equals(List.of(1, 2)));
-    assertThat(cluster.answer(sent)).isEqualTo(Errors.NONE);
+    assertThat(cluster.awaitResult(sent)).isEqualTo(Errors.NONE);
     assertThat(cluster.isUnfenced(3)).isTrue();
     cluster.heal();
     cluster.await(() -> cluster.isr("t").size() == 3);
@@ -242,7 +246,7 @@ class ReplicatedBrokersTest {
 
   /** KIP-207. */
   @Test
-  void aNewLeaderTellsNoEndUntilItKnowsAllThatWasCommitted() throws IOException {
+  void aNewLeaderListsNoLatestOffsetUntilItsHighWatermarkHasCaughtUp() throws IOException {
     ClusterDriver cluster = new ClusterDriver(10, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
@@ -259,7 +263,7 @@ class ReplicatedBrokersTest {
   }
 
   @Test
-  void aNewLeaderGivesNoNewestRecordUntilItKnowsAllThatWasCommitted() throws IOException {
+  void aNewLeaderListsNoMaxTimestampUntilItsHighWatermarkHasCaughtUp() throws IOException {
     ClusterDriver cluster = new ClusterDriver(10, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2", "message.timestamp.type", "LogAppendTime");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);

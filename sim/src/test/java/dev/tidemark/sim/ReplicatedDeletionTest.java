@@ -53,73 +53,74 @@ class ReplicatedDeletionTest {
   }
 
   @Test
-  void itIsAnsweredSoonWhenAllReplicasHaveMovedTheirStart() throws IOException {
+  void deletionCompletesSoonAfterAllReplicasHaveAdvancedTheirLogStart() throws IOException {
     ClusterDriver cluster = withThreeRecords(1);
-    assertThat(cluster.answer(delete(cluster, 2, 300))).isEqualTo(new Deleted(Errors.NONE, 2));
+    assertThat(cluster.awaitResult(delete(cluster, 2, 300))).isEqualTo(new Deleted(Errors.NONE, 2));
     assertThat(start(cluster, 2)).isEqualTo(2);
     assertThat(start(cluster, 3)).isEqualTo(2);
-    assertThat(cluster.answer(delete(cluster, 1, 0))).isEqualTo(new Deleted(Errors.NONE, 2));
+    assertThat(cluster.awaitResult(delete(cluster, 1, 0))).isEqualTo(new Deleted(Errors.NONE, 2));
   }
 
   @Test
-  void itWaitsForAReplicaThatHangs() throws IOException {
+  void deletionWaitsForAReplicaThatHangs() throws IOException {
     ClusterDriver cluster = withThreeRecords(2);
     cluster.broker(3).machine().freeze();
     Exchange deletion = delete(cluster, -1, LONG_MS);
     cluster.await(() -> start(cluster, 2) == 3);
     cluster.runForMs(1_000);
-    assertThat(deletion.isAnswered()).isFalse();
+    assertThat(deletion.isDone()).isFalse();
     cluster.broker(3).machine().wake();
-    assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 3));
+    assertThat(cluster.awaitResult(deletion)).isEqualTo(new Deleted(Errors.NONE, 3));
     assertThat(start(cluster, 3)).isEqualTo(3);
   }
 
   @Test
-  void aClientThatIsGoneLeavesNothingThatWaits() throws IOException {
+  void aDisconnectedClientLeavesNoDelayedDeletion() throws IOException {
     ClusterDriver cluster = withThreeRecords(6);
     cluster.broker(3).machine().freeze();
-    int before = cluster.leader(1, "t").observers();
+    int before = cluster.leader(1, "t").observerCount();
     Exchange unused = delete(cluster, 3, Integer.MAX_VALUE);
     cluster.await(() -> start(cluster, 2) == 3);
-    assertThat(cluster.leader(1, "t").observers()).isEqualTo(before + 1);
-    cluster.hangUp(1);
+    assertThat(cluster.leader(1, "t").observerCount()).isEqualTo(before + 1);
+    cluster.disconnect(1);
     cluster.runForMs(1_000);
     assertThat(cluster.isUnfenced(3)).as("and not because broker 3 is fenced").isTrue();
-    assertThat(cluster.leader(1, "t").observers()).isEqualTo(before);
+    assertThat(cluster.leader(1, "t").observerCount()).isEqualTo(before);
   }
 
   @Test
-  void itIsToldThatItsTimeIsOverAndIsCarriedOutAllTheSame() throws IOException {
+  void aDeletionThatTimesOutIsStillCarriedOut() throws IOException {
     ClusterDriver cluster = withThreeRecords(3);
     cluster.broker(3).machine().freeze();
-    assertThat(cluster.answer(delete(cluster, 2, 400)))
+    assertThat(cluster.awaitResult(delete(cluster, 2, 400)))
         .isEqualTo(new Deleted(Errors.REQUEST_TIMED_OUT, 0));
     cluster.broker(3).machine().wake();
     cluster.await(() -> ALL.stream().allMatch(id -> start(cluster, id) == 2));
   }
 
   @Test
-  void aBrokerThatIsFencedHoldsItUpNoLonger() throws IOException {
+  void aFencedBrokerDoesNotDelayTheDeletion() throws IOException {
     ClusterDriver cluster = withThreeRecords(4);
     cluster.broker(3).machine().freeze();
     Exchange deletion = delete(cluster, 3, LONG_MS);
     cluster.await(() -> !cluster.isUnfenced(3));
-    assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 3));
+    assertThat(cluster.awaitResult(deletion)).isEqualTo(new Deleted(Errors.NONE, 3));
     assertThat(start(cluster, 2)).isEqualTo(3);
   }
 
   @Test
-  void aLeaderThatLeadsNoMoreSaysSo() throws IOException {
+  void aDeletionFailsWhenItsLeaderIsDeposed() throws IOException {
     ClusterDriver cluster = withThreeRecords(5);
     cluster.broker(3).machine().freeze();
     Exchange deletion = delete(cluster, 3, LONG_MS);
     cluster.await(() -> start(cluster, 2) == 3);
     cluster.reassign("t", List.of(2, 3));
-    assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NOT_LEADER_OR_FOLLOWER, -1));
+    assertThat(cluster.awaitResult(deletion))
+        .isEqualTo(new Deleted(Errors.NOT_LEADER_OR_FOLLOWER, -1));
   }
 
   @Test
-  void waitsForAnEligibleReplicaThatIsDown() throws IOException {
+  void deletionWaitsForAnEligibleReplicaThatIsDown() throws IOException {
     ClusterDriver cluster = new ClusterDriver(7, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
@@ -129,9 +130,9 @@ class ReplicatedDeletionTest {
 
     Exchange deletion = delete(cluster, 1, LONG_MS);
     cluster.runForMs(2_000);
-    assertThat(deletion.isAnswered()).isFalse();
+    assertThat(deletion.isDone()).isFalse();
 
     cluster.broker(2).machine().wake();
-    assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 1));
+    assertThat(cluster.awaitResult(deletion)).isEqualTo(new Deleted(Errors.NONE, 1));
   }
 }

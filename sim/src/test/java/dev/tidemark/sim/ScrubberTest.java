@@ -51,7 +51,7 @@ class ScrubberTest {
     all.addAll(List.of(configs));
     cluster.create(TOPIC, replicas, all.toArray(String[]::new));
     write(RECORDS);
-    batchBytes = 12 + ByteBuffer.wrap(folder(1).readAll(FIRST)).getInt(8);
+    batchBytes = 12 + ByteBuffer.wrap(partitionDir(1).readAll(FIRST)).getInt(8);
     cluster.runForMs(100);
   }
 
@@ -68,21 +68,22 @@ class ScrubberTest {
           .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
       int leader = cluster.state(TOPIC).leader;
       long before = cluster.endOffset(leader, TOPIC);
-      cluster.answer(cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+      cluster.awaitResult(
+          cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
       assertThat(cluster.highWatermark(leader, TOPIC)).isGreaterThan(before);
     }
   }
 
-  private Directory folder(int broker) {
-    return cluster.broker(broker).folder().directory(TOPIC + "-0");
+  private Directory partitionDir(int broker) {
+    return cluster.broker(broker).metadataLogDir().directory(TOPIC + "-0");
   }
 
   private Map<String, ByteBuffer> segments(int broker) {
     Map<String, ByteBuffer> files = new TreeMap<>();
     try {
-      for (String name : folder(broker).list()) {
+      for (String name : partitionDir(broker).list()) {
         if (name.endsWith(".log")) {
-          files.put(name, ByteBuffer.wrap(folder(broker).readAll(name)));
+          files.put(name, ByteBuffer.wrap(partitionDir(broker).readAll(name)));
         }
       }
     } catch (IOException e) {
@@ -92,8 +93,8 @@ class ScrubberTest {
   }
 
   private void flip(int broker, String name, int position, int bits) throws IOException {
-    byte[] flipped = {(byte) (folder(broker).readAll(name)[position] ^ bits)};
-    try (LogFile file = folder(broker).open(name, Directory.OpenMode.READ_WRITE)) {
+    byte[] flipped = {(byte) (partitionDir(broker).readAll(name)[position] ^ bits)};
+    try (LogFile file = partitionDir(broker).open(name, Directory.OpenMode.READ_WRITE)) {
       file.write(ByteBuffer.wrap(flipped), position);
       file.sync();
     }
@@ -108,7 +109,7 @@ class ScrubberTest {
   }
 
   private boolean wasCopied(int broker) throws IOException {
-    return cluster.broker(broker).folder().list().stream()
+    return cluster.broker(broker).metadataLogDir().list().stream()
         .anyMatch(name -> name.endsWith("-damaged"));
   }
 
@@ -158,7 +159,7 @@ class ScrubberTest {
       String name = names.get(random.nextInt(names.size() - 1));
       int size = intact.get(name).limit();
       int position = random.nextInt(size);
-      try (LogFile file = folder(broker).open(name, Directory.OpenMode.READ_WRITE)) {
+      try (LogFile file = partitionDir(broker).open(name, Directory.OpenMode.READ_WRITE)) {
         if (random.nextBoolean()) {
           file.truncate(position);
         } else {
@@ -174,7 +175,7 @@ class ScrubberTest {
                   .broker(broker)
                   .machine()
                   .disk()
-                  .isDurable(folder(broker).path() + "/" + name, 0, size))
+                  .isDurable(partitionDir(broker).path() + "/" + name, 0, size))
           .isTrue();
     }
   }
@@ -236,21 +237,21 @@ class ScrubberTest {
   @ValueSource(ints = {1, 2})
   void aReplicaWithoutOneOfItsFilesIsCopiedAgain(int broker) throws IOException {
     start(6, List.of(1, 2, 3), "min.insync.replicas", "2");
-    folder(broker).delete(FIRST);
+    partitionDir(broker).delete(FIRST);
 
     cluster.runForMs(10 * PASS_MS);
 
     assertThat(wasCopied(broker)).isTrue();
     assertThat(cluster.isr(TOPIC)).hasSize(3);
     assertThat(damage(broker)).isEmpty();
-    assertThat(folder(broker).readAll(FIRST)).startsWith(folder(3).readAll(FIRST));
+    assertThat(partitionDir(broker).readAll(FIRST)).startsWith(partitionDir(3).readAll(FIRST));
     write(1);
   }
 
   @Test
   void noReplicaIsCopiedIfThatWouldBreakMinIsr() throws IOException {
     start(7, List.of(1, 2, 3), "min.insync.replicas", "3");
-    folder(2).delete(FIRST);
+    partitionDir(2).delete(FIRST);
 
     cluster.runForMs(10 * PASS_MS);
 
@@ -262,8 +263,8 @@ class ScrubberTest {
   @Test
   void noReplicaIsCopiedWhileItHasTheLastCopyOfOtherRecords() throws IOException {
     start(8, List.of(1, 2), "min.insync.replicas", "1");
-    folder(1).delete(FIRST);
-    folder(2).delete(List.copyOf(segments(2).keySet()).get(1));
+    partitionDir(1).delete(FIRST);
+    partitionDir(2).delete(List.copyOf(segments(2).keySet()).get(1));
 
     cluster.runForMs(10 * PASS_MS);
 
@@ -273,7 +274,7 @@ class ScrubberTest {
   }
 
   @Test
-  void compactionIsNoDamageAndACompactedReplicaIsRepaired() throws IOException {
+  void compactionIsNotDamageAndACompactedReplicaIsRepaired() throws IOException {
     start(9, List.of(1, 2, 3), "cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01");
     for (int round = 0; round < 10; round++) {
       write(7);

@@ -17,7 +17,10 @@ class SimulatedBrokerTest {
 
   private final List<String> lines = new ArrayList<>();
 
-  /** Runs two producers through a kill and a network cut, and collects each producer's acknowledged offsets. */
+  /**
+   * Runs two producers through a kill and a network cut, and collects each producer's acknowledged
+   * offsets.
+   */
   private long run(long seed, List<List<Long>> acknowledged) throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(seed, lines::add).standalone(Map.of()).startAll();
@@ -45,7 +48,7 @@ class SimulatedBrokerTest {
   }
 
   @Test
-  void producersGoOnAfterAKillAndACutAndOffsetsAreToldOnce() throws IOException {
+  void producersContinueAfterAKillAndACutAndEachOffsetIsAcknowledgedOnce() throws IOException {
     List<List<Long>> acknowledged = new ArrayList<>();
     long unused = run(1, acknowledged);
     assertThat(acknowledged.get(0)).hasSizeGreaterThan(100).isSorted();
@@ -56,7 +59,7 @@ class SimulatedBrokerTest {
   }
 
   @Test
-  void theSameSeedGivesTheSameRunAndAnotherOneAnother() throws IOException {
+  void theSameSeedGivesTheSameRunAndAnotherSeedADifferentOne() throws IOException {
     long hash = run(1, new ArrayList<>());
     List<String> firstRun = List.copyOf(lines);
     lines.clear();

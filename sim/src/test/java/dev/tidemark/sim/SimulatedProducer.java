@@ -23,7 +23,10 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** A client that writes numbers one at a time, waiting for each acknowledgment, and reconnects after a failure. */
+/**
+ * A client that writes numbers one at a time, waiting for each acknowledgment, and reconnects after
+ * a failure.
+ */
 final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.Listener {
   private static final int RETRY_MS = 20;
   private static final short METADATA_VERSION = 9;
@@ -69,7 +72,7 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
 
   @Override
   public Connection.Listener onConnected(Connection connection) {
-    askNext(connection);
+    sendNext(connection);
     return this;
   }
 
@@ -86,7 +89,7 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
   @Override
   public void onDrained(Connection connection) {}
 
-  private void askNext(Connection connection) {
+  private void sendNext(Connection connection) {
     AbstractRequest request = knowsTopic ? produce() : metadata();
     asked = new RequestHeader(request.apiKey(), request.version(), "sim", correlation++);
     ByteBuffer body = request.serializeWithHeader(asked);
@@ -131,6 +134,6 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
     } else {
       knowsTopic = true;
     }
-    var unused = shard.timers().schedule(1, () -> askNext(connection));
+    var unused = shard.timers().schedule(1, () -> sendNext(connection));
   }
 }

@@ -16,11 +16,11 @@ class SimulationTest {
   private static final long SEED = Long.getLong("tidemark.sim.seed", 1);
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
   private static final int RUNS = Integer.getInteger("tidemark.sim.runs", IS_LONG ? 1_000 : 50);
-  private static final Simulation.Plan USUAL = new Simulation.Plan(Layout.USUAL, 60);
+  private static final Simulation.Plan USUAL = new Simulation.Plan(Layout.DEFAULT, 60);
 
-  static Batch holds(Simulation.Plan plan, int runs) {
+  static SimulationBatch assertHolds(Simulation.Plan plan, int runs) {
     long beganMs = System.currentTimeMillis();
-    Batch batch = new Batch(seed -> new Simulation(seed, plan, null).run());
+    SimulationBatch batch = new SimulationBatch(seed -> new Simulation(seed, plan, null).run());
     for (long seed = SEED; seed < SEED + runs; seed++) {
       Simulation.Outcome outcome = batch.run(seed);
       assertThat(outcome.violations()).as("seed %d", seed).isEmpty();
@@ -28,14 +28,14 @@ class SimulationTest {
     }
     String summary = batch.summary(System.currentTimeMillis() - beganMs);
     System.out.printf("%s from seed %d%n%s%n", plan.layout(), SEED, summary);
-    assertThat(batch.held()).as(summary).isTrue();
+    assertThat(batch.passed()).as(summary).isTrue();
     return batch;
   }
 
   @Test
   @Tag("slow")
-  void whatWasPromisedHoldsUnderAllFaults() {
-    Batch batch = holds(USUAL, RUNS);
+  void theGuaranteesHoldUnderAllFaults() {
+    SimulationBatch batch = assertHolds(USUAL, RUNS);
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
     assertThat(batch.report().total().features()).containsExactly(Feature.values());
     assertThat(NotDrawn.withoutReason(batch.report().total()))
@@ -48,23 +48,26 @@ class SimulationTest {
 
   @Test
   @Tag("slow")
-  void alsoWithVotersApartAndManyPartitions() {
-    var unused = holds(new Simulation.Plan(new Layout(3, true, 30, 200), 60), IS_LONG ? 20 : 2);
+  void theGuaranteesHoldWithSeparateVotersAndManyPartitions() {
+    var unused =
+        assertHolds(new Simulation.Plan(new Layout(3, true, 30, 200), 60), IS_LONG ? 20 : 2);
   }
 
   @Test
-  void alsoWithVotersApart() {
-    var unused = holds(new Simulation.Plan(new Layout(3, true, 3, 200), 60), IS_LONG ? 100 : 5);
+  void theGuaranteesHoldWithSeparateVoters() {
+    var unused =
+        assertHolds(new Simulation.Plan(new Layout(3, true, 3, 200), 60), IS_LONG ? 100 : 5);
   }
 
   @Test
   @Tag("slow")
-  void alsoWithFiveNodes() {
-    var unused = holds(new Simulation.Plan(new Layout(5, false, 3, 200), 60), IS_LONG ? 20 : 2);
+  void theGuaranteesHoldWithFiveNodes() {
+    var unused =
+        assertHolds(new Simulation.Plan(new Layout(5, false, 3, 200), 60), IS_LONG ? 20 : 2);
   }
 
   @Test
-  void aSeedIsOneRunInEveryProcessAndOnEveryJdk() throws Exception {
+  void aSeedGivesTheSameRunInEveryProcessAndOnEveryJdk() throws Exception {
     long hash = hashOf(SEED);
     if (OtherProcess.jdks().size() == 1) {
       System.out.println("no other JDK is installed beside this one: compared on this one only");
@@ -79,25 +82,25 @@ class SimulationTest {
   }
 
   @Test
-  void aBatchNoticesASeedThatGivesTwoRuns() {
+  void aBatchDetectsANondeterministicSeed() {
     AtomicInteger seconds = new AtomicInteger();
-    Batch batch =
-        new Batch(
+    SimulationBatch batch =
+        new SimulationBatch(
             seed ->
                 new Simulation(
                         seed,
                         new Simulation.Plan(
-                            Layout.USUAL, seconds.incrementAndGet(), Map.of(), Set.of()),
+                            Layout.DEFAULT, seconds.incrementAndGet(), Map.of(), Set.of()),
                         null)
                     .run());
     assertThat(batch.run(1).violations()).isEmpty();
     assertThat(batch.run(2).violations()).isEmpty();
-    assertThat(batch.held()).isFalse();
+    assertThat(batch.passed()).isFalse();
     assertThat(batch.summary(1)).contains("nondeterministic seeds [2]");
   }
 
   private static long hashOf(long seed) {
-    return new Simulation(seed, new Simulation.Plan(Layout.USUAL, 20), null).run().hash();
+    return new Simulation(seed, new Simulation.Plan(Layout.DEFAULT, 20), null).run().hash();
   }
 
   /** Prints the trace hash of a seed's run. */

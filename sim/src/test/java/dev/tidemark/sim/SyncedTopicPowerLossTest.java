@@ -20,14 +20,14 @@ class SyncedTopicPowerLossTest {
   private static final short ACKS_ALL = -1;
 
   @Test
-  void withAcksAll() throws IOException {
+  void recordsAcknowledgedWithAcksAllSurvive() throws IOException {
     for (long seed = 1; seed <= SEEDS; seed++) {
       assertNothingAcknowledgedIsLost(ACKS_ALL, seed);
     }
   }
 
   @Test
-  void withAcksOfTheLeaderAlone() throws IOException {
+  void recordsAcknowledgedWithAcksOneSurvive() throws IOException {
     for (long seed = 1; seed <= SEEDS; seed++) {
       assertNothingAcknowledgedIsLost(ACKS_LEADER, seed);
     }

@@ -46,7 +46,7 @@ class ThrottledReplicationTest {
   /** The last fetch of the 2.4 MB is sent once the earlier ones have been paid for at the rate. */
   @ParameterizedTest
   @CsvSource({"leader, *", "leader, 0:1", "follower, *", "follower, 0:2"})
-  void aMoveTakesAsLongAsTheRateMakesIt(String side, String list) throws IOException {
+  void aMoveTakesAsLongAsItsRateRequires(String side, String list) throws IOException {
     ClusterDriver cluster = withRecords(1);
     rate(cluster, side, "200000");
     replicas(cluster, side, list);
@@ -60,7 +60,7 @@ class ThrottledReplicationTest {
 
   @ParameterizedTest
   @CsvSource({"leader, 0:2", "leader, 1:1", "follower, 0:1", "follower, 1:2"})
-  void whatIsNotListedMovesAtOnce(String side, String list) throws IOException {
+  void anUnlistedReplicaMovesAtOnce(String side, String list) throws IOException {
     ClusterDriver cluster = withRecords(2);
     rate(cluster, side, "1000");
     replicas(cluster, side, list);
@@ -71,7 +71,7 @@ class ThrottledReplicationTest {
 
   @ParameterizedTest
   @CsvSource({"leader", "follower"})
-  void aThrottleThatIsLiftedHoldsNobodyBack(String side) throws IOException {
+  void aRemovedThrottleDelaysNoReplica(String side) throws IOException {
     ClusterDriver cluster = withRecords(3);
     rate(cluster, side, "1000");
     replicas(cluster, side, "*");
@@ -85,7 +85,7 @@ class ThrottledReplicationTest {
 
   @ParameterizedTest
   @CsvSource({"leader", "follower"})
-  void aTopicThatIsThrottledNoMoreGoesOn(String side) throws IOException {
+  void aTopicResumesWhenItIsNoLongerThrottled(String side) throws IOException {
     ClusterDriver cluster = withRecords(4);
     rate(cluster, side, "1000");
     replicas(cluster, side, "*");
@@ -112,7 +112,7 @@ class ThrottledReplicationTest {
   }
 
   @Test
-  void whoStartsKnowsItsThrottleBeforeItFetches() throws IOException {
+  void aStartingBrokerAppliesItsThrottleBeforeItFetches() throws IOException {
     ClusterDriver cluster = withRecords(6);
     rate(cluster, "follower", "1000");
     replicas(cluster, "follower", "0:2");

@@ -3,7 +3,7 @@ package dev.tidemark.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.sim.stage.Errand;
+import dev.tidemark.sim.stage.PendingCall;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
 import dev.tidemark.sim.stage.TransactionClient;
@@ -32,16 +32,16 @@ class TransactionsOnBrokersTest {
     stage.createTransactionLog(List.of(2), Map.of());
   }
 
-  private void succeeds(Errand request) {
+  private void assertSucceeds(PendingCall request) {
     stage.settle();
     assertThat(request.outcome()).isEqualTo("NONE");
   }
 
-  private TransactionClient begin(String id, boolean version2) {
+  private TransactionClient startTransaction(String id, boolean version2) {
     TransactionClient producer = new TransactionClient(stage, id, version2);
-    succeeds(producer.init());
+    assertSucceeds(producer.init());
     if (!version2) {
-      succeeds(producer.addPartition());
+      assertSucceeds(producer.addPartition());
     }
     return producer;
   }
@@ -54,20 +54,20 @@ class TransactionsOnBrokersTest {
   @ValueSource(booleans = {false, true})
   void aWriteWhoseMarkerOvertakesItsVerificationOpensNoTransaction(boolean version2)
       throws IOException {
-    TransactionClient other = begin("other", true);
+    TransactionClient other = startTransaction("other", true);
     write(other, "first");
     stage.settle();
-    TransactionClient producer = begin("late", version2);
+    TransactionClient producer = startTransaction("late", version2);
     // This delays the connection for verifications. The one for markers does not exist yet.
     stage.cluster.network.delayBetween("n1", "n2", DELAY_MS);
 
     Write late = write(producer, "late");
     stage.await("the verdict", () -> TransactionClient.state(stage, "late").equals("Ongoing"));
     stage.cluster.scheduler.runForMs(version2 ? 0 : DELAY_MS + 50);
-    succeeds(producer.end(false));
+    assertSucceeds(producer.end(false));
     assertThat(late.isPending()).isTrue();
-    stage.await("the response", late::isAnswered);
-    succeeds(other.end(true));
+    stage.await("the response", late::hasResponse);
+    assertSucceeds(other.end(true));
 
     assertThat(late.error())
         .isEqualTo(version2 ? Errors.INVALID_PRODUCER_EPOCH : Errors.NOT_ENOUGH_REPLICAS);
@@ -79,23 +79,23 @@ class TransactionsOnBrokersTest {
 
   @Test
   void aWriteThatWaitsForItsLastMarkersDelaysNoOtherProducerAndThenSucceeds() {
-    TransactionClient other = begin("other", true);
-    TransactionClient waiting = begin("waiting", true);
+    TransactionClient other = startTransaction("other", true);
+    TransactionClient waiting = startTransaction("waiting", true);
     write(waiting, "first");
     stage.settle();
     holdMarkers(true);
-    succeeds(waiting.end(true));
+    assertSucceeds(waiting.end(true));
 
     Write next = write(waiting, "next");
     stage.cluster.scheduler.runForMs(10);
     Write unrelated = write(other, "unrelated");
     stage.cluster.scheduler.runForMs(20);
 
-    assertThat(unrelated.isAnswered()).isTrue();
+    assertThat(unrelated.hasResponse()).isTrue();
     assertThat(unrelated.error()).isEqualTo(Errors.NONE);
     assertThat(next.isPending()).isTrue();
     holdMarkers(false);
-    stage.await("the response", next::isAnswered);
+    stage.await("the response", next::hasResponse);
     assertThat(next.error()).isEqualTo(Errors.NONE);
   }
 
@@ -106,12 +106,12 @@ class TransactionsOnBrokersTest {
 
   @Test
   void writesThatWaitForAFrozenCoordinatorEndWithTheirTimeout() {
-    TransactionClient producer = begin("app", true);
+    TransactionClient producer = startTransaction("app", true);
     stage.cluster.network.cut("n1", "n2");
     Write write = write(producer, "a");
     stage.cluster.scheduler.runForMs(2_100);
 
-    assertThat(write.isAnswered()).isTrue();
+    assertThat(write.hasResponse()).isTrue();
     assertThat(write.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
   }
 }

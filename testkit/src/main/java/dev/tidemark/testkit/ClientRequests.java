@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects faults into the client requests of one API, on all brokers. Requests between brokers are not affected. Responses are sent in request order, so a delayed response also delays the later ones on its connection.
+ * Injects faults into the client requests of one API, on all brokers. Requests between brokers are
+ * not affected. Responses are sent in request order, so a delayed response also delays the later
+ * ones on its connection.
  *
  * <pre>{@code
  * try (Fault held = cluster.requests("PRODUCE").holdAnswers()) {
@@ -40,7 +42,10 @@ public final class ClientRequests {
     this.filter = filter;
   }
 
-  /** Selects only the requests that include this partition. In a Fetch, an injected error applies to this partition alone; in other requests, to all of their partitions. */
+  /**
+   * Selects only the requests that include this partition. In a Fetch, an injected error applies to
+   * this partition alone; in other requests, to all of their partitions.
+   */
   public ClientRequests about(String topic, int partition) {
     if (!WITH_PARTITIONS.contains(filter.api())) {
       throw new IllegalArgumentException(
@@ -64,53 +69,53 @@ public final class ClientRequests {
 
   /** Handles the requests, but holds their responses until the fault is closed. */
   public Fault holdAnswers() {
-    return begin(Kind.HOLD, Integer.MAX_VALUE, null, 0);
+    return inject(Kind.HOLD, Integer.MAX_VALUE, null, 0);
   }
 
   /**
- * Rejects the next {@code count} requests with an error, without handling them.
- *
- * @param error the name in Kafka's {@code Errors}, e.g. {@code NOT_ENOUGH_REPLICAS}
- */
+   * Rejects the next {@code count} requests with an error, without handling them.
+   *
+   * @param error the name in Kafka's {@code Errors}, e.g. {@code NOT_ENOUGH_REPLICAS}
+   */
   public Fault refuseNext(int count, String error) {
-    return begin(Kind.REFUSE, count, error, 0);
+    return inject(Kind.REFUSE, count, error, 0);
   }
 
   /** Handles the next {@code count} requests, but responds with an error. */
   public Fault answerNext(int count, String error) {
-    return begin(Kind.ANSWER, count, error, 0);
+    return inject(Kind.ANSWER, count, error, 0);
   }
 
   /** Handles the next {@code count} requests, but closes the connection instead of responding. */
   public Fault dropNextAnswers(int count) {
-    return begin(Kind.DROP, count, null, 0);
+    return inject(Kind.DROP, count, null, 0);
   }
 
   /** Handles the next {@code count} requests, but delays their responses. */
   public Fault delayNextAnswers(int count, Duration by) {
-    return begin(Kind.DELAY, count, null, Math.max(1, by.toMillis()));
+    return inject(Kind.DELAY, count, null, Math.max(1, by.toMillis()));
   }
 
-  private Fault begin(Kind kind, int count, @Nullable String error, long delayMs) {
+  private Fault inject(Kind kind, int count, @Nullable String error, long delayMs) {
     if (count < 1) {
       throw new IllegalArgumentException(
           "the request count must be at least 1, not %d".formatted(count));
     }
-    String known = error == null ? "" : cluster.errorName(error);
+    String errorName = error == null ? "" : cluster.errorName(error);
     RequestFault fault =
         new RequestFault(
-            filter, kind, known, delayMs, new AtomicInteger(count), new AtomicInteger());
-    cluster.run(() -> disruptions.begin(fault));
+            filter, kind, errorName, delayMs, new AtomicInteger(count), new AtomicInteger());
+    cluster.run(() -> disruptions.add(fault));
     return new Fault(
         cluster,
         describe(fault),
         fault.times()::get,
-        () -> cluster.run(() -> disruptions.end(fault)));
+        () -> cluster.run(() -> disruptions.remove(fault)));
   }
 
   private static String describe(RequestFault fault) {
     RequestFault.Filter of = fault.filter();
-    String what =
+    String effect =
         switch (fault.kind()) {
           case HOLD -> "has its response held";
           case REFUSE -> "is rejected with " + fault.error();
@@ -123,6 +128,6 @@ public final class ClientRequests {
             of.api(),
             of.topic() == null ? "" : " for " + of.topic() + "-" + of.partition(),
             of.clientId() == null ? "" : " from " + of.clientId(),
-            what);
+            effect);
   }
 }

@@ -18,12 +18,12 @@ final class ClusterLayout {
   private static final String SECURITY = "security";
 
   /**
- * The builder's options.
- *
- * @param combined whether the first brokers are the voters
- * @param port broker 1's port; 0 for free ports
- * @param users the users besides the super user; null for a cluster without security
- */
+   * The builder's options.
+   *
+   * @param combined whether the first brokers are the voters
+   * @param port broker 1's port; 0 for free ports
+   * @param users the users besides the super user; null for a cluster without security
+   */
   record Plan(
       int brokers,
       int voters,
@@ -31,10 +31,10 @@ final class ClusterLayout {
       int port,
       List<String> racks,
       List<String> listeners,
-      Map<String, String> settings,
+      Map<String, String> configs,
       @Nullable List<String> users) {
     /** Whether the cluster is a single node, which has no controller listener. */
-    boolean isAlone() {
+    boolean isStandalone() {
       return brokers == 1 && voters == 1;
     }
   }
@@ -54,7 +54,7 @@ final class ClusterLayout {
     this.engine = engine;
     this.root = root;
     this.clusterId = engine.newId();
-    this.voterPorts = freePorts(plan.isAlone() ? 0 : plan.voters);
+    this.voterPorts = freePorts(plan.isStandalone() ? 0 : plan.voters);
     List<String> voters = new ArrayList<>();
     for (int i = 0; i < voterPorts.size(); i++) {
       int id = (plan.combined ? 1 : FIRST_CONTROLLER) + i;
@@ -80,7 +80,7 @@ final class ClusterLayout {
     return engine.clientConfigs(root.resolve(SECURITY), user);
   }
 
-  Path folder(int id) {
+  Path logDir(int id) {
     return root.resolve("node-" + id);
   }
 
@@ -94,7 +94,7 @@ final class ClusterLayout {
               id,
               ClusterNodes.CONTROLLER,
               voterPorts.get(i),
-              settings(id, "controller"),
+              configs(id, "controller"),
               clusterId,
               initialVoters,
               isSecure()));
@@ -103,11 +103,11 @@ final class ClusterLayout {
   }
 
   Member broker(int id) throws IOException {
-    boolean votes = plan.combined && id <= voterPorts.size();
-    Map<String, String> settings =
-        settings(id, votes || plan.isAlone() ? "broker,controller" : "broker");
+    boolean isVoter = plan.combined && id <= voterPorts.size();
+    Map<String, String> configs =
+        configs(id, isVoter || plan.isStandalone() ? "broker,controller" : "broker");
     if (!plan.racks.isEmpty()) {
-      settings.put("broker.rack", plan.racks.get((id - 1) % plan.racks.size()));
+      configs.put("broker.rack", plan.racks.get((id - 1) % plan.racks.size()));
     }
     int port = plan.port == 0 ? 0 : plan.port + id - 1;
     Member broker =
@@ -115,9 +115,9 @@ final class ClusterLayout {
             id,
             isSecure() ? Member.NODES : ClusterNodes.CLIENTS,
             isSecure() ? 0 : port,
-            settings,
+            configs,
             clusterId,
-            votes ? initialVoters : "",
+            isVoter ? initialVoters : "",
             isSecure());
     if (isSecure()) {
       broker.addListener(Member.USERS, port == 0 ? freePorts(1).get(0) : port);
@@ -126,13 +126,13 @@ final class ClusterLayout {
     for (int i = 0; i < ports.size(); i++) {
       broker.addListener(plan.listeners.get(i), ports.get(i));
     }
-    if (votes) {
+    if (isVoter) {
       broker.addListener(ClusterNodes.CONTROLLER, voterPorts.get(id - 1));
     }
     return broker;
   }
 
-  private Map<String, String> settings(int id, String roles) throws IOException {
+  private Map<String, String> configs(int id, String roles) throws IOException {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("offsets.topic.num.partitions", "5");
     all.put("group.initial.rebalance.delay.ms", "0");
@@ -147,23 +147,23 @@ final class ClusterLayout {
     all.put("transaction.state.log.min.isr", plan.brokers < 3 ? "1" : "2");
     all.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "200");
     if (plan.users != null) {
-      List<String> forUsers = new ArrayList<>();
+      List<String> saslListeners = new ArrayList<>();
       if (roles.contains("broker")) {
-        forUsers.add(Member.USERS);
-        forUsers.addAll(plan.listeners);
+        saslListeners.add(Member.USERS);
+        saslListeners.addAll(plan.listeners);
         all.put("inter.broker.listener.name", Member.NODES);
       }
-      all.putAll(engine.secure(root.resolve(SECURITY), plan.users, forUsers));
+      all.putAll(engine.secure(root.resolve(SECURITY), plan.users, saslListeners));
     }
-    all.putAll(plan.settings);
+    all.putAll(plan.configs);
     all.put("process.roles", roles);
-    if (!plan.isAlone()) {
+    if (!plan.isStandalone()) {
       all.put("controller.listener.names", ClusterNodes.CONTROLLER);
       all.put(
           "controller.quorum.bootstrap.servers",
           voterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
     }
-    all.put("log.dirs", folder(id).toString());
+    all.put("log.dirs", logDir(id).toString());
     return all;
   }
 

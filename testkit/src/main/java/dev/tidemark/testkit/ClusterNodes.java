@@ -17,9 +17,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of a cluster. With one broker and one voter, a single node has both roles. Otherwise the controllers are separate nodes unless the roles are combined. */
+/**
+ * The nodes of a cluster. With one broker and one voter, a single node has both roles. Otherwise
+ * the controllers are separate nodes unless the roles are combined.
+ */
 final class ClusterNodes {
-  private static final int GIVE_UP_SECONDS = 60;
+  private static final int ABORT_TIMEOUT_SECONDS = 60;
 
   /** Far below any timeout between nodes, so that healthy nodes respond in time. */
   private static final long CONTROL_STEP_MS = 10;
@@ -53,7 +56,7 @@ final class ClusterNodes {
 
   /** Starts a broker with the next id. */
   Member addBroker() throws IOException, InterruptedException {
-    if (layout.plan().isAlone()) {
+    if (layout.plan().isStandalone()) {
       throw new IllegalStateException(
           "a cluster of one node cannot grow; start it with brokers(2) or voters(3)");
     }
@@ -69,7 +72,7 @@ final class ClusterNodes {
       broker(id).kill();
       brokers.remove(id);
       any().unregisterBroker(id);
-      engine.delete(folder(id));
+      engine.delete(logDir(id));
     }
   }
 
@@ -107,7 +110,7 @@ final class ClusterNodes {
       throw failure(e.getCause());
     } finally {
       threads.shutdownNow(); // after a failure, interrupts the other starts
-      boolean unused = threads.awaitTermination(GIVE_UP_SECONDS, TimeUnit.SECONDS);
+      boolean unused = threads.awaitTermination(ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -174,10 +177,10 @@ final class ClusterNodes {
   }
 
   /** Starts the nodes that are down, and returns them. */
-  List<Member> startEnded() throws IOException, InterruptedException {
-    List<Member> ended = all().stream().filter(member -> !member.runs()).toList();
-    startAll(ended);
-    return ended;
+  List<Member> startStopped() throws IOException, InterruptedException {
+    List<Member> stopped = all().stream().filter(member -> !member.isRunning()).toList();
+    startAll(stopped);
+    return stopped;
   }
 
   /** Returns the voters, whether or not they are also brokers. */
@@ -193,13 +196,16 @@ final class ClusterNodes {
     return all;
   }
 
-  /** Advances the control clocks of all nodes in small steps. After each step, waits for the unfrozen nodes to catch up. */
+  /**
+   * Advances the control clocks of all nodes in small steps. After each step, waits for the
+   * unfrozen nodes to catch up.
+   */
   void advanceControlPlane(long ms) throws IOException, InterruptedException {
-    for (long leftMs = ms; leftMs > 0; leftMs -= CONTROL_STEP_MS) {
+    for (long remainingMs = ms; remainingMs > 0; remainingMs -= CONTROL_STEP_MS) {
       for (Member member : all()) { // brokers first: a lease expires before its session does
         EngineNode node = member.node();
         if (node != null) {
-          node.moveControlClock(Math.min(leftMs, CONTROL_STEP_MS));
+          node.moveControlClock(Math.min(remainingMs, CONTROL_STEP_MS));
         }
       }
       for (Member member : all()) {
@@ -214,29 +220,35 @@ final class ClusterNodes {
   /** Kills a broker and discards its unsynced data. */
   void losePower(Member broker) throws IOException, InterruptedException {
     broker.kill();
-    engine.losePower(folder(broker.id()));
+    engine.losePower(logDir(broker.id()));
   }
 
-  /** Kills a broker and deletes its log directory except for {@code meta.properties}. Without its old directory id, the broker would wait for the disk that has its replicas. */
+  /**
+   * Kills a broker and deletes its log directory except for {@code meta.properties}. Without its
+   * old directory id, the broker would wait for the disk that has its replicas.
+   */
   void loseDisk(Member broker) throws IOException, InterruptedException {
     if (broker.controllerPort() != 0) {
       throw new IllegalArgumentException(
           "%s is a voter, which needs an operator to replace its disk; use losePower(%d)"
               .formatted(broker.name(), broker.id()));
     }
-    Path identity = folder(broker.id()).resolve("meta.properties");
+    Path identity = logDir(broker.id()).resolve("meta.properties");
     broker.kill();
-    byte[] name = Files.readAllBytes(identity);
-    engine.delete(folder(broker.id()));
-    Path unused = Files.createDirectories(folder(broker.id()));
-    unused = Files.write(identity, name);
+    byte[] metaProperties = Files.readAllBytes(identity);
+    engine.delete(logDir(broker.id()));
+    Path unused = Files.createDirectories(logDir(broker.id()));
+    unused = Files.write(identity, metaProperties);
   }
 
-  private Path folder(int id) {
-    return layout.folder(id);
+  private Path logDir(int id) {
+    return layout.logDir(id);
   }
 
-  /** Stops all nodes, brokers before controllers. A failure does not skip the other nodes. If the data is deleted, the nodes are killed instead of shut down. */
+  /**
+   * Stops all nodes, brokers before controllers. A failure does not skip the other nodes. If the
+   * data is deleted, the nodes are killed instead of shut down.
+   */
   void close() throws IOException, InterruptedException {
     if (deletesRoot) { // all at once, or the remaining nodes would log the loss of the others
       brokers.values().forEach(Member::crash);
@@ -245,7 +257,7 @@ final class ClusterNodes {
     List<Step> steps = new ArrayList<>();
     if (!deletesRoot) { // controlled shutdown needs the quorum, and the voters may be brokers
       all().forEach(Member::wake);
-      brokers.values().forEach(broker -> steps.add(broker::leave));
+      brokers.values().forEach(broker -> steps.add(broker::controlledShutdown));
     }
     brokers.values().forEach(broker -> steps.add(deletesRoot ? broker::kill : broker::stop));
     controllers.forEach(node -> steps.add(deletesRoot ? node::kill : node::stop));

@@ -10,12 +10,13 @@ record ClusterReset(
         () -> {
           disruptions.heal();
           disruptions.endHistories();
-          lifecycle.startEnded();
+          lifecycle.startStopped();
         });
     int unusedId = cluster.activeController();
     cluster.run(
         () -> {
-          Set<String> topics = nodes.any().topics(); // groups and transactions are stored in topics too
+          Set<String> topics =
+              nodes.any().topics(); // groups and transactions are stored in topics too
           if (!topics.isEmpty()) {
             nodes.any().deleteTopics(topics);
           }

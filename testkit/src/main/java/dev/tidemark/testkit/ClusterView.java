@@ -20,16 +20,16 @@ final class ClusterView {
 
   /** A query of one broker. */
   @FunctionalInterface
-  private interface Question<T> {
-    T ask(EngineNode node) throws IOException, InterruptedException;
+  private interface NodeQuery<T> {
+    T run(EngineNode node) throws IOException, InterruptedException;
   }
 
-  private <T> List<T> ofEach(Question<List<T>> question) throws IOException, InterruptedException {
+  private <T> List<T> collect(NodeQuery<List<T>> query) throws IOException, InterruptedException {
     List<T> all = new ArrayList<>();
     for (Member broker : nodes.brokers()) {
       EngineNode node = broker.awake();
       if (node != null) {
-        all.addAll(question.ask(node));
+        all.addAll(query.run(node));
       }
     }
     return List.copyOf(all);
@@ -39,7 +39,7 @@ final class ClusterView {
   Optional<PartitionState> partition(String topic, int partition)
       throws IOException, InterruptedException {
     KnownPartition committed = null;
-    KnownPartition.Replica led = null;
+    KnownPartition.Replica leaderReplica = null;
     int leader = PartitionState.NOBODY;
     List<ReplicaState> replicas = new ArrayList<>();
     for (Member broker : nodes.brokers()) {
@@ -51,9 +51,10 @@ final class ClusterView {
         continue;
       }
       replicas.add(new ReplicaState(broker.id(), replica.logEndOffset(), replica.highWatermark()));
-      if (replica.leads() && (led == null || replica.leaderEpoch() > led.leaderEpoch())) {
+      if (replica.leads()
+          && (leaderReplica == null || replica.leaderEpoch() > leaderReplica.leaderEpoch())) {
         leader = broker.id();
-        led = replica;
+        leaderReplica = replica;
       }
     }
     return committed == null
@@ -63,9 +64,9 @@ final class ClusterView {
                 topic,
                 partition,
                 leader,
-                led == null ? -1 : led.leaderEpoch(),
+                leaderReplica == null ? -1 : leaderReplica.leaderEpoch(),
                 committed.assigned(),
-                led == null ? List.of() : led.inSync(),
+                leaderReplica == null ? List.of() : leaderReplica.inSync(),
                 committed.eligible(),
                 List.copyOf(replicas)));
   }
@@ -118,19 +119,19 @@ final class ClusterView {
     List<WithContent<StoredRecord>> all = new ArrayList<>();
     long next = 0;
     while (next < endOffset) {
-      List<WithContent<StoredRecord>> some = node.records(topic, partition, next);
-      some.stream().filter(one -> one.record().offset() < endOffset).forEach(all::add);
-      next = some.isEmpty() ? endOffset : some.get(some.size() - 1).record().offset() + 1;
+      List<WithContent<StoredRecord>> page = node.records(topic, partition, next);
+      page.stream().filter(one -> one.record().offset() < endOffset).forEach(all::add);
+      next = page.isEmpty() ? endOffset : page.get(page.size() - 1).record().offset() + 1;
     }
     return List.copyOf(all);
   }
 
   List<LostTail> lostTails() throws IOException, InterruptedException {
-    return ofEach(EngineNode::lostTails);
+    return collect(EngineNode::lostTails);
   }
 
   List<ApiTraffic> traffic() throws IOException, InterruptedException {
-    return ofEach(EngineNode::traffic);
+    return collect(EngineNode::traffic);
   }
 
   /** Returns the running controller that leads the highest epoch, or -1 if none leads. */

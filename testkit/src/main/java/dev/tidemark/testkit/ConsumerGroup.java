@@ -27,10 +27,10 @@ public final class ConsumerGroup {
   }
 
   /**
- * Waits until the group's state meets the condition.
- *
- * @throws AssertionError on timeout, with the last state
- */
+   * Waits until the group's state meets the condition.
+   *
+   * @throws AssertionError on timeout, with the last state
+   */
   public GroupState await(Predicate<GroupState> condition) {
     return cluster.waitFor(this::state, condition, "group " + groupId);
   }
@@ -52,21 +52,22 @@ public final class ConsumerGroup {
   }
 
   /**
- * Removes a member as if its session had expired. Its partitions are reassigned, and its next request fails.
- *
- * @param member the member id or {@code client.id}
- */
+   * Removes a member as if its session had expired. Its partitions are reassigned, and its next
+   * request fails.
+   *
+   * @param member the member id or {@code client.id}
+   */
   public void expire(String member) {
-    GroupState now = state();
+    GroupState current = state();
     GroupState.Member found =
-        now.members().stream()
+        current.members().stream()
             .filter(one -> one.memberId().equals(member) || one.clientId().equals(member))
             .findFirst()
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
                         "%s is not a member of group %s; its members are %s"
-                            .formatted(member, groupId, now.members())));
+                            .formatted(member, groupId, current.members())));
     cluster.run(
         () -> {
           EngineNode coordinator = view.coordinator(groupId);
@@ -77,14 +78,19 @@ public final class ConsumerGroup {
   }
 
   /**
- * Triggers a rebalance without changing the members, by adding and immediately removing a member. With the classic protocol, the members rejoin after their next heartbeat. With {@code group.protocol=consumer} (KIP-848), the group epoch is bumped, and members are notified only if partitions move, which is unusual.
- *
- * <p>Waits for the group to be stable first, but not for the rebalance to finish.
- *
- * @throws IllegalStateException if the group has no members
- */
+   * Triggers a rebalance without changing the members, by adding and immediately removing a member.
+   * With the classic protocol, the members rejoin after their next heartbeat. With {@code
+   * group.protocol=consumer} (KIP-848), the group epoch is bumped, and members are notified only if
+   * partitions move, which is unusual.
+   *
+   * <p>Waits for the group to be stable first, but not for the rebalance to finish.
+   *
+   * @throws IllegalStateException if the group has no members
+   */
   public void rebalance() {
-    if (await(now -> now.members().isEmpty() || now.state().equals("Stable")).members().isEmpty()) {
+    if (await(current -> current.members().isEmpty() || current.state().equals("Stable"))
+        .members()
+        .isEmpty()) {
       throw new IllegalStateException(
           "group %s has no members to rebalance; let a consumer subscribe and poll first"
               .formatted(groupId));

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The faults, clock offset and histories that a test has set up. Applies them to each node, and again when a node restarts. */
+/**
+ * The faults, clock offset and histories that a test has set up. Applies them to each node, and
+ * again when a node restarts.
+ */
 final class Disruptions {
   private final ClusterNodes nodes;
   private final List<RequestFault> faults = new ArrayList<>();
@@ -22,7 +25,7 @@ final class Disruptions {
   private final List<History> histories = new ArrayList<>();
   private final Map<Integer, Map<Integer, LinkState>> links = new TreeMap<>();
   private final Map<Integer, LinkState> clients = new TreeMap<>();
-  private final Map<Integer, Long> toldMs = new TreeMap<>();
+  private final Map<Integer, Long> appliedAheadMs = new TreeMap<>();
   private final List<MarkerHold> markerHolds = new ArrayList<>();
   private long aheadMs;
 
@@ -30,49 +33,49 @@ final class Disruptions {
     this.nodes = nodes;
   }
 
-  void begin(RequestFault fault) throws IOException, InterruptedException {
+  void add(RequestFault fault) throws IOException, InterruptedException {
     faults.removeIf(one -> one.left().get() == 0);
     faults.add(fault);
-    tellFaults();
+    applyFaults();
   }
 
-  void begin(ReplicationHold hold) throws IOException, InterruptedException {
+  void add(ReplicationHold hold) throws IOException, InterruptedException {
     holds.add(hold);
-    tellFaults();
+    applyFaults();
   }
 
-  void begin(History history) throws IOException, InterruptedException {
+  void add(History history) throws IOException, InterruptedException {
     histories.add(history);
-    tellFaults();
+    applyFaults();
   }
 
-  void end(RequestFault fault) throws IOException, InterruptedException {
+  void remove(RequestFault fault) throws IOException, InterruptedException {
     fault.left().set(0);
     if (faults.remove(fault)) {
-      tellFaults();
+      applyFaults();
     }
   }
 
-  void end(ReplicationHold hold) throws IOException, InterruptedException {
+  void remove(ReplicationHold hold) throws IOException, InterruptedException {
     holds.remove(hold);
-    tellFaults();
+    applyFaults();
   }
 
-  void end(History history) throws IOException, InterruptedException {
+  void remove(History history) throws IOException, InterruptedException {
     histories.remove(history);
-    tellFaults();
+    applyFaults();
   }
 
   void holdMarkers(MarkerHold hold) throws IOException, InterruptedException {
-    hold.begin(nodes.brokers());
+    hold.start(nodes.brokers());
     markerHolds.add(hold);
-    tellFaults();
+    applyFaults();
   }
 
   void releaseMarkers(MarkerHold hold) throws IOException, InterruptedException {
     hold.end();
     markerHolds.remove(hold);
-    tellFaults();
+    applyFaults();
   }
 
   void countHeldMarkers() throws IOException {
@@ -91,10 +94,10 @@ final class Disruptions {
 
   void endHistories() throws IOException, InterruptedException {
     histories.clear();
-    tellFaults();
+    applyFaults();
   }
 
-  private void tellFaults() throws IOException, InterruptedException {
+  private void applyFaults() throws IOException, InterruptedException {
     for (Member broker : nodes.brokers()) {
       EngineNode node = broker.awake();
       if (node != null) {
@@ -113,8 +116,8 @@ final class Disruptions {
 
   /** Sets the state of the link between two nodes, in both directions. */
   void link(Member one, Member other, LinkState state) throws IOException, InterruptedException {
-    calls(one, other.port(), state);
-    calls(other, one.port(), state);
+    setOutgoing(one, other.port(), state);
+    setOutgoing(other, one.port(), state);
     controllerLink(one, other, state);
   }
 
@@ -122,14 +125,14 @@ final class Disruptions {
   void controllerLink(Member one, Member other, LinkState state)
       throws IOException, InterruptedException {
     if (other.controllerPort() != 0) {
-      calls(one, other.controllerPort(), state);
+      setOutgoing(one, other.controllerPort(), state);
     }
     if (one.controllerPort() != 0) {
-      calls(other, one.controllerPort(), state);
+      setOutgoing(other, one.controllerPort(), state);
     }
   }
 
-  private void calls(Member from, int port, LinkState state)
+  private void setOutgoing(Member from, int port, LinkState state)
       throws IOException, InterruptedException {
     links.computeIfAbsent(from.id(), id -> new TreeMap<>()).put(port, state);
     EngineNode node = from.awake();
@@ -149,14 +152,14 @@ final class Disruptions {
   void advance(long ms) throws IOException, InterruptedException {
     aheadMs += ms;
     for (Member broker : nodes.brokers()) {
-      tellTime(broker);
+      applyTime(broker);
     }
   }
 
   /** Undoes {@link #advance}. All brokers must be running. */
   void resetTime() {
     aheadMs = 0;
-    toldMs.clear();
+    appliedAheadMs.clear();
     for (Member broker : nodes.brokers()) {
       EngineNode node = broker.node();
       if (node != null) {
@@ -165,25 +168,25 @@ final class Disruptions {
     }
   }
 
-  private void tellTime(Member broker) throws IOException, InterruptedException {
+  private void applyTime(Member broker) throws IOException, InterruptedException {
     EngineNode node = broker.awake();
-    long missedMs = aheadMs - toldMs.getOrDefault(broker.id(), 0L);
+    long missedMs = aheadMs - appliedAheadMs.getOrDefault(broker.id(), 0L);
     if (node != null && missedMs > 0) {
-      toldMs.put(broker.id(), aheadMs);
+      appliedAheadMs.put(broker.id(), aheadMs);
       node.advanceTime(missedMs);
     }
   }
 
   /** Applies everything to a node that has just started. */
-  void tellAnew(Member broker) throws IOException, InterruptedException {
-    toldMs.remove(broker.id());
+  void onStarted(Member broker) throws IOException, InterruptedException {
+    appliedAheadMs.remove(broker.id());
     // It may have sent markers while it started, so a renewed hold would be a race.
     markerHolds.forEach(hold -> hold.endOn(broker));
-    tell(broker);
+    applyTo(broker);
   }
 
   /** Applies the changes that a node may have missed while it was frozen. */
-  void tell(Member broker) throws IOException, InterruptedException {
+  void applyTo(Member broker) throws IOException, InterruptedException {
     EngineNode node = broker.awake();
     if (node == null) {
       return;
@@ -196,7 +199,7 @@ final class Disruptions {
       node.intercept(interception());
       node.holdMarkers(holdsMarkers(broker));
       node.clientLinks(clients.getOrDefault(broker.id(), LinkState.SOUND));
-      tellTime(broker);
+      applyTime(broker);
     }
   }
 
@@ -212,7 +215,7 @@ final class Disruptions {
       hold.end();
     }
     markerHolds.clear();
-    tellFaults();
+    applyFaults();
     for (Member node : nodes.all()) {
       EngineNode running = node.node();
       if (running != null) {
@@ -224,7 +227,7 @@ final class Disruptions {
     links.clear();
     clients.clear();
     for (Member broker : nodes.brokers()) {
-      tellTime(broker); // a frozen broker may have missed an advance
+      applyTime(broker); // a frozen broker may have missed an advance
     }
   }
 }

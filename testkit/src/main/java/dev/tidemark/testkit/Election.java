@@ -17,7 +17,10 @@ final class Election {
     this.partition = partition;
   }
 
-  /** Runs a clean election. Only a preferred leader can be elected on demand, so the broker is made preferred first. */
+  /**
+   * Runs a clean election. Only a preferred leader can be elected on demand, so the broker is made
+   * preferred first.
+   */
   void elect(int broker) {
     PartitionState state = cluster.state(topic, partition);
     if (!state.assigned().contains(broker)) {
@@ -32,7 +35,7 @@ final class Election {
           nodes.any().reorderReplicas(topic, partition, order);
           nodes.any().elect(topic, partition, false);
         });
-    PartitionState unused = cluster.await(topic, partition, now -> now.leader() == broker);
+    PartitionState unused = cluster.await(topic, partition, current -> current.leader() == broker);
   }
 
   /** Runs an unclean election, once the controller has removed the last leader. */

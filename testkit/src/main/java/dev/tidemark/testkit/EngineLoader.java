@@ -15,31 +15,41 @@ import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the engine and its dependencies from a prefix in the testkit's jar, so that a test can use other versions of the same libraries. Only the testkit's own classes and the SLF4J API are shared with the test, so the engine logs to the test's logging backend. */
+/**
+ * Loads the engine and its dependencies from a prefix in the testkit's jar, so that a test can use
+ * other versions of the same libraries. Only the testkit's own classes and the SLF4J API are shared
+ * with the test, so the engine logs to the test's logging backend.
+ */
 final class EngineLoader extends ClassLoader {
   private static final String PREFIX = "tidemark-engine/";
   private static final String TESTKIT = "dev.tidemark.testkit.";
   private static final String TESTKIT_ENGINE = TESTKIT + "engine.";
   private static final String LOGGING = "org.slf4j.";
 
-  /** Hidden from the engine: Netty would register JFR events, which takes a tenth of the first startup. */
+  /**
+   * Hidden from the engine: Netty would register JFR events, which takes a tenth of the first
+   * startup.
+   */
   private static final String FLIGHT_RECORDER = "jdk.jfr.";
 
   static {
     registerAsParallelCapable();
   }
 
-  private final ClassLoader ofTest;
+  private final ClassLoader testLoader;
 
-  /** Null if the testkit is not a jar file. Stays open until the JVM exits, like the class path's jars. */
+  /**
+   * Null if the testkit is not a jar file. Stays open until the JVM exits, like the class path's
+   * jars.
+   */
   private final @Nullable JarFile jar;
 
   /** The {@link RareClasses}, read on first use. */
   private @Nullable Map<String, byte[]> rare;
 
-  private EngineLoader(ClassLoader ofTest) throws IOException {
+  private EngineLoader(ClassLoader testLoader) throws IOException {
     super("tidemark-engine", ClassLoader.getPlatformClassLoader());
-    this.ofTest = ofTest;
+    this.testLoader = testLoader;
     this.jar = ownJar();
   }
 
@@ -62,13 +72,13 @@ final class EngineLoader extends ClassLoader {
   }
 
   private static Engine load() {
-    ClassLoader ofTest = EngineLoader.class.getClassLoader();
-    if (ofTest.getResource(PREFIX + "dev/tidemark/server/BrokerProcess.class") == null) {
+    ClassLoader testLoader = EngineLoader.class.getClassLoader();
+    if (testLoader.getResource(PREFIX + "dev/tidemark/server/BrokerProcess.class") == null) {
       throw new IllegalStateException(
           "this tidemark-testkit contains no engine, because it is not the packaged jar; run 'mvn package' and use that jar");
     }
     try {
-      EngineLoader loader = new EngineLoader(ofTest);
+      EngineLoader loader = new EngineLoader(testLoader);
       StartClasses.loadAhead(loader.open(PREFIX + StartClasses.FILE), loader);
       return (Engine)
           loader.loadClass(Engine.IMPLEMENTATION).getDeclaredConstructor().newInstance();
@@ -80,7 +90,7 @@ final class EngineLoader extends ClassLoader {
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     if (isShared(name)) {
-      return ofTest.loadClass(name);
+      return testLoader.loadClass(name);
     }
     if (name.startsWith(FLIGHT_RECORDER)) {
       throw new ClassNotFoundException(name + " is hidden from the engine");
@@ -90,19 +100,22 @@ final class EngineLoader extends ClassLoader {
       if (known != null) {
         return known;
       }
-      return isOfEngine(name) ? findClass(name) : super.loadClass(name, resolve);
+      return isEngineClass(name) ? findClass(name) : super.loadClass(name, resolve);
     }
   }
 
-  /** Covers most classes. The parent loader has none of them, and would throw a costly exception for each. */
-  private static boolean isOfEngine(String name) {
+  /**
+   * Covers most classes. The parent loader has none of them, and would throw a costly exception for
+   * each.
+   */
+  private static boolean isEngineClass(String name) {
     return name.startsWith("org.apache.kafka.")
         || name.startsWith("io.netty.")
         || name.startsWith("dev.tidemark.");
   }
 
   /** Defines a class from preloaded bytecode, unless it is already loaded. */
-  void offer(String name, byte[] code) {
+  void defineIfAbsent(String name, byte[] code) {
     synchronized (getClassLoadingLock(name)) {
       if (findLoadedClass(name) == null) {
         Class<?> unused = defineClass(name, code, 0, code.length);
@@ -141,10 +154,12 @@ final class EngineLoader extends ClassLoader {
     return code == null ? null : new ByteArrayInputStream(code);
   }
 
-  /** Reads directly from the jar if possible, which halves the time to load thousands of classes. */
+  /**
+   * Reads directly from the jar if possible, which halves the time to load thousands of classes.
+   */
   private @Nullable InputStream open(String file) throws IOException {
     if (jar == null) {
-      return ofTest.getResourceAsStream(file);
+      return testLoader.getResourceAsStream(file);
     }
     ZipEntry entry = jar.getEntry(file);
     return entry == null ? null : jar.getInputStream(entry);
@@ -152,11 +167,11 @@ final class EngineLoader extends ClassLoader {
 
   @Override
   protected @Nullable URL findResource(String name) {
-    return ofTest.getResource(PREFIX + name);
+    return testLoader.getResource(PREFIX + name);
   }
 
   @Override
   protected Enumeration<URL> findResources(String name) throws IOException {
-    return ofTest.getResources(PREFIX + name);
+    return testLoader.getResources(PREFIX + name);
   }
 }

@@ -2,16 +2,19 @@ package dev.tidemark.testkit;
 
 import java.util.function.IntSupplier;
 
-/** A fault in client requests or replication that lasts until it is closed. It counts its occurrences, so that a test can verify that the fault took effect. */
+/**
+ * A fault in client requests or replication that lasts until it is closed. It counts its
+ * occurrences, so that a test can verify that the fault took effect.
+ */
 public final class Fault implements AutoCloseable {
   private final TidemarkCluster cluster;
-  private final String what;
+  private final String description;
   private final IntSupplier times;
   private final Runnable end;
 
-  Fault(TidemarkCluster cluster, String what, IntSupplier times, Runnable end) {
+  Fault(TidemarkCluster cluster, String description, IntSupplier times, Runnable end) {
     this.cluster = cluster;
-    this.what = what;
+    this.description = description;
     this.times = times;
     this.end = end;
   }
@@ -22,13 +25,12 @@ public final class Fault implements AutoCloseable {
   }
 
   /**
- * Waits until the fault has affected this many requests.
- *
- * @throws AssertionError on timeout
- */
+   * Waits until the fault has affected this many requests.
+   *
+   * @throws AssertionError on timeout
+   */
   public Fault await(int times) {
-    int unused =
-        cluster.waitFor(this::times, seen -> seen >= times, "the fault in which " + this);
+    int unused = cluster.waitFor(this::times, seen -> seen >= times, "the fault in which " + this);
     return this;
   }
 
@@ -40,6 +42,6 @@ public final class Fault implements AutoCloseable {
 
   @Override
   public String toString() {
-    return what;
+    return description;
   }
 }

@@ -10,7 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The Produce responses that brokers have sent, record by record, from {@link TidemarkCluster#recordHistory} until the history is closed or the cluster is reset. The application under test needs no changes. Requests without a response, as with {@code acks=0}, are not recorded. Thread-safe, and still readable after it is closed. */
+/**
+ * The Produce responses that brokers have sent, record by record, from {@link
+ * TidemarkCluster#recordHistory} until the history is closed or the cluster is reset. The
+ * application under test needs no changes. Requests without a response, as with {@code acks=0}, are
+ * not recorded. Thread-safe, and still readable after it is closed.
+ */
 public final class History implements AutoCloseable {
   private static final int MAX_WRITES = 1_000_000;
 
@@ -39,10 +44,10 @@ public final class History implements AutoCloseable {
   }
 
   /**
- * Returns all writes in response order. A retried record appears once per response.
- *
- * @throws IllegalStateException if there were more than a million
- */
+   * Returns all writes in response order. A retried record appears once per response.
+   *
+   * @throws IllegalStateException if there were more than a million
+   */
   public synchronized List<Write> writes() {
     if (hasOverflowed) {
       throw new IllegalStateException(
@@ -57,37 +62,45 @@ public final class History implements AutoCloseable {
     return writes().stream().filter(Write::isAcknowledged).toList();
   }
 
-  /** Returns the acknowledged writes that cannot be read at their offsets, whether because of an election, retention or compaction. Waits until each partition has a leader that has committed its whole log. A write of an open or {@linkplain #aborted aborted} transaction is not gone. */
+  /**
+   * Returns the acknowledged writes that cannot be read at their offsets, whether because of an
+   * election, retention or compaction. Waits until each partition has a leader that has committed
+   * its whole log. A write of an open or {@linkplain #aborted aborted} transaction is not gone.
+   */
   public List<Write> gone() {
     List<Write> gone = new ArrayList<>();
     byPartition()
         .forEach(
-            (partition, told) -> {
+            (partition, acked) -> {
               Map<Long, RecordContent> found = byOffset(log(partition).records());
-              told.stream()
+              acked.stream()
                   .filter(write -> !contentOf(write).equals(found.get(write.offset())))
                   .forEach(gone::add);
             });
     return List.copyOf(gone);
   }
 
-  /** Returns the acknowledged writes whose key and value also appear in the same partition at an offset that this history has no acknowledgment for. Aborted records do not count. Waits as {@link #gone} does. */
+  /**
+   * Returns the acknowledged writes whose key and value also appear in the same partition at an
+   * offset that this history has no acknowledgment for. Aborted records do not count. Waits as
+   * {@link #gone} does.
+   */
   public List<Write> repeated() {
     List<Write> repeated = new ArrayList<>();
     byPartition()
         .forEach(
-            (partition, told) -> {
+            (partition, acked) -> {
               LeaderLog log = log(partition);
               Map<Long, RecordContent> aborted = byOffset(log.aborted());
               Map<Long, RecordContent> found = byOffset(log.records());
               found.keySet().removeAll(aborted.keySet());
-              told.forEach(write -> found.remove(write.offset(), contentOf(write)));
+              acked.forEach(write -> found.remove(write.offset(), contentOf(write)));
               // An application's retry may carry other headers, such as a new trace id.
               Set<RecordContent> others =
                   found.values().stream()
                       .map(RecordContent::withoutHeaders)
                       .collect(Collectors.toSet());
-              told.stream()
+              acked.stream()
                   .filter(write -> !contentOf(write).equals(aborted.get(write.offset())))
                   .filter(write -> others.contains(contentOf(write).withoutHeaders()))
                   .forEach(repeated::add);
@@ -95,14 +108,17 @@ public final class History implements AutoCloseable {
     return List.copyOf(repeated);
   }
 
-  /** Returns the acknowledged writes whose transaction was aborted: they are in the log, but {@code read_committed} consumers skip them. Waits as {@link #gone} does. */
+  /**
+   * Returns the acknowledged writes whose transaction was aborted: they are in the log, but {@code
+   * read_committed} consumers skip them. Waits as {@link #gone} does.
+   */
   public List<Write> aborted() {
     List<Write> aborted = new ArrayList<>();
     byPartition()
         .forEach(
-            (partition, told) -> {
+            (partition, acked) -> {
               Map<Long, RecordContent> found = byOffset(log(partition).aborted());
-              told.stream()
+              acked.stream()
                   .filter(write -> contentOf(write).equals(found.get(write.offset())))
                   .forEach(aborted::add);
             });
@@ -148,6 +164,6 @@ public final class History implements AutoCloseable {
   /** Stops recording. */
   @Override
   public void close() {
-    cluster.run(() -> disruptions.end(this));
+    cluster.run(() -> disruptions.remove(this));
   }
 }

@@ -11,10 +11,13 @@ public final class HistoryAssert {
   }
 
   /**
- * Asserts that every acknowledged record is readable exactly once: none is {@linkplain History#gone gone}, and none {@linkplain History#repeated repeated}. Fails if no write was acknowledged, since that proves nothing.
- *
- * <p>A record that the application sends twice, and that is acknowledged twice, is two writes and passes. {@link ClusterAssert#hasEachOnce} finds such duplicates.
- */
+   * Asserts that every acknowledged record is readable exactly once: none is {@linkplain
+   * History#gone gone}, and none {@linkplain History#repeated repeated}. Fails if no write was
+   * acknowledged, since that proves nothing.
+   *
+   * <p>A record that the application sends twice, and that is acknowledged twice, is two writes and
+   * passes. {@link ClusterAssert#hasEachOnce} finds such duplicates.
+   */
   public HistoryAssert hasEachAcknowledgedOnce() {
     if (history.acknowledged().isEmpty()) {
       throw new AssertionError(

@@ -20,14 +20,20 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
-/** The clients that were injected into a test, which are closed when it ends. Only this class and {@link TidemarkClients} need kafka-clients; they use the test's version. */
+/**
+ * The clients that were injected into a test, which are closed when it ends. Only this class and
+ * {@link TidemarkClients} need kafka-clients; they use the test's version.
+ */
 @SuppressWarnings("deprecation") // older JUnit 5 versions lack the replacement
 final class InjectedClients implements Store.CloseableResource, AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Deque<Runnable> closes = new ArrayDeque<>();
 
-  /** Returns the clients of one test or class. Keyed by owner, because a store also returns its parents' values. */
+  /**
+   * Returns the clients of one test or class. Keyed by owner, because a store also returns its
+   * parents' values.
+   */
   static InjectedClients of(Store store, String owner) {
     return store.getOrComputeIfAbsent(owner, key -> new InjectedClients(), InjectedClients.class);
   }

@@ -4,7 +4,10 @@ import dev.tidemark.testkit.spi.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 
-/** A network link in the cluster. Its state lasts until {@link #heal}; each call replaces the previous state. */
+/**
+ * A network link in the cluster. Its state lasts until {@link #heal}; each call replaces the
+ * previous state.
+ */
 public final class Link {
   /** Sets the state on the nodes at the ends of the link. */
   @FunctionalInterface
@@ -20,7 +23,10 @@ public final class Link {
     this.ends = ends;
   }
 
-  /** Silently blocks all traffic in both directions. As in a real network, data sent meanwhile arrives after {@link #heal} on connections that are still open. */
+  /**
+   * Silently blocks all traffic in both directions. As in a real network, data sent meanwhile
+   * arrives after {@link #heal} on connections that are still open.
+   */
   public void cut() {
     set(new LinkState(true, false, 0));
   }
@@ -35,7 +41,10 @@ public final class Link {
     set(new LinkState(false, false, Math.max(0, by.toMillis())));
   }
 
-  /** Limits each connection to this rate in each direction. A request or response arrives when its last byte would. */
+  /**
+   * Limits each connection to this rate in each direction. A request or response arrives when its
+   * last byte would.
+   */
   public void throttle(long bytesPerSecond) {
     if (bytesPerSecond < 1) {
       throw new IllegalArgumentException(

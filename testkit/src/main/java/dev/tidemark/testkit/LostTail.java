@@ -5,7 +5,8 @@ package dev.tidemark.testkit;
  *
  * @param brokerId the broker whose log had them
  * @param startOffset the first lost offset
- * @param endOffset exclusive; until the lost tail is exact, only the end that other brokers had seen
+ * @param endOffset exclusive; until the lost tail is exact, only the end that other brokers had
+ *     seen
  * @param records the number of records; -1 until the lost tail is exact
  * @param exact true once the broker has rejoined and truncated them
  */

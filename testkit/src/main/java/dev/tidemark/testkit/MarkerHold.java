@@ -13,7 +13,7 @@ final class MarkerHold {
   /** An id has at most one held transaction, since its next one cannot start. */
   private final Set<String> heldIds = new HashSet<>();
 
-  void begin(List<Member> all) {
+  void start(List<Member> all) {
     brokers.addAll(all);
   }
 
@@ -30,7 +30,10 @@ final class MarkerHold {
     brokers.clear();
   }
 
-  /** Counts the transactions held so far. Only a running coordinator lists them, so call this before one stops. */
+  /**
+   * Counts the transactions held so far. Only a running coordinator lists them, so call this before
+   * one stops.
+   */
   int count() throws IOException {
     for (Member broker : brokers) {
       EngineNode node = broker.awake();

@@ -22,28 +22,28 @@ final class Member {
 
   private final int id;
   private final String listener;
-  private final Map<String, String> settings;
+  private final Map<String, String> configs;
   private final String clusterId;
   private final String voters;
   private final boolean secure;
-  private final Map<String, Integer> furtherListeners = new LinkedHashMap<>();
+  private final Map<String, Integer> extraListeners = new LinkedHashMap<>();
   private int port;
   private int httpPort;
   private @Nullable EngineNode node;
 
   /**
- * Creates a node without starting it.
- *
- * @param listener the name of its first listener
- * @param port that listener's port; 0 for any free port
- * @param settings all other keys of server.properties
- * @param voters see {@link Engine#start}
- */
+   * Creates a node without starting it.
+   *
+   * @param listener the name of its first listener
+   * @param port that listener's port; 0 for any free port
+   * @param configs all other keys of server.properties
+   * @param voters see {@link Engine#start}
+   */
   Member(
       int id,
       String listener,
       int port,
-      Map<String, String> settings,
+      Map<String, String> configs,
       String clusterId,
       String voters,
       boolean secure) {
@@ -51,7 +51,7 @@ final class Member {
     this.id = id;
     this.listener = listener;
     this.port = port;
-    this.settings = Map.copyOf(settings);
+    this.configs = Map.copyOf(configs);
     this.clusterId = clusterId;
     this.voters = voters;
   }
@@ -91,21 +91,21 @@ final class Member {
 
   /** Returns the port of the controller listener, or 0 if there is none. */
   int controllerPort() {
-    return isBroker() ? furtherListeners.getOrDefault(ClusterNodes.CONTROLLER, 0) : port;
+    return isBroker() ? extraListeners.getOrDefault(ClusterNodes.CONTROLLER, 0) : port;
   }
 
   /** Must be called before the first start. */
-  void addListener(String name, int itsPort) {
-    furtherListeners.put(name, itsPort);
+  void addListener(String name, int listenerPort) {
+    extraListeners.put(name, listenerPort);
   }
 
   /** Returns the address of an additional listener. */
-  String address(String ofListener) {
-    Integer found = furtherListeners.get(ofListener);
+  String address(String listenerName) {
+    Integer found = extraListeners.get(listenerName);
     if (found == null) {
       throw new IllegalArgumentException(
           "there is no listener %s; the brokers have %s besides %s"
-              .formatted(ofListener, furtherListeners.keySet(), listener));
+              .formatted(listenerName, extraListeners.keySet(), listener));
     }
     return HOST + ":" + found;
   }
@@ -118,7 +118,7 @@ final class Member {
     return "http://" + HOST + ":" + httpPort;
   }
 
-  boolean runs() {
+  boolean isRunning() {
     return node != null;
   }
 
@@ -135,13 +135,13 @@ final class Member {
 
   /** Returns the node's server.properties. */
   Map<String, String> properties() {
-    Map<String, String> all = new LinkedHashMap<>(settings);
+    Map<String, String> all = new LinkedHashMap<>(configs);
     all.put("node.id", String.valueOf(id));
     StringBuilder listeners = new StringBuilder(listener + "://" + address());
     StringBuilder protocols = new StringBuilder(listener + ":" + protocol(listener));
-    for (String further : furtherListeners.keySet()) {
-      listeners.append(",").append(further).append("://").append(address(further));
-      protocols.append(",").append(further).append(":").append(protocol(further));
+    for (String extra : extraListeners.keySet()) {
+      listeners.append(",").append(extra).append("://").append(address(extra));
+      protocols.append(",").append(extra).append(":").append(protocol(extra));
     }
     if (secure && controllerPort() == 0) {
       protocols.append(",").append(ClusterNodes.CONTROLLER).append(":SSL");
@@ -175,7 +175,7 @@ final class Member {
     }
   }
 
-  void leave() throws IOException, InterruptedException {
+  void controlledShutdown() throws IOException, InterruptedException {
     if (node != null) {
       node.leave();
     }

@@ -12,7 +12,7 @@ record NewTopic(String name, int partitions, int replicas, Map<String, String> c
     configs = Map.copyOf(configs);
   }
 
-  NewTopic with(int ofEachPartition) {
-    return new NewTopic(name, partitions, ofEachPartition, configs);
+  NewTopic withReplicas(int replicationFactor) {
+    return new NewTopic(name, partitions, replicationFactor, configs);
   }
 }

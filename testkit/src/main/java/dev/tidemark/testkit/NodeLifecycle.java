@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Starts, kills and wakes nodes, and reapplies the test's faults to them. Needs the cluster's lock. */
+/**
+ * Starts, kills and wakes nodes, and reapplies the test's faults to them. Needs the cluster's lock.
+ */
 final class NodeLifecycle {
   private final ClusterNodes nodes;
   private final Disruptions disruptions;
@@ -17,7 +19,7 @@ final class NodeLifecycle {
 
   private Member running(int id) {
     Member member = nodes.member(id);
-    if (!member.runs()) {
+    if (!member.isRunning()) {
       throw new IllegalStateException(
           "%s is not running; start(%d) starts it".formatted(member.name(), id));
     }
@@ -25,7 +27,7 @@ final class NodeLifecycle {
   }
 
   /** Returns a running node that is about to stop, after counting the held markers. */
-  Member ending(int id) throws IOException {
+  Member beforeStop(int id) throws IOException {
     disruptions.countHeldMarkers();
     return running(id);
   }
@@ -41,7 +43,7 @@ final class NodeLifecycle {
   }
 
   void kill(int id) throws IOException, InterruptedException {
-    Member victim = ending(id);
+    Member victim = beforeStop(id);
     victim.kill();
     for (Member other : nodes.brokers()) {
       EngineNode node = other.awake();
@@ -54,32 +56,32 @@ final class NodeLifecycle {
   void start(IntStream ids) throws IOException, InterruptedException {
     List<Member> members = ids.distinct().mapToObj(nodes::member).toList();
     for (Member member : members) {
-      if (member.runs()) {
+      if (member.isRunning()) {
         throw new IllegalStateException(member.name() + " is already running");
       }
     }
     nodes.start(members);
-    tellAnew(members);
+    onStarted(members);
   }
 
-  void startEnded() throws IOException, InterruptedException {
-    tellAnew(nodes.startEnded());
+  void startStopped() throws IOException, InterruptedException {
+    onStarted(nodes.startStopped());
   }
 
   int addBroker() throws IOException, InterruptedException {
     Member added = nodes.addBroker();
-    disruptions.tellAnew(added);
+    disruptions.onStarted(added);
     return added.id();
   }
 
-  private void tellAnew(List<Member> started) throws IOException, InterruptedException {
+  private void onStarted(List<Member> started) throws IOException, InterruptedException {
     for (Member member : started) {
-      disruptions.tellAnew(member);
+      disruptions.onStarted(member);
     }
   }
 
   void wake(int id) throws IOException, InterruptedException {
     running(id).wake();
-    disruptions.tell(running(id));
+    disruptions.applyTo(running(id));
   }
 }

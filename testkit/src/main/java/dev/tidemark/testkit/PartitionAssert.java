@@ -20,9 +20,9 @@ public final class PartitionAssert {
 
   /** Asserts that the ISR consists of exactly these brokers. */
   public PartitionAssert hasInSync(Integer... brokerIds) {
-    Set<Integer> wanted = new TreeSet<>(Arrays.asList(brokerIds));
+    Set<Integer> expected = new TreeSet<>(Arrays.asList(brokerIds));
     return require(
-        wanted.equals(new TreeSet<>(state.inSync())), "the in-sync replicas are " + wanted);
+        expected.equals(new TreeSet<>(state.inSync())), "the in-sync replicas are " + expected);
   }
 
   /** Asserts that all replicas are in sync. */
@@ -35,16 +35,19 @@ public final class PartitionAssert {
     return require(state.isReplicated(), "all replicas have all records");
   }
 
-  /** Asserts that only the leader has the record at this offset, so that it would be lost with the leader. */
+  /**
+   * Asserts that only the leader has the record at this offset, so that it would be lost with the
+   * leader.
+   */
   public PartitionAssert hasAtLeaderOnly(long offset) {
-    List<Integer> having =
+    List<Integer> holders =
         state.replicas().stream()
             .filter(replica -> replica.logEndOffset() > offset)
             .map(ReplicaState::brokerId)
             .toList();
     return require(
-        state.hasLeader() && having.equals(List.of(state.leader())),
-        "offset %d is at the leader only, and not at %s".formatted(offset, having));
+        state.hasLeader() && holders.equals(List.of(state.leader())),
+        "offset %d is at the leader only, and not at %s".formatted(offset, holders));
   }
 
   /** Asserts that the record at this offset is committed, so that consumers can read it. */
@@ -68,11 +71,11 @@ public final class PartitionAssert {
         "the log of broker %d ends at %d".formatted(brokerId, offset));
   }
 
-  private PartitionAssert require(boolean holds, String what) {
+  private PartitionAssert require(boolean holds, String expectation) {
     if (!holds) {
       throw new AssertionError(
           "%s-%d: expected that %s; it is %s"
-              .formatted(state.topic(), state.partition(), what, state));
+              .formatted(state.topic(), state.partition(), expectation, state));
     }
     return this;
   }

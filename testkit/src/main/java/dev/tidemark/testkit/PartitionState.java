@@ -3,13 +3,15 @@ package dev.tidemark.testkit;
 import java.util.List;
 
 /**
- * A snapshot of a partition. The brokers are queried one after another, so during writes the replicas' states are from slightly different times.
+ * A snapshot of a partition. The brokers are queried one after another, so during writes the
+ * replicas' states are from slightly different times.
  *
  * @param leader the broker that serves as leader; {@link #NOBODY} if there is none
  * @param leaderEpoch the leader's epoch; -1 without a leader
  * @param assigned the assigned replicas
  * @param inSync the in-sync replicas (ISR) according to the leader; empty without a leader
- * @param eligible the eligible leader replicas (ELR): outside the ISR, but known to have all committed records
+ * @param eligible the eligible leader replicas (ELR): outside the ISR, but known to have all
+ *     committed records
  * @param replicas the replicas on running brokers
  */
 public record PartitionState(
@@ -56,12 +58,18 @@ public record PartitionState(
             .allMatch(replica -> replica.logEndOffset() == replica(leader).logEndOffset());
   }
 
-  /** Whether the leader's high watermark has reached its log end offset. The followers' may still be behind. */
+  /**
+   * Whether the leader's high watermark has reached its log end offset. The followers' may still be
+   * behind.
+   */
   public boolean isCommitted() {
     return hasLeader() && replica(leader).highWatermark() == replica(leader).logEndOffset();
   }
 
-  /** Whether all replicas are in sync, and their high watermarks have reached the leader's log end offset. */
+  /**
+   * Whether all replicas are in sync, and their high watermarks have reached the leader's log end
+   * offset.
+   */
   public boolean isReplicated() {
     return isWhole()
         && replicas.size() == assigned.size()
@@ -70,10 +78,10 @@ public record PartitionState(
   }
 
   /**
- * Returns the replica on a broker.
- *
- * @throws IllegalArgumentException if there is none, or the broker is not running
- */
+   * Returns the replica on a broker.
+   *
+   * @throws IllegalArgumentException if there is none, or the broker is not running
+   */
   public ReplicaState replica(int brokerId) {
     return replicas.stream()
         .filter(replica -> replica.brokerId() == brokerId)

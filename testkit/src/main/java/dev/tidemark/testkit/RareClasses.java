@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The Bouncy Castle classes, which only some private key formats need. They are stored in one file, which takes less than half the space of thousands of jar entries. */
+/**
+ * The Bouncy Castle classes, which only some private key formats need. They are stored in one file,
+ * which takes less than half the space of thousands of jar entries.
+ */
 final class RareClasses {
   /** In the format of {@link StartClasses#FILE}; the build writes it. */
   static final String FILE = "rare.classes";
@@ -20,7 +23,7 @@ final class RareClasses {
   static Map<String, byte[]> read(InputStream file) throws IOException {
     Map<String, byte[]> classes = new HashMap<>();
     try (var in = new DataInputStream(new BufferedInputStream(file))) {
-      for (int left = in.readInt(); left > 0; left--) {
+      for (int remaining = in.readInt(); remaining > 0; remaining--) {
         classes.put(in.readUTF(), in.readNBytes(in.readInt()));
       }
     }

@@ -23,34 +23,42 @@ public final class ReplicationHolds {
   }
 
   /**
- * Holds the leader's high watermark. Followers still fetch new records, up to {@code replica.fetch.max.bytes} (1 MiB), but the leader does not see their fetch offsets advance. So consumers do not see the records, and {@code acks=all} waits. The followers appear to lag, and leave the ISR after {@code replica.lag.time.max.ms} (30 s). The hold does not apply to a later leader.
- *
- * @throws IllegalStateException if no follower is in sync
- */
+   * Holds the leader's high watermark. Followers still fetch new records, up to {@code
+   * replica.fetch.max.bytes} (1 MiB), but the leader does not see their fetch offsets advance. So
+   * consumers do not see the records, and {@code acks=all} waits. The followers appear to lag, and
+   * leave the ISR after {@code replica.lag.time.max.ms} (30 s). The hold does not apply to a later
+   * leader.
+   *
+   * @throws IllegalStateException if no follower is in sync
+   */
   public Fault holdHighWatermark(String topic, int partition) {
-    PartitionState now = cluster.state(topic, partition);
-    if (now.inSync().size() < 2) {
+    PartitionState state = cluster.state(topic, partition);
+    if (state.inSync().size() < 2) {
       throw new IllegalStateException(
           "%s-%d has no in-sync follower for its high watermark to wait for; give it two replicas or more, and await PartitionState::isWhole"
               .formatted(topic, partition));
     }
-    long endOffset = now.replica(now.leader()).logEndOffset();
-    return begin(
+    long endOffset = state.replica(state.leader()).logEndOffset();
+    return inject(
         new ReplicationHold.OfHighWatermark(
-            topic, partition, now.leaderEpoch(), endOffset, new AtomicInteger()),
+            topic, partition, state.leaderEpoch(), endOffset, new AtomicInteger()),
         "a follower's fetch offset does not reach the leader of %s-%d".formatted(topic, partition));
   }
 
-  /** Keeps leaders' ISR changes from reaching the controller: a lagging follower stays in the ISR, and a caught-up one stays out. Leaders keep retrying, and each attempt counts in {@link Fault#times}. The controller still removes a stopped broker from the ISR. */
+  /**
+   * Keeps leaders' ISR changes from reaching the controller: a lagging follower stays in the ISR,
+   * and a caught-up one stays out. Leaders keep retrying, and each attempt counts in {@link
+   * Fault#times}. The controller still removes a stopped broker from the ISR.
+   */
   public Fault holdIsrChanges() {
-    return begin(
+    return inject(
         new ReplicationHold.OfIsrChanges(new AtomicInteger()),
         "an ISR change does not reach the controller");
   }
 
-  private Fault begin(ReplicationHold hold, String what) {
-    cluster.run(() -> disruptions.begin(hold));
+  private Fault inject(ReplicationHold hold, String description) {
+    cluster.run(() -> disruptions.add(hold));
     return new Fault(
-        cluster, what, hold.times()::get, () -> cluster.run(() -> disruptions.end(hold)));
+        cluster, description, hold.times()::get, () -> cluster.run(() -> disruptions.remove(hold)));
   }
 }

@@ -7,9 +7,15 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** The classes that a cluster's startup needs, in load order. They are stored in one file, because finding thousands of entries in a jar takes longer than loading them. */
+/**
+ * The classes that a cluster's startup needs, in load order. They are stored in one file, because
+ * finding thousands of entries in a jar takes longer than loading them.
+ */
 final class StartClasses {
-  /** The number of classes, then each one's name, length and bytecode. JDK classes have no bytecode. The build writes the file. */
+  /**
+   * The number of classes, then each one's name, length and bytecode. JDK classes have no bytecode.
+   * The build writes the file.
+   */
   static final String FILE = "start.classes";
 
   private static final int BUFFER_BYTES = 1 << 16;
@@ -17,10 +23,12 @@ final class StartClasses {
   private StartClasses() {}
 
   /**
- * Loads the classes on a background thread while the caller starts the cluster. The caller loads any class that is still missing from the jar. No class is initialized here, so the two threads cannot deadlock.
- *
- * @param file null while the build is creating it
- */
+   * Loads the classes on a background thread while the caller starts the cluster. The caller loads
+   * any class that is still missing from the jar. No class is initialized here, so the two threads
+   * cannot deadlock.
+   *
+   * @param file null while the build is creating it
+   */
   static void loadAhead(@Nullable InputStream file, EngineLoader loader) {
     if (file != null) {
       Thread thread = new Thread(() -> loadAll(file, loader), "tidemark-class-loading");
@@ -31,7 +39,7 @@ final class StartClasses {
 
   private static void loadAll(InputStream file, EngineLoader loader) {
     try (var in = new DataInputStream(new BufferedInputStream(file, BUFFER_BYTES))) {
-      for (int left = in.readInt(); left > 0; left--) {
+      for (int remaining = in.readInt(); remaining > 0; remaining--) {
         String name = in.readUTF();
         byte[] code = new byte[in.readInt()];
         in.readFully(code);
@@ -47,7 +55,7 @@ final class StartClasses {
       if (code.length == 0) {
         Class<?> unused = loader.loadClass(name);
       } else {
-        loader.offer(name, code);
+        loader.defineIfAbsent(name, code);
       }
     } catch (ClassNotFoundException | LinkageError e) {
       // Another JDK may lack the class. Code that needs it gets the error later.

@@ -3,7 +3,8 @@ package dev.tidemark.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record in the log of a replica. {@link TidemarkCluster#contents} has its exact bytes and headers.
+ * A record in the log of a replica. {@link TidemarkCluster#contents} has its exact bytes and
+ * headers.
  *
  * @param batchOffset the base offset of its batch
  * @param leaderEpoch the epoch of the leader that appended it

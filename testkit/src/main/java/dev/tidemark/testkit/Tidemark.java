@@ -9,12 +9,14 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Provides a cluster for the tests of a JUnit 5 class, or for a single annotated test. Their constructors, methods and lifecycle methods may have these parameters:
+ * Provides a cluster for the tests of a JUnit 5 class, or for a single annotated test. Their
+ * constructors, methods and lifecycle methods may have these parameters:
  *
  * <ul>
  *   <li>{@link TidemarkCluster},
  *   <li>{@code @Bootstrap String}, the bootstrap servers,
- *   <li>{@code Admin}, {@code Producer<K, V>} and {@code Consumer<K, V>} from the test's own kafka-clients, or {@code AdminClient}, {@code KafkaProducer} and {@code KafkaConsumer},
+ *   <li>{@code Admin}, {@code Producer<K, V>} and {@code Consumer<K, V>} from the test's own
+ *       kafka-clients, or {@code AdminClient}, {@code KafkaProducer} and {@code KafkaConsumer},
  *       closed after the test. Kafka's built-in serdes are chosen by K and V. The producer has
  *       acks=all; the consumer has its own group and starts at the earliest offset.
  * </ul>
@@ -55,7 +57,10 @@ public @interface Tidemark {
   /** Whether the brokers serve HTTP; see {@link TidemarkCluster#httpUrl}. */
   boolean http() default false;
 
-  /** Whether the cluster requires TLS, authentication and ACLs; see {@link TidemarkClusterBuilder#secure}. */
+  /**
+   * Whether the cluster requires TLS, authentication and ACLs; see {@link
+   * TidemarkClusterBuilder#secure}.
+   */
   boolean secure() default false;
 
   /** Users without ACLs, besides {@code admin}; naming any implies {@link #secure}. */
@@ -75,19 +80,28 @@ public @interface Tidemark {
     /** Before the first test of a class; for a cluster that classes share. */
     EACH_CLASS,
 
-    /** Before each test and its {@code @BeforeEach} methods. This also deletes anything that {@code @BeforeAll} created. Concurrent tests that share the cluster run one at a time. */
+    /**
+     * Before each test and its {@code @BeforeEach} methods. This also deletes anything that
+     * {@code @BeforeAll} created. Concurrent tests that share the cluster run one at a time.
+     */
     EACH_TEST
   }
 
   /** Which tests share a cluster. */
   enum Scope {
-    /** Each test gets a new cluster, which is not available to constructors or {@code @BeforeAll} methods. */
+    /**
+     * Each test gets a new cluster, which is not available to constructors or {@code @BeforeAll}
+     * methods.
+     */
     METHOD,
 
     /** The annotated class or method has the cluster to itself. */
     CLASS,
 
-    /** All classes in the JVM whose annotations describe the same cluster share it. It starts on first use and stops when the test run ends. */
+    /**
+     * All classes in the JVM whose annotations describe the same cluster share it. It starts on
+     * first use and stops when the test run ends.
+     */
     JVM
   }
 }

@@ -1,6 +1,9 @@
 package dev.tidemark.testkit;
 
-/** Assertions about clusters, for static import alongside AssertJ's. A failure test uses them to verify that the failure occurred, and where. */
+/**
+ * Assertions about clusters, for static import alongside AssertJ's. A failure test uses them to
+ * verify that the failure occurred, and where.
+ */
 public final class TidemarkAssertions {
   private TidemarkAssertions() {}
 

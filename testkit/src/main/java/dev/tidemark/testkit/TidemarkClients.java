@@ -39,7 +39,7 @@ public final class TidemarkClients {
 
   /** {@link #getRecords(Consumer, int, Duration)} with a timeout of 30 seconds. */
   public static <K, V> List<ConsumerRecord<K, V>> getRecords(Consumer<K, V> consumer, int count) {
-    return getRecords(consumer, count, Patience.DEFAULT_TIMEOUT);
+    return getRecords(consumer, count, Polling.DEFAULT_TIMEOUT);
   }
 
   /**
@@ -50,7 +50,7 @@ public final class TidemarkClients {
   public static <K, V> List<ConsumerRecord<K, V>> getRecords(
       Consumer<K, V> consumer, int count, Duration timeout) {
     List<ConsumerRecord<K, V>> records = new ArrayList<>();
-    return Patience.await(
+    return Polling.await(
         timeout,
         () -> {
           consumer.poll(POLL).forEach(records::add);

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A Tidemark cluster inside a JVM test: production brokers on free loopback ports, with their data in a temporary directory that is deleted when the cluster is closed.
+ * A Tidemark cluster inside a JVM test: production brokers on free loopback ports, with their data
+ * in a temporary directory that is deleted when the cluster is closed.
  *
  * <pre>{@code
  * try (TidemarkCluster cluster =
@@ -27,20 +28,21 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  *
- * <p>Thread-safe. A method that waits fails after the {@link #timeout}, and reports the last state that it saw.
+ * <p>Thread-safe. A method that waits fails after the {@link #timeout}, and reports the last state
+ * that it saw.
  */
 public final class TidemarkCluster implements AutoCloseable {
   private final ClusterNodes nodes;
-  private final List<NewTopic> topicsOfStart;
+  private final List<NewTopic> initialTopics;
   private final ClusterView view;
   private final Disruptions disruptions;
   private final NodeLifecycle lifecycle;
-  private volatile Duration timeout = Patience.DEFAULT_TIMEOUT;
+  private volatile Duration timeout = Polling.DEFAULT_TIMEOUT;
   private boolean closed;
 
-  TidemarkCluster(ClusterNodes nodes, List<NewTopic> topicsOfStart) {
+  TidemarkCluster(ClusterNodes nodes, List<NewTopic> initialTopics) {
     this.nodes = nodes;
-    this.topicsOfStart = topicsOfStart;
+    this.initialTopics = initialTopics;
     this.view = new ClusterView(nodes);
     this.disruptions = new Disruptions(nodes);
     this.lifecycle = new NodeLifecycle(nodes, disruptions);
@@ -66,7 +68,10 @@ public final class TidemarkCluster implements AutoCloseable {
         : new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
   }
 
-  /** Like {@link #clientProps()}, for a given user of a {@link TidemarkClusterBuilder#secure} cluster. */
+  /**
+   * Like {@link #clientProps()}, for a given user of a {@link TidemarkClusterBuilder#secure}
+   * cluster.
+   */
   public Map<String, Object> clientProps(String user) {
     if (!nodes.layout().isSecure()) {
       throw new IllegalStateException(
@@ -85,17 +90,26 @@ public final class TidemarkCluster implements AutoCloseable {
     return nodes.broker(broker).httpUrl();
   }
 
-  /** Like {@link #bootstrapServers()}, for a listener added with {@link TidemarkClusterBuilder#listeners}. */
+  /**
+   * Like {@link #bootstrapServers()}, for a listener added with {@link
+   * TidemarkClusterBuilder#listeners}.
+   */
   public synchronized String bootstrapServers(String listener) {
     return nodes.brokers().stream()
         .map(broker -> broker.address(listener))
         .collect(Collectors.joining(","));
   }
 
-  /** Resets the cluster to its initial state, for the next test. Ends all faults and holds, and restarts stopped nodes. Removes added brokers, topics, groups, transactions and lost tails, and creates the initial topics again. The brokers' {@link #time} returns to the real time. Changed configs are not reverted. Close existing clients first: a consumer that still polls may recreate its group. */
+  /**
+   * Resets the cluster to its initial state, for the next test. Ends all faults and holds, and
+   * restarts stopped nodes. Removes added brokers, topics, groups, transactions and lost tails, and
+   * creates the initial topics again. The brokers' {@link #time} returns to the real time. Changed
+   * configs are not reverted. Close existing clients first: a consumer that still polls may
+   * recreate its group.
+   */
   public void reset() {
     new ClusterReset(this, nodes, disruptions, lifecycle).run();
-    createTopicsOfStart();
+    createInitialTopics();
   }
 
   /** Sets the timeout of each of this cluster's waits; 30 seconds by default. */
@@ -106,8 +120,8 @@ public final class TidemarkCluster implements AutoCloseable {
     timeout = limit;
   }
 
-  void createTopicsOfStart() {
-    for (NewTopic topic : topicsOfStart) {
+  void createInitialTopics() {
+    for (NewTopic topic : initialTopics) {
       createTopic(topic.name(), topic.partitions(), topic.replicas(), topic.configs());
       for (int partition = 0; partition < topic.partitions(); partition++) {
         PartitionState unused =
@@ -130,10 +144,10 @@ public final class TidemarkCluster implements AutoCloseable {
   // ---- inspection
 
   /**
- * Returns the current state of a partition.
- *
- * @throws IllegalArgumentException if no running broker has it in its metadata
- */
+   * Returns the current state of a partition.
+   *
+   * @throws IllegalArgumentException if no running broker has it in its metadata
+   */
   public PartitionState state(String topic, int partition) {
     return call(() -> view.partition(topic, partition))
         .orElseThrow(
@@ -144,10 +158,10 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
- * Waits until a partition's state meets the condition.
- *
- * @throws AssertionError on timeout, with the last state
- */
+   * Waits until a partition's state meets the condition.
+   *
+   * @throws AssertionError on timeout, with the last state
+   */
   public PartitionState await(String topic, int partition, Predicate<PartitionState> condition) {
     return waitFor(
             () -> call(() -> view.partition(topic, partition)),
@@ -171,7 +185,10 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(view::lostTails);
   }
 
-  /** Waits until a partition has an exact lost tail, which requires the broker that had the records to rejoin. */
+  /**
+   * Waits until a partition has an exact lost tail, which requires the broker that had the records
+   * to rejoin.
+   */
   public LostTail awaitLostTail(String topic, int partition) {
     List<LostTail> found =
         waitFor(
@@ -185,7 +202,10 @@ public final class TidemarkCluster implements AutoCloseable {
     return found.get(found.size() - 1);
   }
 
-  /** Returns all records of the replica on a broker, including uncommitted and aborted ones, without transaction markers. */
+  /**
+   * Returns all records of the replica on a broker, including uncommitted and aborted ones, without
+   * transaction markers.
+   */
   public List<StoredRecord> records(String topic, int partition, int broker) {
     return read(topic, partition, broker).stream().map(WithContent::record).toList();
   }
@@ -203,7 +223,11 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(() -> view.records(node(broker), topic, partition, end));
   }
 
-  /** Returns the records that a {@code read_committed} consumer can read: replicated records before the oldest open transaction, without aborted ones. Waits for the markers of decided transactions unless they are held. */
+  /**
+   * Returns the records that a {@code read_committed} consumer can read: replicated records before
+   * the oldest open transaction, without aborted ones. Waits for the markers of decided
+   * transactions unless they are held.
+   */
   public List<StoredRecord> committedRecords(String topic, int partition) {
     return leaderLog(topic, partition).readCommitted().stream().map(WithContent::record).toList();
   }
@@ -226,7 +250,11 @@ public final class TidemarkCluster implements AutoCloseable {
     return ClusterNodes.ids(nodes.controllers());
   }
 
-  /** Waits until a running controller leads the metadata quorum, and returns its id. Like a broker id, it can be passed to {@link #kill}, {@link #stop}, {@link #start}, {@link #losePower}, {@link #freeze}, {@link #wake} and {@link #link}. */
+  /**
+   * Waits until a running controller leads the metadata quorum, and returns its id. Like a broker
+   * id, it can be passed to {@link #kill}, {@link #stop}, {@link #start}, {@link #losePower},
+   * {@link #freeze}, {@link #wake} and {@link #link}.
+   */
   public int activeController() {
     return waitFor(
         () -> call(view::activeController),
@@ -245,7 +273,10 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(() -> view.partitionCount(topic));
   }
 
-  /** Returns each broker's request counts since it started, by API and client, including other brokers. */
+  /**
+   * Returns each broker's request counts since it started, by API and client, including other
+   * brokers.
+   */
   public List<ApiTraffic> traffic() {
     return call(view::traffic);
   }
@@ -255,23 +286,28 @@ public final class TidemarkCluster implements AutoCloseable {
     return new ConsumerGroup(this, view, groupId);
   }
 
-  /** Starts recording Produce responses, so that a test can later check the outcome of each write. */
+  /**
+   * Starts recording Produce responses, so that a test can later check the outcome of each write.
+   */
   public History recordHistory() {
     History history = new History(this, disruptions);
-    run(() -> disruptions.begin(history));
+    run(() -> disruptions.add(history));
     return history;
   }
 
   // ---- faults
 
-  /** Kills a broker as closely to {@code kill -9} as is possible within one JVM: no leadership is handed over and nothing is synced. Written data is kept. */
+  /**
+   * Kills a broker as closely to {@code kill -9} as is possible within one JVM: no leadership is
+   * handed over and nothing is synced. Written data is kept.
+   */
   public void kill(int broker) {
     run(() -> lifecycle.kill(broker));
   }
 
   /** Stops a broker with a controlled shutdown, which moves its leaderships first. */
   public void stop(int broker) {
-    run(() -> lifecycle.ending(broker).stop());
+    run(() -> lifecycle.beforeStop(broker).stop());
   }
 
   /** Starts a broker that was stopped or killed, on the same port with the same data. */
@@ -279,7 +315,9 @@ public final class TidemarkCluster implements AutoCloseable {
     run(() -> lifecycle.start(IntStream.of(broker)));
   }
 
-  /** Starts several nodes in parallel, which {@code combined()} nodes need when the quorum is lost. */
+  /**
+   * Starts several nodes in parallel, which {@code combined()} nodes need when the quorum is lost.
+   */
   public void start(int node, int... others) {
     run(() -> lifecycle.start(IntStream.concat(IntStream.of(node), IntStream.of(others))));
   }
@@ -289,17 +327,27 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(lifecycle::addBroker);
   }
 
-  /** Kills a broker as a power loss would: its unsynced data is lost. By default, records are synced only when a segment is full, since replication protects them. The topic config {@code flush.messages=1} syncs them before they are acknowledged. */
+  /**
+   * Kills a broker as a power loss would: its unsynced data is lost. By default, records are synced
+   * only when a segment is full, since replication protects them. The topic config {@code
+   * flush.messages=1} syncs them before they are acknowledged.
+   */
   public void losePower(int broker) {
-    run(() -> nodes.losePower(lifecycle.ending(broker)));
+    run(() -> nodes.losePower(lifecycle.beforeStop(broker)));
   }
 
-  /** Kills a broker and deletes its data, so that {@link #start} brings it back with an empty disk. */
+  /**
+   * Kills a broker and deletes its data, so that {@link #start} brings it back with an empty disk.
+   */
   public void loseDisk(int broker) {
-    run(() -> nodes.loseDisk(lifecycle.ending(broker)));
+    run(() -> nodes.loseDisk(lifecycle.beforeStop(broker)));
   }
 
-  /** Pauses a broker as a long machine pause would: it sends and handles nothing until {@link #wake}. Meanwhile {@link #state} omits its replicas. It is fenced after {@code broker.session.timeout.ms} (9 s). */
+  /**
+   * Pauses a broker as a long machine pause would: it sends and handles nothing until {@link
+   * #wake}. Meanwhile {@link #state} omits its replicas. It is fenced after {@code
+   * broker.session.timeout.ms} (9 s).
+   */
   public void freeze(int broker) {
     run(() -> lifecycle.awake(broker).freeze());
   }
@@ -309,17 +357,27 @@ public final class TidemarkCluster implements AutoCloseable {
     run(() -> lifecycle.wake(broker));
   }
 
-  /** Holds the responses from the leaders that a broker follows, so that its replicas stop advancing. It stays unfenced, and stays in the ISR until {@code replica.lag.time.max.ms} has passed. */
+  /**
+   * Holds the responses from the leaders that a broker follows, so that its replicas stop
+   * advancing. It stays unfenced, and stays in the ISR until {@code replica.lag.time.max.ms} has
+   * passed.
+   */
   public void hold(int follower) {
     run(() -> node(follower).holdReplication(true));
   }
 
-  /** Ends {@link #hold}, including holds of single partitions. The held responses are delivered, unless their sender was killed meanwhile. */
+  /**
+   * Ends {@link #hold}, including holds of single partitions. The held responses are delivered,
+   * unless their sender was killed meanwhile.
+   */
   public void release(int follower) {
     run(() -> node(follower).holdReplication(false));
   }
 
-  /** Waits until a held follower has a response, and delivers one from each leader that has sent one. It may contain no records. */
+  /**
+   * Waits until a held follower has a response, and delivers one from each leader that has sent
+   * one. It may contain no records.
+   */
   public void step(int follower) {
     boolean unused =
         waitFor(
@@ -328,7 +386,9 @@ public final class TidemarkCluster implements AutoCloseable {
             "a response to held broker " + follower);
   }
 
-  /** Like {@link #hold(int)} for a single partition; the broker's other replicas keep replicating. */
+  /**
+   * Like {@link #hold(int)} for a single partition; the broker's other replicas keep replicating.
+   */
   public void hold(int follower, String topic, int partition) {
     new HeldReplica(this, follower, topic, partition).hold(true);
   }
@@ -338,16 +398,20 @@ public final class TidemarkCluster implements AutoCloseable {
     new HeldReplica(this, follower, topic, partition).hold(false);
   }
 
-  /** Delivers the next record batch of a held partition, and waits until the follower has appended it. */
+  /**
+   * Delivers the next record batch of a held partition, and waits until the follower has appended
+   * it.
+   */
   public PartitionState step(int follower, String topic, int partition) {
     return new HeldReplica(this, follower, topic, partition).step();
   }
 
   /**
- * Selects the client requests of one API, to reject them or to hold, drop or delay their responses.
- *
- * @param api the name in Kafka's {@code ApiKeys}, e.g. {@code PRODUCE}
- */
+   * Selects the client requests of one API, to reject them or to hold, drop or delay their
+   * responses.
+   *
+   * @param api the name in Kafka's {@code ApiKeys}, e.g. {@code PRODUCE}
+   */
   public ClientRequests requests(String api) {
     String known = call(() -> nodes.any().apiName(api));
     return new ClientRequests(this, disruptions, new RequestFault.Filter(known, null, 0, null));
@@ -357,7 +421,12 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(() -> nodes.any().errorName(error));
   }
 
-  /** Fences the producers with this {@code client.id}, as if a successor had taken their place. Their Produce requests fail with PRODUCER_FENCED until the fault is closed. A transactional producer also permanently loses its epoch and its open transaction, as with {@link Transactions#fence}. */
+  /**
+   * Fences the producers with this {@code client.id}, as if a successor had taken their place.
+   * Their Produce requests fail with PRODUCER_FENCED until the fault is closed. A transactional
+   * producer also permanently loses its epoch and its open transaction, as with {@link
+   * Transactions#fence}.
+   */
   public Fault fenceProducer(String clientId) {
     transactions().fenceClient(clientId);
     return requests("PRODUCE").of(clientId).refuseNext(Integer.MAX_VALUE, "PRODUCER_FENCED");
@@ -378,13 +447,17 @@ public final class TidemarkCluster implements AutoCloseable {
     return new Link(this, state -> disruptions.link(one, another, state));
   }
 
-  /** Returns the link between a node and all other controllers. A broker that is isolated from them stops leading within {@code broker.session.timeout.ms} (9 s), and new leaders are elected. */
+  /**
+   * Returns the link between a node and all other controllers. A broker that is isolated from them
+   * stops leading within {@code broker.session.timeout.ms} (9 s), and new leaders are elected.
+   */
   public Link linkToControllers(int broker) {
     Member member = nodes.member(broker);
     List<Member> others = nodes.controllers().stream().filter(one -> one != member).toList();
     if (others.isEmpty()) {
       throw new IllegalStateException(
-          member.name() + " is the only controller, so it has no link to another; start several voters");
+          member.name()
+              + " is the only controller, so it has no link to another; start several voters");
     }
     return new Link(
         this,
@@ -406,12 +479,18 @@ public final class TidemarkCluster implements AutoCloseable {
     run(disruptions::heal);
   }
 
-  /** Elects an in-sync broker as the leader of a partition, in a clean election. The broker also becomes the preferred leader. */
+  /**
+   * Elects an in-sync broker as the leader of a partition, in a clean election. The broker also
+   * becomes the preferred leader.
+   */
   public void elect(String topic, int partition, int broker) {
     new Election(this, nodes, topic, partition).elect(broker);
   }
 
-  /** Runs an unclean election for a partition without a leader, and returns the new leader. Records that the elected replica lacks are lost. */
+  /**
+   * Runs an unclean election for a partition without a leader, and returns the new leader. Records
+   * that the elected replica lacks are lost.
+   */
   public int electUnclean(String topic, int partition) {
     return new Election(this, nodes, topic, partition).electUnclean(view);
   }
@@ -449,13 +528,13 @@ public final class TidemarkCluster implements AutoCloseable {
     return lifecycle.awake(nodes.broker(broker).id());
   }
 
-  <T> T waitFor(Supplier<T> question, Predicate<T> condition, String what) {
-    return waitFor(question, condition, what, seen -> "last saw " + seen);
+  <T> T waitFor(Supplier<T> query, Predicate<T> condition, String description) {
+    return waitFor(query, condition, description, seen -> "last saw " + seen);
   }
 
   <T> T waitFor(
-      Supplier<T> question, Predicate<T> condition, String what, Function<T, String> explain) {
-    return Patience.await(timeout, question, condition, what, explain);
+      Supplier<T> query, Predicate<T> condition, String description, Function<T, String> explain) {
+    return Polling.await(timeout, query, condition, description, explain);
   }
 
   /** Stops the cluster and waits until no thread, port or temporary file is left. */
@@ -475,8 +554,8 @@ public final class TidemarkCluster implements AutoCloseable {
 
   /** An operation on the nodes that returns a value. */
   @FunctionalInterface
-  interface Question<T> {
-    T ask() throws IOException, InterruptedException;
+  interface Query<T> {
+    T get() throws IOException, InterruptedException;
   }
 
   void run(Action action) {
@@ -488,12 +567,12 @@ public final class TidemarkCluster implements AutoCloseable {
             });
   }
 
-  synchronized <T> T call(Question<T> question) {
+  synchronized <T> T call(Query<T> query) {
     if (closed) {
       throw new IllegalStateException("the cluster is closed; start another one");
     }
     try {
-      return question.ask();
+      return query.get();
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -22,11 +22,11 @@ public final class TidemarkClusterBuilder {
   private static final int MAX_PORT = 65_535;
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
   private static final Set<Integer> VOTERS = Set.of(1, 3, 5);
-  private static final List<String> TAKEN_LISTENERS =
+  private static final List<String> RESERVED_LISTENERS =
       List.of(ClusterNodes.CLIENTS, ClusterNodes.CONTROLLER);
 
   /** Configs that the cluster sets itself, because they differ between nodes. */
-  private static final List<String> TAKEN =
+  private static final List<String> RESERVED_KEYS =
       List.of(
           "node.id",
           "broker.id",
@@ -41,14 +41,14 @@ public final class TidemarkClusterBuilder {
           "controller.quorum.bootstrap.servers",
           "controller.quorum.voters");
 
-  private final Map<String, String> settings = new LinkedHashMap<>();
+  private final Map<String, String> nodeConfigs = new LinkedHashMap<>();
   private final List<NewTopic> topics = new ArrayList<>();
   private int brokers = 1;
   private int voters = 1;
   private boolean combined;
   private int port;
   private boolean inMemory;
-  private @Nullable Path folder;
+  private @Nullable Path dataDir;
   private @Nullable List<String> users;
   private List<String> racks = List.of();
   private List<String> listeners = List.of();
@@ -65,7 +65,10 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
-  /** Sets the number of controller voters: 1 (the default), 3 or 5. In a cluster of several nodes they are separate nodes with ids from 101, unless {@link #combined}. */
+  /**
+   * Sets the number of controller voters: 1 (the default), 3 or 5. In a cluster of several nodes
+   * they are separate nodes with ids from 101, unless {@link #combined}.
+   */
   public TidemarkClusterBuilder voters(int count) {
     if (!VOTERS.contains(count)) {
       throw new IllegalArgumentException(
@@ -84,43 +87,58 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
-  /** Sets the port of broker 1; the others use the following ports. By default each uses any free port. */
-  public TidemarkClusterBuilder port(int ofFirst) {
-    if (ofFirst < 0 || ofFirst > MAX_PORT - MAX_BROKERS) {
+  /**
+   * Sets the port of broker 1; the others use the following ports. By default each uses any free
+   * port.
+   */
+  public TidemarkClusterBuilder port(int firstPort) {
+    if (firstPort < 0 || firstPort > MAX_PORT - MAX_BROKERS) {
       throw new IllegalArgumentException(
           "%d is not a valid port for the first broker; give 1 to %d, or 0 for free ports"
-              .formatted(ofFirst, MAX_PORT - MAX_BROKERS));
+              .formatted(firstPort, MAX_PORT - MAX_BROKERS));
     }
-    port = ofFirst;
+    port = firstPort;
     return this;
   }
 
   /** Stores the data in this new or empty directory, and keeps it after the cluster is closed. */
-  public TidemarkClusterBuilder folder(Path kept) {
-    folder = kept;
+  public TidemarkClusterBuilder folder(Path dir) {
+    dataDir = dir;
     return this;
   }
 
-  /** Stores the data in memory instead of a {@link #folder}: off the heap, in {@code /dev/shm}, which may be as small as 64 MB in a container. The data survives broker restarts and is deleted with the cluster. Without {@code /dev/shm}, the default applies: a temporary directory that is never synced. */
+  /**
+   * Stores the data in memory instead of a {@link #dataDir}: off the heap, in {@code /dev/shm},
+   * which may be as small as 64 MB in a container. The data survives broker restarts and is deleted
+   * with the cluster. Without {@code /dev/shm}, the default applies: a temporary directory that is
+   * never synced.
+   */
   public TidemarkClusterBuilder inMemory() {
     inMemory = true;
-    folder = null;
+    dataDir = null;
     return this;
   }
 
-  /** Assigns the brokers to these racks round-robin. Replicas are spread over racks, and consumers with a {@code client.rack} can read from the nearest replica: {@code setting("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector")}. */
+  /**
+   * Assigns the brokers to these racks round-robin. Replicas are spread over racks, and consumers
+   * with a {@code client.rack} can read from the nearest replica: {@code
+   * setting("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector")}.
+   */
   public TidemarkClusterBuilder racks(String... names) {
     racks = List.of(names);
     return this;
   }
 
-  /** Adds listeners with these names to each broker, on free ports and with the same security as the client listener. {@link TidemarkCluster#bootstrapServers(String)} returns their addresses. */
+  /**
+   * Adds listeners with these names to each broker, on free ports and with the same security as the
+   * client listener. {@link TidemarkCluster#bootstrapServers(String)} returns their addresses.
+   */
   public TidemarkClusterBuilder listeners(String... names) {
     for (String name : names) {
-      if (!name.matches("[A-Z][A-Z0-9_]*") || TAKEN_LISTENERS.contains(name)) {
+      if (!name.matches("[A-Z][A-Z0-9_]*") || RESERVED_LISTENERS.contains(name)) {
         throw new IllegalArgumentException(
             "'%s' is not a valid name for an additional listener; give one in capital letters, but none of %s"
-                .formatted(name, TAKEN_LISTENERS));
+                .formatted(name, RESERVED_LISTENERS));
       }
     }
     listeners = List.of(names);
@@ -144,7 +162,8 @@ public final class TidemarkClusterBuilder {
     for (String name : userNames) {
       if (!name.matches("\\w[\\w.@-]*")) {
         throw new IllegalArgumentException(
-            "'%s' is not a valid name for a test user; use letters, digits and _ . @ -".formatted(name));
+            "'%s' is not a valid name for a test user; use letters, digits and _ . @ -"
+                .formatted(name));
       }
     }
     users = List.of(userNames);
@@ -156,11 +175,11 @@ public final class TidemarkClusterBuilder {
    * invalid value, and reports an unknown key on standard error.
    */
   public TidemarkClusterBuilder setting(String key, String value) {
-    if (TAKEN.contains(key)) {
+    if (RESERVED_KEYS.contains(key)) {
       throw new IllegalArgumentException(
           key + " differs from broker to broker, so the cluster sets it; leave it out");
     }
-    settings.put(key, value);
+    nodeConfigs.put(key, value);
     return this;
   }
 
@@ -170,11 +189,11 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
- * Creates a topic.
- *
- * @param replicas the replication factor; 0 for a replica on each broker, at most three
- * @param configs the topic configs, e.g. {@code min.insync.replicas}
- */
+   * Creates a topic.
+   *
+   * @param replicas the replication factor; 0 for a replica on each broker, at most three
+   * @param configs the topic configs, e.g. {@code min.insync.replicas}
+   */
   public TidemarkClusterBuilder topic(
       String name, int partitions, int replicas, Map<String, String> configs) {
     topics.add(new NewTopic(name, partitions, replicas, configs));
@@ -182,11 +201,12 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
- * Starts the cluster. Returns when all brokers are ready, and the topics have leaders and all replicas in sync.
- *
- * @throws IllegalArgumentException if a config or topic is rejected
- * @throws UncheckedIOException if a port or directory cannot be used
- */
+   * Starts the cluster. Returns when all brokers are ready, and the topics have leaders and all
+   * replicas in sync.
+   *
+   * @throws IllegalArgumentException if a config or topic is rejected
+   * @throws UncheckedIOException if a port or directory cannot be used
+   */
   public TidemarkCluster start() {
     if (combined && voters > brokers) {
       throw new IllegalArgumentException(
@@ -201,29 +221,29 @@ public final class TidemarkClusterBuilder {
     Engine engine = EngineLoader.engine();
     try {
       requireFreePorts();
-      Path kept = folder;
-      Path root = kept == null ? temporaryFolder() : kept;
+      Path dir = dataDir;
+      Path root = dir == null ? createTempDir() : dir;
       requireUnused(root);
       var plan =
           new ClusterLayout.Plan(
-              brokers, voters, combined, port, racks, listeners, Map.copyOf(settings), users);
+              brokers, voters, combined, port, racks, listeners, Map.copyOf(nodeConfigs), users);
       ClusterNodes nodes =
-          new ClusterNodes(engine, new ClusterLayout(plan, root, engine), kept == null);
-      TidemarkCluster cluster = new TidemarkCluster(nodes, topicsOfStart());
+          new ClusterNodes(engine, new ClusterLayout(plan, root, engine), dir == null);
+      TidemarkCluster cluster = new TidemarkCluster(nodes, initialTopics());
       try {
         nodes.start();
-        if (!settings
+        if (!nodeConfigs
             .isEmpty()) { // many tests have no logger, and would never see the broker's warning
           engine
               .unknownKeys(nodes.broker(1).properties())
               .forEach(warning -> System.err.println("Tidemark: " + warning));
         }
         // With the default of 2, both of two brokers would have to be up for each write.
-        String minIsr = settings.getOrDefault("min.insync.replicas", brokers == 2 ? "1" : "");
+        String minIsr = nodeConfigs.getOrDefault("min.insync.replicas", brokers == 2 ? "1" : "");
         if (!minIsr.isEmpty()) {
           nodes.any().alterClusterConfig("min.insync.replicas", minIsr);
         }
-        cluster.createTopicsOfStart();
+        cluster.createInitialTopics();
         return cluster;
       } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
         try {
@@ -241,27 +261,29 @@ public final class TidemarkClusterBuilder {
     }
   }
 
-  private Path temporaryFolder() throws IOException {
+  private Path createTempDir() throws IOException {
     String prefix = "tidemark-test-";
     return inMemory && Files.isWritable(SHARED_MEMORY)
         ? Files.createTempDirectory(SHARED_MEMORY, prefix)
         : Files.createTempDirectory(prefix);
   }
 
-  private List<NewTopic> topicsOfStart() {
+  private List<NewTopic> initialTopics() {
     return topics.stream()
-        .map(topic -> topic.replicas() == 0 ? topic.with(Math.min(brokers, MAX_REPLICAS)) : topic)
+        .map(
+            topic ->
+                topic.replicas() == 0 ? topic.withReplicas(Math.min(brokers, MAX_REPLICAS)) : topic)
         .toList();
   }
 
   private void requireFreePorts() throws IOException {
-    for (int own = port; port != 0 && own < port + brokers; own++) {
+    for (int candidate = port; port != 0 && candidate < port + brokers; candidate++) {
       try {
-        new ServerSocket(own, 1, InetAddress.getLoopbackAddress()).close();
+        new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress()).close();
       } catch (BindException e) {
         throw new IOException(
             ("port %d on 127.0.0.1 is in use by another cluster or program; stop that, or omit port() to use free ports")
-                .formatted(own),
+                .formatted(candidate),
             e);
       }
     }

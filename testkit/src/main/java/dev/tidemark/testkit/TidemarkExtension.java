@@ -14,7 +14,10 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** The JUnit 5 extension behind {@link Tidemark}. Starts the cluster when a parameter first needs it, and resets a running one as the annotation specifies. */
+/**
+ * The JUnit 5 extension behind {@link Tidemark}. Starts the cluster when a parameter first needs
+ * it, and resets a running one as the annotation specifies.
+ */
 @SuppressWarnings("deprecation") // older JUnit 5 versions lack the replacement
 final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, BeforeEachCallback {
   private static final Namespace CLUSTERS = Namespace.create(TidemarkExtension.class);
@@ -30,7 +33,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
           "org.apache.kafka.clients.consumer.Consumer");
 
   /** The cluster that an annotation describes. Equal specs share a cluster. */
-  private record Wanted(
+  private record ClusterSpec(
       String owner,
       boolean inMemory,
       boolean http,
@@ -46,36 +49,40 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
       List<String> settings) {}
 
   /** The store that holds a cluster, and the cluster's key in it. */
-  private record Place(Store store, Wanted wanted, Tidemark asked) {}
+  private record Slot(Store store, ClusterSpec spec, Tidemark annotation) {}
 
   @Override
   public void beforeAll(ExtensionContext context) {
     if (isAnnotated(context)) { // not for a nested class
-      reset(place(context), Tidemark.Reset.EACH_CLASS);
+      reset(slot(context), Tidemark.Reset.EACH_CLASS);
     }
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    Place place = place(context);
-    if (place.asked.reset() == Tidemark.Reset.EACH_TEST) {
-      lockUntilTestEnds(place, context);
+    Slot slot = slot(context);
+    if (slot.annotation.reset() == Tidemark.Reset.EACH_TEST) {
+      lockUntilTestEnds(slot, context);
     }
-    reset(place, Tidemark.Reset.EACH_TEST);
+    reset(slot, Tidemark.Reset.EACH_TEST);
   }
 
-  /** Concurrent tests would reset the cluster under each other, so they run one at a time. JUnit closes a test's store on the test's thread and in reverse order, so its clients are closed first. */
-  private static void lockUntilTestEnds(Place place, ExtensionContext test) {
+  /**
+   * Concurrent tests would reset the cluster under each other, so they run one at a time. JUnit
+   * closes a test's store on the test's thread and in reverse order, so its clients are closed
+   * first.
+   */
+  private static void lockUntilTestEnds(Slot slot, ExtensionContext test) {
     Lock lock =
-        place.store.getOrComputeIfAbsent(
-            new LockKey(place.wanted), key -> new ReentrantLock(), Lock.class);
+        slot.store.getOrComputeIfAbsent(
+            new LockKey(slot.spec), key -> new ReentrantLock(), Lock.class);
     test.getStore(CLUSTERS).put(HeldLock.class, new HeldLock(lock));
     lock.lock();
   }
 
-  private static void reset(Place place, Tidemark.Reset now) {
-    Running running = place.store.get(place.wanted, Running.class);
-    if (place.asked.reset() == now && running != null) {
+  private static void reset(Slot slot, Tidemark.Reset trigger) {
+    Running running = slot.store.get(slot.spec, Running.class);
+    if (slot.annotation.reset() == trigger && running != null) {
       running.cluster.reset();
     }
   }
@@ -102,16 +109,16 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
   }
 
   private static TidemarkCluster cluster(ExtensionContext context) {
-    Place place = place(context);
-    if (place.asked.scope() == Tidemark.Scope.METHOD && context.getTestMethod().isEmpty()) {
+    Slot slot = slot(context);
+    if (slot.annotation.scope() == Tidemark.Scope.METHOD && context.getTestMethod().isEmpty()) {
       throw new IllegalStateException(
           "with scope METHOD there is no cluster outside a test; inject it into the test or @BeforeEach, or use scope CLASS");
     }
-    return place.store.getOrComputeIfAbsent(place.wanted, TidemarkExtension::start, Running.class)
+    return slot.store.getOrComputeIfAbsent(slot.spec, TidemarkExtension::start, Running.class)
         .cluster;
   }
 
-  private static Place place(ExtensionContext context) {
+  private static Slot slot(ExtensionContext context) {
     ExtensionContext annotated = context;
     while (!isAnnotated(annotated)) {
       annotated =
@@ -119,29 +126,29 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
               .getParent()
               .orElseThrow(() -> new IllegalStateException("the class has no @Tidemark"));
     }
-    Tidemark asked = annotated.getElement().orElseThrow().getAnnotation(Tidemark.class);
+    Tidemark annotation = annotated.getElement().orElseThrow().getAnnotation(Tidemark.class);
     ExtensionContext owner =
-        switch (asked.scope()) {
+        switch (annotation.scope()) {
           case METHOD -> context;
           case CLASS -> annotated;
           case JVM -> context.getRoot();
         };
-    Wanted wanted =
-        new Wanted(
+    ClusterSpec spec =
+        new ClusterSpec(
             owner.getUniqueId(),
-            asked.inMemory(),
-            asked.http(),
-            asked.secure() || asked.users().length > 0,
-            List.of(asked.users()),
-            asked.brokers(),
-            asked.voters(),
-            asked.combined(),
-            asked.partitions(),
-            List.of(asked.topicConfigs()),
-            List.of(asked.racks()),
-            List.of(asked.topics()),
-            List.of(asked.settings()));
-    return new Place(owner.getStore(CLUSTERS), wanted, asked);
+            annotation.inMemory(),
+            annotation.http(),
+            annotation.secure() || annotation.users().length > 0,
+            List.of(annotation.users()),
+            annotation.brokers(),
+            annotation.voters(),
+            annotation.combined(),
+            annotation.partitions(),
+            List.of(annotation.topicConfigs()),
+            List.of(annotation.racks()),
+            List.of(annotation.topics()),
+            List.of(annotation.settings()));
+    return new Slot(owner.getStore(CLUSTERS), spec, annotation);
   }
 
   private static boolean isAnnotated(ExtensionContext context) {
@@ -149,39 +156,39 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     return element != null && element.isAnnotationPresent(Tidemark.class);
   }
 
-  private static Running start(Wanted wanted) {
+  private static Running start(ClusterSpec spec) {
     TidemarkClusterBuilder builder =
         TidemarkCluster.builder()
-            .brokers(wanted.brokers)
-            .voters(wanted.voters)
-            .racks(wanted.racks.toArray(String[]::new));
-    if (wanted.http) {
+            .brokers(spec.brokers)
+            .voters(spec.voters)
+            .racks(spec.racks.toArray(String[]::new));
+    if (spec.http) {
       builder.http();
     }
-    if (wanted.secure) {
-      builder.secure(wanted.users.toArray(String[]::new));
+    if (spec.secure) {
+      builder.secure(spec.users.toArray(String[]::new));
     }
-    if (wanted.inMemory) {
+    if (spec.inMemory) {
       builder.inMemory();
     }
-    if (wanted.combined) {
+    if (spec.combined) {
       builder.combined();
     }
-    parse(wanted.settings, "settings").forEach(builder::setting);
-    Map<String, String> configs = parse(wanted.topicConfigs, "topicConfigs");
-    wanted.topics.forEach(topic -> builder.topic(topic, wanted.partitions, 0, configs));
+    parse(spec.settings, "settings").forEach(builder::setting);
+    Map<String, String> configs = parse(spec.topicConfigs, "topicConfigs");
+    spec.topics.forEach(topic -> builder.topic(topic, spec.partitions, 0, configs));
     return new Running(builder.start());
   }
 
   private static Map<String, String> parse(List<String> settings, String element) {
     Map<String, String> parsed = new LinkedHashMap<>();
-    for (String setting : settings) {
-      int equals = setting.indexOf('=');
+    for (String entry : settings) {
+      int equals = entry.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(
-            "'%s' in @Tidemark(%s) is not of the form \"key=value\"".formatted(setting, element));
+            "'%s' in @Tidemark(%s) is not of the form \"key=value\"".formatted(entry, element));
       }
-      parsed.put(setting.substring(0, equals).strip(), setting.substring(equals + 1).strip());
+      parsed.put(entry.substring(0, equals).strip(), entry.substring(equals + 1).strip());
     }
     return parsed;
   }
@@ -195,7 +202,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     }
   }
 
-  private record LockKey(Wanted wanted) {}
+  private record LockKey(ClusterSpec spec) {}
 
   private record HeldLock(Lock lock) implements Store.CloseableResource, AutoCloseable {
     @Override

@@ -6,7 +6,8 @@ import org.junit.runner.Description;
 import org.junit.runners.model.Statement;
 
 /**
- * Provides a cluster for the tests of a JUnit 4 class. As a class rule, it starts and closes the cluster. If it is also a test rule, it resets the cluster before each test.
+ * Provides a cluster for the tests of a JUnit 4 class. As a class rule, it starts and closes the
+ * cluster. If it is also a test rule, it resets the cluster before each test.
  *
  * <pre>{@code
  * @ClassRule @Rule

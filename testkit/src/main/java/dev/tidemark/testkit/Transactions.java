@@ -108,10 +108,11 @@ public final class Transactions {
   }
 
   /**
- * Acts like a successor's {@code initTransactions()}: aborts the open transaction and bumps the epoch, so the brokers permanently reject the current producer. Markers must not be held.
- *
- * @throws IllegalArgumentException if no producer has initialized the id
- */
+   * Acts like a successor's {@code initTransactions()}: aborts the open transaction and bumps the
+   * epoch, so the brokers permanently reject the current producer. Markers must not be held.
+   *
+   * @throws IllegalArgumentException if no producer has initialized the id
+   */
   public void fence(String transactionalId) {
     if (state(transactionalId).equals("Dead")) {
       throw new IllegalArgumentException(

@@ -3,7 +3,8 @@ package dev.tidemark.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that a producer sent, with the broker's response. {@link History#contentOf} has its exact bytes and headers.
+ * A record that a producer sent, with the broker's response. {@link History#contentOf} has its
+ * exact bytes and headers.
  *
  * @param brokerId the broker that responded
  * @param acks the request's acks: 1, or -1 for all

@@ -19,7 +19,7 @@ class ApplicationTimeIT {
   private static final Duration POLL = Duration.ofMillis(100);
 
   @Test
-  void silentMembersLeaveTheirGroupWhenTheirSessionIsOver(
+  void silentMembersLeaveTheirGroupAfterTheSessionTimeout(
       TidemarkCluster cluster, @Bootstrap String servers) {
     cluster.createTopic("orders", 2, 1, Map.of());
     ConsumerGroup group = cluster.group("readers");
@@ -56,7 +56,7 @@ class ApplicationTimeIT {
 
   @Test
   @Tidemark(topics = "orders")
-  void anIdleProducerIsForgottenAfterADay(
+  void anIdleProducerExpiresAfterADay(
       TidemarkCluster cluster, Admin admin, Producer<String, String> producer) throws Exception {
     producer.send(new ProducerRecord<>("orders", "its last")).get();
     cluster.time().advance(Duration.ofHours(23));

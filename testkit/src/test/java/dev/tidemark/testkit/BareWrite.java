@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** Writes one record with acks=all over a plain socket, without retries. It shows that a cluster is ready without relying on the retries of Kafka's producer, or waiting for that to load. */
+/**
+ * Writes one record with acks=all over a plain socket, without retries. It shows that a cluster is
+ * ready without relying on the retries of Kafka's producer, or waiting for that to load.
+ */
 public final class BareWrite {
   private static final short VERSION = 3;
   private static final short NONE = -1;

@@ -33,19 +33,19 @@ class BrokenClusterIT {
   }
 
   @BeforeEach
-  void eachTestHasItsTopic(TestInfo test) {
+  void chooseTopic(TestInfo test) {
     topic = test.getTestMethod().orElseThrow().getName();
     cluster.createTopic(topic, 1, 3, Map.of());
   }
 
   @AfterEach
-  void allIsHealed() {
+  void healAll() {
     cluster.heal();
     cluster.await(topic, 0, PartitionState::isWhole);
   }
 
   @Test
-  void othersLeadForAFrozenBrokerAndItFollowsThemOnceAwake() throws Exception {
+  void aFrozenLeaderIsReplacedAndFollowsOnceItIsThawed() throws Exception {
     int frozen = cluster.awaitLeader(topic, 0);
     cluster.freeze(frozen);
     assertThatThrownBy(() -> cluster.hold(frozen)).hasMessageContaining("is frozen; wake(");
@@ -63,7 +63,7 @@ class BrokenClusterIT {
   }
 
   @Test
-  void aLeaderThatIsCutOffFromTheControllersLeadsNoMore() {
+  void aLeaderThatIsCutOffFromTheControllersStopsLeading() {
     int old = cluster.awaitLeader(topic, 0);
     cluster.linkToControllers(old).cut();
     cluster.await(topic, 0, state -> state.hasLeader() && state.leader() != old);
@@ -91,7 +91,7 @@ class BrokenClusterIT {
   }
 
   @Test
-  void whatAClientSendsOverACutLinkArrivesOnceItIsHealed(Producer<String, String> producer)
+  void aRequestOverACutLinkArrivesOnceTheLinkIsHealed(Producer<String, String> producer)
       throws Exception {
     producer.send(new ProducerRecord<>(topic, "before")).get();
     Link link = cluster.linkToClients(cluster.awaitLeader(topic, 0));
@@ -117,7 +117,7 @@ class BrokenClusterIT {
   }
 
   @Test
-  void aClientThatIsRefusedGivesUp() {
+  void aRejectedClientGivesUp() {
     Map<String, Object> config =
         Map.of("bootstrap.servers", cluster.bootstrapServers(), "max.block.ms", 500);
     for (int broker = 1; broker <= 3; broker++) {
@@ -131,7 +131,7 @@ class BrokenClusterIT {
   }
 
   @Test
-  void aBrokerThatLostItsDiskGetsItsReplicasAnew(Producer<String, String> producer)
+  void aBrokerThatLostItsDiskReplicatesItsPartitionsAgain(Producer<String, String> producer)
       throws Exception {
     cluster.createTopic("alone", 1, 1, Map.of());
     int victim = cluster.awaitLeader("alone", 0);

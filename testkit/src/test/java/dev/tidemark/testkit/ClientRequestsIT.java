@@ -32,13 +32,13 @@ class ClientRequestsIT {
   }
 
   @BeforeEach
-  void eachTestHasItsTopic(TestInfo test) {
+  void chooseTopic(TestInfo test) {
     topic = test.getTestMethod().orElseThrow().getName();
     cluster.createTopic(topic, 1, 3, Map.of());
   }
 
   @Test
-  void aProducerWaitsWhileItsAnswerIsHeldAndItsRecordIsWritten(Producer<String, String> producer)
+  void aProducerWaitsWhileItsResponseIsHeldAndItsRecordIsWritten(Producer<String, String> producer)
       throws Exception {
     Future<RecordMetadata> sent;
     try (Fault held = cluster.requests("PRODUCE").about(topic, 0).holdAnswers()) {
@@ -51,7 +51,7 @@ class ClientRequestsIT {
   }
 
   @Test
-  void aRefusedRequestIsNotCarriedOutAndAnAnsweredOneIs() {
+  void aRejectedRequestIsNotExecutedAndAnAcceptedOneIs() {
     Map<String, Object> config =
         Map.of("bootstrap.servers", cluster.bootstrapServers(), "retries", 0, "client.id", "shop");
     try (var producer =
@@ -76,7 +76,7 @@ class ClientRequestsIT {
   }
 
   @Test
-  void anIdempotentProducerWritesOnceThoughItsAnswerIsLost() throws Exception {
+  void anIdempotentProducerWritesOnceAlthoughItsResponseIsLost() throws Exception {
     Fault lost = cluster.requests("PRODUCE").dropNextAnswers(1);
     Fault late = cluster.requests("PRODUCE").delayNextAnswers(1, Duration.ofMillis(20));
     Map<String, Object> config =
@@ -120,7 +120,7 @@ class ClientRequestsIT {
   }
 
   @Test
-  void aFencedProducerWritesNothingWhileOthersGoOn(Producer<String, String> successor)
+  void aFencedProducerWritesNothingWhileOthersContinue(Producer<String, String> successor)
       throws Exception {
     try (Fault fence = cluster.fenceProducer("zombie");
         var zombie = Clients.producer(cluster, Map.of("client.id", "zombie"))) {
@@ -134,7 +134,7 @@ class ClientRequestsIT {
   }
 
   @Test
-  void aQuestionForProducersIsToldByItsPartition(Admin admin) throws Exception {
+  void describeProducersIsMatchedByItsPartition(Admin admin) throws Exception {
     try (Fault lost = cluster.requests("DESCRIBE_PRODUCERS").about(topic, 0).dropNextAnswers(1)) {
       admin.describeProducers(List.of(new TopicPartition(topic, 0))).all().get();
       assertThat(lost.times()).isEqualTo(1);

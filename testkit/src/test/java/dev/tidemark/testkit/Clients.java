@@ -29,7 +29,7 @@ final class Clients {
   }
 
   static void pollUntil(Consumer<String, String> consumer, BooleanSupplier condition) {
-    Patience.await(() -> consumer.poll(POLL), records -> condition.getAsBoolean(), "a consumer");
+    Polling.await(() -> consumer.poll(POLL), records -> condition.getAsBoolean(), "a consumer");
   }
 
   private static Map<String, Object> config(TidemarkCluster cluster, Map<String, Object> settings) {

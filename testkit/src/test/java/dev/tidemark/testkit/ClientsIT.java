@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs with clients of several versions on the class path. */
 class ClientsIT {
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   @Test
   void aGroupReadsWhatAProducerWroteCompressed() throws Exception {
@@ -54,7 +54,7 @@ class ClientsIT {
     try (KafkaConsumer<String, String> consumer =
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("greetings"));
-      long giveUpNs = System.nanoTime() + PATIENCE_NS;
+      long giveUpNs = System.nanoTime() + TIMEOUT_NS;
       while (read.isEmpty() && System.nanoTime() - giveUpNs < 0) {
         consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
       }

@@ -27,7 +27,7 @@ class ControlPlaneTimeIT {
   }
 
   @Test
-  void tooMuchIsRefused(TidemarkCluster cluster) {
+  void tooLargeAnAdvanceIsRejected(TidemarkCluster cluster) {
     assertThatThrownBy(() -> cluster.time().advanceControlPlane(Duration.ofDays(1)))
         .hasMessageContaining("broker.session.timeout.ms");
   }

@@ -45,7 +45,8 @@ class ControllerFaultsIT {
     cluster.stop(101);
     cluster.kill(2);
     assertThatThrownBy(() -> cluster.start(2)).hasMessageContaining("[101] are down");
-    assertThatThrownBy(() -> cluster.kill(101)).hasMessageContaining("controller 101 is not running");
+    assertThatThrownBy(() -> cluster.kill(101))
+        .hasMessageContaining("controller 101 is not running");
     assertThatThrownBy(() -> cluster.kill(7)).hasMessageContainingAll("no broker 7", "[101]");
 
     cluster.reset();

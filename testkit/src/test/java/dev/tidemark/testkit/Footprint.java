@@ -19,7 +19,10 @@ record Footprint(
         heapNow(), metaspaceNow(), directBuffersNow(), openFilesNow(), threadsNow());
   }
 
-  /** For bench/testkit.sh: prints the footprint with one broker, then before and after 50 clusters of three. */
+  /**
+   * For bench/testkit.sh: prints the footprint with one broker, then before and after 50 clusters
+   * of three.
+   */
   public static void main(String[] args) throws IOException {
     try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
       BareWrite.acknowledged(cluster, "t");

@@ -43,7 +43,9 @@ class FootprintIT {
         .isLessThan(10 * MB);
   }
 
-  /** Runs two clusters: one shuts down cleanly and keeps its directory, and the other stops at once. */
+  /**
+   * Runs two clusters: one shuts down cleanly and keeps its directory, and the other stops at once.
+   */
   private static void cycle(Path folder) throws Exception {
     try (TidemarkCluster kept = TidemarkCluster.builder().folder(folder).topic("t", 1).start();
         TidemarkCluster gone = TidemarkCluster.builder().topic("t", 1).start()) {
@@ -63,7 +65,7 @@ class FootprintIT {
   }
 
   @Test
-  void aBrokerTakesLittleHeapAndTheJarLittleRoom() throws Exception {
+  void aBrokerUsesLittleHeapAndTheJarIsSmall() throws Exception {
     try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
       write(cluster);
       assertThat(Footprint.now().heap()).as("bytes of heap").isLessThan(60 * MB);

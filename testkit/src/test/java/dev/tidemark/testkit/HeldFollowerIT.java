@@ -31,7 +31,7 @@ class HeldFollowerIT {
   }
 
   @Test
-  void aHeldFollowerTakesWhatItHearsStepByStep(
+  void aHeldFollowerAppliesResponsesStepByStep(
       TidemarkCluster cluster, Producer<String, String> producer) throws Exception {
     cluster.createTopic("steps", 1, 3, Map.of());
     int held = cluster.state("steps", 0).followers().get(0);
@@ -40,7 +40,8 @@ class HeldFollowerIT {
     while (cluster.state("steps", 0).replica(held).logEndOffset() == 0) {
       cluster.step(held);
     }
-    assertThat(sent.get().offset()).isEqualTo(0); // its next fetch has reported the offset to the leader
+    assertThat(sent.get().offset())
+        .isEqualTo(0); // its next fetch has reported the offset to the leader
     assertThat(cluster.state("steps", 0).replica(held)).isEqualTo(new ReplicaState(held, 1, 0));
     cluster.release(held);
     cluster.await("steps", 0, PartitionState::isReplicated);

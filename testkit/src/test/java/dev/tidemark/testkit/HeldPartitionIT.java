@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
     topics = {"orders", "payments"})
 class HeldPartitionIT {
   @Test
-  void aHeldPartitionIsReplicatedBatchByBatchWhileOthersGoOn(
+  void aHeldPartitionIsReplicatedBatchByBatchWhileOthersContinue(
       TidemarkCluster cluster, @Bootstrap String servers) throws Exception {
     cluster.elect("orders", 0, 1);
     cluster.elect("payments", 0, 1);
@@ -46,7 +46,7 @@ class HeldPartitionIT {
   }
 
   @Test
-  void mistakesAreToldWithWhatHelps(TidemarkCluster cluster) {
+  void misuseIsReportedWithTheRemedy(TidemarkCluster cluster) {
     int leader = cluster.awaitLeader("orders", 0);
     int follower = cluster.state("orders", 0).followers().get(0);
     assertThatThrownBy(() -> cluster.hold(leader, "orders", 0))

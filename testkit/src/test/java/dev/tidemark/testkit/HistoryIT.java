@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tidemark(topics = "orders", reset = Tidemark.Reset.EACH_TEST)
 class HistoryIT {
   @Test
-  void eachRecordOfABatchIsToldWithEachOfItsAnswers(TidemarkCluster cluster) {
+  void eachRecordOfABatchIsListedForEachResponse(TidemarkCluster cluster) {
     History history = cluster.recordHistory();
     cluster.requests("PRODUCE").refuseNext(1, "NOT_ENOUGH_REPLICAS");
     try (var producer =
@@ -50,7 +50,7 @@ class HistoryIT {
   }
 
   @Test
-  void aRetryWithoutIdempotenceIsFoundOut(TidemarkCluster cluster) throws Exception {
+  void aRetryWithoutIdempotenceIsDetected(TidemarkCluster cluster) throws Exception {
     History history = cluster.recordHistory();
     cluster.requests("PRODUCE").dropNextAnswers(1);
     send(cluster, "twice");
@@ -61,7 +61,7 @@ class HistoryIT {
   }
 
   @Test
-  void aWriteIsGoneThoughAnotherHasItsOffset(TidemarkCluster cluster) throws Exception {
+  void aLostWriteIsDetectedAlthoughAnotherHasItsOffset(TidemarkCluster cluster) throws Exception {
     History history = cluster.recordHistory();
     send(cluster, "lost");
     cluster.losePower(1);
@@ -89,7 +89,8 @@ class HistoryIT {
   }
 
   @Test
-  void aLostBinaryValueIsToldFromOneThatDecodesAlike(TidemarkCluster cluster) throws Exception {
+  void aLostBinaryValueIsDistinguishedFromOneThatDecodesAlike(TidemarkCluster cluster)
+      throws Exception {
     History history = cluster.recordHistory();
     sendNumber(cluster, 200);
     cluster.losePower(1);
@@ -109,7 +110,7 @@ class HistoryIT {
   }
 
   @Test
-  void binaryValuesThatDecodeAlikeAreNoRepetition(TidemarkCluster cluster) throws Exception {
+  void binaryValuesThatDecodeAlikeAreNotDuplicates(TidemarkCluster cluster) throws Exception {
     sendNumber(cluster, 200);
     History history = cluster.recordHistory();
     sendNumber(cluster, 201);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tidemark(brokers = 3, topics = "orders")
 class LostTailIT {
   @Test
-  void whatOnlyTheLeaderHasAcknowledgedIsLostWithIt(
+  void aRecordThatOnlyTheLeaderHasAcknowledgedIsLostWithIt(
       TidemarkCluster cluster, @Bootstrap String servers) throws Exception {
     int leader = cluster.awaitLeader("orders", 0);
     try (var producer =

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 @Tidemark(brokers = 3, topics = "orders")
 class NotEnoughReplicasIT {
   @Test
-  void theFirstIsInTheLogAndTheSecondIsNot(TidemarkCluster cluster, @Bootstrap String servers) {
+  void theFirstRecordIsInTheLogAndTheSecondIsNot(
+      TidemarkCluster cluster, @Bootstrap String servers) {
     Map<String, Object> config = Map.of("bootstrap.servers", servers, "acks", "all", "retries", 0);
     try (var producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {

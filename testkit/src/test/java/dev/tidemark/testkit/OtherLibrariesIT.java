@@ -28,7 +28,7 @@ class OtherLibrariesIT {
     try (TidemarkCluster cluster =
         TidemarkCluster.builder().brokers(3).topic("orders", 1).start()) {
       BareWrite.acknowledged(cluster, "orders");
-      Patience.await(
+      Polling.await(
           OtherLibrariesIT::runningClasses,
           all -> all.contains("io.netty.channel.nio.NioIoHandler"),
           "the threads");

@@ -29,7 +29,7 @@ class OwnClusterIT {
 
   @Test
   @Tidemark(brokers = 3, topics = "own")
-  void aMethodAsksForItsOwnClusterWhichTakesAWriteAtTheFirstTry(TidemarkCluster cluster)
+  void aMethodGetsItsOwnClusterWhichAcceptsAWriteAtTheFirstTry(TidemarkCluster cluster)
       throws IOException {
     BareWrite.acknowledged(cluster, "own");
     assertThat(cluster.state("own", 0)).hasInSync(1, 2, 3).hasCommitted(0);
@@ -37,7 +37,7 @@ class OwnClusterIT {
 
   @Test
   @Tidemark(inMemory = true, topics = "orders")
-  void dataInMemoryOutliveABrokerAndGoWithTheCluster(TidemarkCluster cluster, Admin admin)
+  void inMemoryDataOutlivesABrokerAndIsDeletedWithTheCluster(TidemarkCluster cluster, Admin admin)
       throws Exception {
     assumeTrue(Files.isWritable(Path.of("/dev/shm")), "this system has no folder in memory");
     var folders = admin.describeLogDirs(List.of(1)).allDescriptions().get().values();
@@ -53,7 +53,7 @@ class OwnClusterIT {
   }
 
   @Test
-  void aFollowerThatAskedTooEarlyIsSetToAskAgainSoon(Admin admin) throws Exception {
+  void theReplicaFetchBackoffIsShort(Admin admin) throws Exception {
     var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
     var config = admin.describeConfigs(List.of(broker)).all().get().values().iterator().next();
     assertThat(config.get("replica.fetch.backoff.ms").value()).isEqualTo("10");

@@ -28,7 +28,7 @@ class PartitionFaultsIT {
   private static final TopicPartition SPARED = new TopicPartition("spared", 0);
 
   @Test
-  void aFetchFailsForOnePartitionThoughItsSessionNamesItNoMore(TidemarkCluster cluster) {
+  void aFetchFailsForOnePartitionAlthoughTheIncrementalRequestOmitsIt(TidemarkCluster cluster) {
     try (var consumer = Clients.consumer(cluster, Map.of("auto.offset.reset", "none"))) {
       consumer.assign(List.of(HIT, SPARED));
       consumer.seek(HIT, 0);
@@ -43,20 +43,20 @@ class PartitionFaultsIT {
 
       consumer.pause(List.of(HIT));
       pollSomeFetches(cluster, consumer);
-      Fault none = late(cluster.requests("FETCH").about("hit", 0));
+      Fault none = delayResponses(cluster.requests("FETCH").about("hit", 0));
       pollSomeFetches(cluster, consumer);
       assertThat(none.times()).isZero();
     }
   }
 
   private static void pollSomeFetches(TidemarkCluster cluster, Consumer<String, String> consumer) {
-    try (Fault fetches = late(cluster.requests("FETCH"))) {
+    try (Fault fetches = delayResponses(cluster.requests("FETCH"))) {
       Clients.pollUntil(consumer, () -> fetches.times() > 3);
     }
   }
 
   @Test
-  void otherRequestsAreToldByTheirPartition(
+  void otherRequestsAreMatchedByTheirPartition(
       TidemarkCluster cluster, Admin admin, Producer<String, String> producer) throws Exception {
     producer.send(new ProducerRecord<>("hit", "of epoch 0")).get();
     List<Fault> met = new ArrayList<>();
@@ -69,14 +69,15 @@ class PartitionFaultsIT {
             "OFFSET_DELETE",
             "OFFSET_FOR_LEADER_EPOCH",
             "DELETE_RECORDS")) {
-      missed.add(late(cluster.requests(api).about("spared", 0)));
-      met.add(late(cluster.requests(api).about("hit", 0)));
+      missed.add(delayResponses(cluster.requests(api).about("spared", 0)));
+      met.add(delayResponses(cluster.requests(api).about("hit", 0)));
     }
     try (var consumer = Clients.consumer(cluster, Map.of("group.id", "readers"))) {
       consumer.assign(List.of(HIT));
       consumer.endOffsets(List.of(HIT));
       consumer.commitSync(Map.of(HIT, new OffsetAndMetadata(1, Optional.of(0), "")));
-      assertThat(consumer.position(HIT)).isEqualTo(1); // it fetches that record and validates its epoch
+      assertThat(consumer.position(HIT))
+          .isEqualTo(1); // it fetches that record and validates its epoch
     }
     admin.deleteConsumerGroupOffsets("readers", Set.of(HIT)).all().get();
     admin.deleteRecords(Map.of(HIT, RecordsToDelete.beforeOffset(1))).all().get();
@@ -84,7 +85,7 @@ class PartitionFaultsIT {
     assertThat(missed).allMatch(fault -> fault.times() == 0);
   }
 
-  private static Fault late(ClientRequests requests) {
+  private static Fault delayResponses(ClientRequests requests) {
     return requests.delayNextAnswers(Integer.MAX_VALUE, Duration.ofMillis(1));
   }
 }

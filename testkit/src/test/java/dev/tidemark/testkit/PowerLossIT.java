@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tidemark
 class PowerLossIT {
   @Test
-  void withOneReplicaOnlyWhatWasSyncedOutlivesALossOfPower(
+  void withOneReplicaOnlySyncedRecordsSurviveAPowerLoss(
       TidemarkCluster cluster, Producer<String, String> producer) throws Exception {
     cluster.createTopic("cached", 1, 1, Map.of());
     cluster.createTopic("synced", 1, 1, Map.of("flush.messages", "1"));

@@ -49,7 +49,7 @@ class ReplicationHoldsIT {
   }
 
   @Test
-  void theNextLeaderCommitsWhatWasCopiedUnderAHold(
+  void theNextLeaderCommitsTheRecordsReplicatedDuringAHold(
       TidemarkCluster cluster, Producer<String, String> producer) throws Exception {
     cluster.replication().holdHighWatermark("orders", 0);
     Future<RecordMetadata> sent = producer.send(new ProducerRecord<>("orders", "copied"));
@@ -60,7 +60,7 @@ class ReplicationHoldsIT {
   }
 
   @Test
-  void aHighWatermarkThatWaitsForNobodyCannotBeHeld(TidemarkCluster cluster) {
+  void theHighWatermarkOfASingleReplicaCannotBeHeld(TidemarkCluster cluster) {
     cluster.createTopic("alone", 1, 1, Map.of());
     assertThatThrownBy(() -> cluster.replication().holdHighWatermark("alone", 0))
         .hasMessageContaining("give it two replicas");
@@ -87,7 +87,7 @@ class ReplicationHoldsIT {
   }
 
   @Test
-  void theTimeOfApplicationsCostsNoFollowerItsPlaceAndNoBrokerItsLead(TidemarkCluster cluster)
+  void advancingApplicationTimeChangesNeitherTheIsrNorTheLeader(TidemarkCluster cluster)
       throws Exception {
     PartitionState start = leaveFollowersBehind(cluster);
     Fault proposals = cluster.replication().holdIsrChanges();

@@ -28,7 +28,7 @@ class ResetIT {
 
   @Test
   @Order(1)
-  void aTestBreaksWhatItCan(TidemarkCluster cluster, @Bootstrap String servers) throws Exception {
+  void aTestBreaksTheCluster(TidemarkCluster cluster, @Bootstrap String servers) throws Exception {
     leaveALostTail(cluster, servers);
     cluster.createTopic("another", 2, 3, Map.of());
     try (Consumer<String, String> consumer = member(servers)) {
@@ -41,7 +41,7 @@ class ResetIT {
 
   @Test
   @Order(2)
-  void theNextOneSeesNothingOfIt(
+  void theNextTestGetsACleanCluster(
       TidemarkCluster cluster, @Bootstrap String servers, Admin admin, Producer<String, String> any)
       throws Exception {
     assertThat(admin.listTopics().names().get()).isEqualTo(Set.of("orders"));

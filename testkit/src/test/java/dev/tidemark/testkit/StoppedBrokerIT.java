@@ -18,7 +18,7 @@ class StoppedBrokerIT {
   }
 
   @Test
-  void theMinIsrOfTheSettingsApplies(TidemarkCluster cluster) {
+  void theConfiguredMinIsrApplies(TidemarkCluster cluster) {
     try (var producer =
         Clients.producer(
             cluster, Map.of("acks", "all", "retries", 0, "enable.idempotence", false))) {

@@ -70,14 +70,14 @@ class TidemarkClientsIT {
   }
 
   @Test
-  void anInvalidSettingIsAnIllegalArgument() {
+  void anInvalidConfigIsAnIllegalArgument() {
     assertThatThrownBy(TidemarkCluster.builder().setting("num.partitions", "x")::start)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("num.partitions");
   }
 
   @Test
-  void aMisspeltSettingIsReportedWithoutALogger() {
+  void aMisspelledConfigIsReportedWithoutALogger() {
     PrintStream before = System.err;
     var err = new ByteArrayOutputStream();
     System.setErr(new PrintStream(err, true, UTF_8));

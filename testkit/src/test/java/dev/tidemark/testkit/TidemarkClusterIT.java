@@ -36,7 +36,7 @@ class TidemarkClusterIT {
   }
 
   @Test
-  void othersLeadWhatAStoppedBrokerLed() throws Exception {
+  void otherBrokersTakeOverAStoppedBrokersPartitions() throws Exception {
     try (TidemarkCluster cluster =
         TidemarkCluster.builder().brokers(3).voters(3).topic("orders", 1).start()) {
       int leader = cluster.awaitLeader("orders", 0);
@@ -50,7 +50,7 @@ class TidemarkClusterIT {
   }
 
   @Test
-  void clustersOfOneJvmKnowNothingOfEachOther() throws Exception {
+  void clustersInOneJvmAreIndependent() throws Exception {
     try (TidemarkCluster one = TidemarkCluster.builder().topic("orders", 1).start();
         TidemarkCluster other = TidemarkCluster.builder().topic("orders", 1).start()) {
       write(one.bootstrapServers(), "for one");
@@ -60,9 +60,9 @@ class TidemarkClusterIT {
   }
 
   @Test
-  void aClosedClusterLeavesNoThreadFolderOrPort() throws Exception {
+  void aClosedClusterLeavesNoThreadDirectoryOrPort() throws Exception {
     TidemarkCluster.builder().start().close(); // classes that a JVM loads once stay loaded
-    Set<Path> foldersBefore = folders();
+    Set<Path> foldersBefore = tempDirs();
     long filesBefore = openFiles();
     Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
     TidemarkCluster cluster = TidemarkCluster.builder().brokers(3).topic("orders", 1).start();
@@ -71,13 +71,13 @@ class TidemarkClusterIT {
     cluster.kill(2);
     cluster.close();
     assertThat(Thread.getAllStackTraces().keySet()).isSubsetOf(threadsBefore);
-    assertThat(folders()).isEqualTo(foldersBefore);
+    assertThat(tempDirs()).isEqualTo(foldersBefore);
     assertThat(openFiles()).isLessThanOrEqualTo(filesBefore);
     new ServerSocket(port).close();
   }
 
   @Test
-  void aFolderThatWasNamedStays(@TempDir Path folder) throws Exception {
+  void anExplicitDataDirectoryIsKept(@TempDir Path folder) throws Exception {
     Path data = folder.resolve("data");
     try (TidemarkCluster cluster =
         TidemarkCluster.builder().folder(data).topic("orders", 1).start()) {
@@ -90,15 +90,15 @@ class TidemarkClusterIT {
   }
 
   @Test
-  void mistakesAreToldWithWhatHelps() throws Exception {
+  void misuseIsReportedWithTheRemedy() throws Exception {
     assertThatThrownBy(() -> TidemarkCluster.builder().brokers(0))
         .hasMessageContaining("give 1 to 9");
     assertThatThrownBy(() -> TidemarkCluster.builder().setting("listeners", "PLAINTEXT://:1"))
         .hasMessageContaining("leave it out");
-    Set<Path> before = folders();
+    Set<Path> before = tempDirs();
     assertThatThrownBy(() -> TidemarkCluster.builder().setting("num.partitions", "none").start())
         .hasMessageContaining("num.partitions");
-    assertThat(folders()).isEqualTo(before);
+    assertThat(tempDirs()).isEqualTo(before);
     try (TidemarkCluster cluster = TidemarkCluster.builder().start()) {
       assertThatThrownBy(() -> cluster.state("orders", 0))
           .hasMessageContaining("no running broker knows orders-0; create the topic first");
@@ -129,7 +129,7 @@ class TidemarkClusterIT {
     }
   }
 
-  private static Set<Path> folders() throws IOException {
+  private static Set<Path> tempDirs() throws IOException {
     try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
       return all.filter(path -> path.getFileName().toString().startsWith("tidemark-test-"))
           .collect(Collectors.toSet());

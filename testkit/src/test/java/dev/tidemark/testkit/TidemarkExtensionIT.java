@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 @Tidemark(brokers = 3, topics = "orders", settings = "num.partitions=4")
 class TidemarkExtensionIT {
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
   private static final List<Consumer<String, String>> EARLIER = new ArrayList<>();
 
   private final TidemarkCluster ofClass;
@@ -39,7 +39,7 @@ class TidemarkExtensionIT {
     producer.send(new ProducerRecord<>("orders", "hello")).get();
     consumer.subscribe(List.of("orders"));
     List<String> read = new ArrayList<>();
-    long giveUpNs = System.nanoTime() + PATIENCE_NS;
+    long giveUpNs = System.nanoTime() + TIMEOUT_NS;
     while (read.isEmpty() && System.nanoTime() - giveUpNs < 0) {
       consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
     }
@@ -47,7 +47,7 @@ class TidemarkExtensionIT {
   }
 
   @Test
-  void settingsReachTheBrokers(TidemarkCluster cluster, Producer<String, String> producer)
+  void configsReachTheBrokers(TidemarkCluster cluster, Producer<String, String> producer)
       throws Exception {
     producer.send(new ProducerRecord<>("made-by-the-first-record", 3, null, "hello")).get();
     assertThat(cluster.awaitLeader("made-by-the-first-record", 3)).isBetween(1, 3);
@@ -55,7 +55,7 @@ class TidemarkExtensionIT {
 
   /** The class has its own client, which outlives each test. */
   @BeforeAll
-  static void aClassAsksForAClient(Admin admin) throws Exception {
+  static void aClassGetsAClient(Admin admin) throws Exception {
     assertThat(admin.listTopics().names().get()).contains("orders");
   }
 

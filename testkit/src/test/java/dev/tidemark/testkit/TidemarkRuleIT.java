@@ -18,7 +18,7 @@ class TidemarkRuleIT {
         new TidemarkRule(TidemarkCluster.builder().topic("orders", 1));
 
     @org.junit.Test
-    public void findsOnlyTheTopicsOfTheStart() {
+    public void findsOnlyTheInitialTopics() {
       createsMore();
     }
 

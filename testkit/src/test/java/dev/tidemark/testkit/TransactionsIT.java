@@ -141,7 +141,7 @@ class TransactionsIT {
   }
 
   @Test
-  void mistakesAreNamed() {
+  void misuseIsReported() {
     assertThatThrownBy(() -> transactions.fence("nobody")).hasMessageContaining("initTransactions");
     assertThatThrownBy(() -> transactions.await("shop", "Committed"))
         .hasMessageContaining("CompleteCommit");

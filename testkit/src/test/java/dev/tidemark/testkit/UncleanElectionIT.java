@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tidemark(brokers = 3)
 class UncleanElectionIT {
   @Test
-  void anUncleanElectionCostsWhatTheLastInSyncReplicaHadAlone(
+  void anUncleanElectionLosesTheRecordsThatOnlyTheLastInSyncReplicaHad(
       TidemarkCluster cluster, Producer<String, String> producer) throws Exception {
     cluster.createTopic("orders", 1, 3, Map.of("min.insync.replicas", "1"));
     int leader = cluster.awaitLeader("orders", 0);

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Operations that rename and delete open files. The build runs this and some other tests under {@link WindowsRules}. */
+/**
+ * Operations that rename and delete open files. The build runs this and some other tests under
+ * {@link WindowsRules}.
+ */
 class WindowsRulesIT {
   private static TidemarkCluster cluster;
   private static Producer<String, String> producer;

@@ -8,9 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Interleaves one background task with other events, by pausing it before some of its port calls and before its completion is queued.
+ * Interleaves one background task with other events, by pausing it before some of its port calls
+ * and before its completion is queued.
  *
- * <p>A paused task stays on the stack while {@link Scheduler#pause} runs other events on top of it. That needs no thread, so a run stays deterministic. But monitors are reentrant and would not exclude those events, so a task never pauses inside a synchronized method. A synchronized block around a port call is not detected.
+ * <p>A paused task stays on the stack while {@link Scheduler#pause} runs other events on top of it.
+ * That needs no thread, so a run stays deterministic. But monitors are reentrant and would not
+ * exclude those events, so a task never pauses inside a synchronized method. A synchronized block
+ * around a port call is not detected.
  */
 final class BackgroundPauses {
   private static final long NS_PER_US = 1_000;
@@ -18,7 +22,10 @@ final class BackgroundPauses {
   /** Each task draws one of these as its chance to pause at a port call. */
   private static final List<Integer> PERCENTS = List.of(0, 2, 10, 50);
 
-  /** Each task draws one of these as its longest pause. Only long pauses let an election happen during a task. */
+  /**
+   * Each task draws one of these as its longest pause. Only long pauses let an election happen
+   * during a task.
+   */
   private static final List<Integer> MAX_PAUSES_US = List.of(200, 2_000, 20_000, 200_000);
 
   /** A task stops pausing once it has run this long. */

@@ -18,23 +18,26 @@ public final class DiskFaults {
     CREATE,
     RENAME,
     DELETE,
-    SYNC_FOLDER
+    SYNC_DIRECTORY
   }
 
   /** The machine lost power during a change. Only the test may catch this. */
-  public static final class PowerWentOff extends Error {
+  public static final class PowerLossError extends Error {
     private static final long serialVersionUID = 1L;
 
-    PowerWentOff(String message) {
+    PowerLossError(String message) {
       super(message, null, false, false);
     }
   }
 
-  /** The disk hangs; a real call would not return. Only a test's background executor may catch this, and run the task again when the disk responds. */
-  public static final class Hangs extends Error {
+  /**
+   * The disk hangs; a real call would not return. Only a test's background executor may catch this,
+   * and run the task again when the disk responds.
+   */
+  public static final class DiskHangError extends Error {
     private static final long serialVersionUID = 1L;
 
-    Hangs(String message) {
+    DiskHangError(String message) {
       super(message, null, false, false);
     }
   }
@@ -70,7 +73,10 @@ public final class DiskFaults {
     return changes;
   }
 
-  /** Sets a callback that charges time for each sync. It gets the bytes to write, or 0 for a directory. */
+  /**
+   * Sets a callback that charges time for each sync. It gets the bytes to write, or 0 for a
+   * directory.
+   */
   public void syncCost(LongConsumer cost) {
     syncCost = cost;
   }
@@ -140,7 +146,7 @@ public final class DiskFaults {
   /** Called before each operation that waits for the disk. */
   void await(String path) {
     if (hangingPrefix != null && path.startsWith(hangingPrefix)) {
-      throw new Hangs(path + " hangs");
+      throw new DiskHangError(path + " hangs");
     }
   }
 
@@ -170,7 +176,10 @@ public final class DiskFaults {
     return capacityBytes;
   }
 
-  /** Sets whether a failed sync drops its pages: the process still reads them, later syncs succeed without writing them, and a power loss loses them. Off by default. */
+  /**
+   * Sets whether a failed sync drops its pages: the process still reads them, later syncs succeed
+   * without writing them, and a power loss loses them. Off by default.
+   */
   public void failedSyncsDrop(boolean drop) {
     failedSyncsDrop = drop;
   }
@@ -181,17 +190,17 @@ public final class DiskFaults {
 
   /** Called before each change. Returns true for a write that must fail after a partial write. */
   boolean before(Change kind, String path) throws IOException {
-    if (kind == Change.SYNC || kind == Change.SYNC_FOLDER) {
+    if (kind == Change.SYNC || kind == Change.SYNC_DIRECTORY) {
       syncListener.accept(path);
       await(path);
-      if (kind == Change.SYNC_FOLDER) {
+      if (kind == Change.SYNC_DIRECTORY) {
         spendOnSync(0);
       }
       syncs++;
     }
     if (changes++ == powerOffAt) {
       powerOffAt = -1;
-      throw new PowerWentOff("Power was lost before " + kind + " of " + path);
+      throw new PowerLossError("Power was lost before " + kind + " of " + path);
     }
     boolean fails = changes - 1 == failAt;
     if (kind == failing && failAfter >= 0) {

@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Throws once from a port call, to simulate a bug there. It first skips a number of distinct call sites, so that the few sites on the hot path do not get nearly all exceptions. */
+/**
+ * Throws once from a port call, to simulate a bug there. It first skips a number of distinct call
+ * sites, so that the few sites on the hot path do not get nearly all exceptions.
+ */
 public final class ExceptionTrap {
   /** The number of innermost frames that identify a call site. */
   private static final int SITE_FRAMES = 6;
@@ -35,10 +38,10 @@ public final class ExceptionTrap {
   }
 
   /**
- * A trap for {@link SimNode#setTrap}.
- *
- * @param inBackground whether it applies to the shards' background tasks or to their events
- */
+   * A trap for {@link SimNode#setTrap}.
+   *
+   * @param inBackground whether it applies to the shards' background tasks or to their events
+   */
   public ExceptionTrap(
       PortCall call, boolean inBackground, Predicate<SimShard> shards, int sitesToPass) {
     this.call = call;
@@ -60,7 +63,7 @@ public final class ExceptionTrap {
   }
 
   /** Makes the next matching call throw. */
-  public void hurry() {
+  public void throwOnNextCall() {
     calls = MAX_CALLS;
   }
 

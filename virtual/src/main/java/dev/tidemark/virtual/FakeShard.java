@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A shard that a test steps manually: events and background tasks wait in one queue and take no time. For timing and interleavings drawn from a seed, use {@link SimShard}. */
+/**
+ * A shard that a test steps manually: events and background tasks wait in one queue and take no
+ * time. For timing and interleavings drawn from a seed, use {@link SimShard}.
+ */
 public final class FakeShard implements Shard, Background {
   private final ArrayDeque<Runnable> events = new ArrayDeque<>();
   private final Map<String, ArrayDeque<Runnable>> waiting = new TreeMap<>();
@@ -88,7 +91,7 @@ public final class FakeShard implements Shard, Background {
     T result;
     try {
       result = work.run();
-    } catch (DiskFaults.Hangs e) {
+    } catch (DiskFaults.DiskHangError e) {
       wait(queue, work, completion); // also blocks the queue's later tasks
       return;
     } catch (Exception e) {

@@ -29,7 +29,10 @@ public final class FrameBytes {
     }
   }
 
-  /** Overwrites the slices in {@code frame} with their files' current content, as far as that exists. */
+  /**
+   * Overwrites the slices in {@code frame} with their files' current content, as far as that
+   * exists.
+   */
   static void readSlicesAgain(List<OutboundFrame.Part> parts, ByteBuffer frame) {
     int position = 0;
     for (OutboundFrame.Part part : parts) {

@@ -6,9 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a virtual file: the image that the process sees, the durable image, and the unsynced changes between them. A power loss reverts to the durable image, and then applies a random subset of the changes, page by page. */
+/**
+ * The content of a virtual file: the image that the process sees, the durable image, and the
+ * unsynced changes between them. A power loss reverts to the durable image, and then applies a
+ * random subset of the changes, page by page.
+ */
 final class Inode {
-  private Image seen = new Image();
+  private Image visible = new Image();
   private final Image durable = new Image();
   private final List<Change> unsynced = new ArrayList<>();
 
@@ -41,7 +45,7 @@ final class Inode {
   }
 
   int size() {
-    return seen.size;
+    return visible.size;
   }
 
   void write(ByteBuffer source, int position) {
@@ -52,13 +56,13 @@ final class Inode {
     }
     Change change = new Change(false, position, data);
     unsynced.add(change);
-    change.applyTo(seen);
+    change.applyTo(visible);
   }
 
   int read(ByteBuffer target, long position) {
-    int length = (int) Math.max(0, Math.min(target.remaining(), seen.size - position));
+    int length = (int) Math.max(0, Math.min(target.remaining(), visible.size - position));
     if (length > 0) {
-      target.put(seen.bytes, (int) position, length);
+      target.put(visible.bytes, (int) position, length);
     }
     return length;
   }
@@ -67,17 +71,18 @@ final class Inode {
   int readAsProcess(ByteBuffer target, long position) {
     int length = read(target, position);
     if (latentRot != null) {
-      latentRot.show(target, position, length);
+      latentRot.applyTo(target, position, length);
     }
     return length;
   }
 
   void rotLatently(int position, int mask) {
-    latentRot = new LatentRot(position, seen.bytes[position], (byte) (seen.bytes[position] ^ mask));
+    latentRot =
+        new LatentRot(position, visible.bytes[position], (byte) (visible.bytes[position] ^ mask));
   }
 
   boolean hasLatentRot() {
-    return latentRot != null && latentRot.position() < seen.size;
+    return latentRot != null && latentRot.position() < visible.size;
   }
 
   void healLatentRot() {
@@ -88,10 +93,10 @@ final class Inode {
     if (latentRot != null && latentRot.position() >= newSize) {
       latentRot = null;
     }
-    if (newSize < seen.size) {
+    if (newSize < visible.size) {
       Change change = new Change(true, newSize, new byte[0]);
       unsynced.add(change);
-      change.applyTo(seen);
+      change.applyTo(visible);
     }
   }
 
@@ -123,8 +128,8 @@ final class Inode {
 
   /** Drops the clean pages from the cache, including those that a failed sync never wrote. */
   void evict() {
-    seen = durable.copy();
-    unsynced.forEach(change -> change.applyTo(seen));
+    visible = durable.copy();
+    unsynced.forEach(change -> change.applyTo(visible));
   }
 
   boolean isSynced() {
@@ -133,16 +138,16 @@ final class Inode {
 
   /** Whether these bytes would be unchanged after a power loss. */
   boolean isDurable(int from, int to) {
-    return to <= durable.size && Arrays.equals(seen.bytes, from, to, durable.bytes, from, to);
+    return to <= durable.size && Arrays.equals(visible.bytes, from, to, durable.bytes, from, to);
   }
 
   byte[] content() {
-    return Arrays.copyOf(seen.bytes, seen.size);
+    return Arrays.copyOf(visible.bytes, visible.size);
   }
 
   /** Flips bits at a position, to simulate bit rot. */
   void rot(int position, int mask) {
-    seen.bytes[position] ^= (byte) mask;
+    visible.bytes[position] ^= (byte) mask;
     if (position < durable.size) {
       durable.bytes[position] ^= (byte) mask;
     }
@@ -157,7 +162,7 @@ final class Inode {
       }
     }
     unsynced.clear();
-    seen = durable.copy();
+    visible = durable.copy();
   }
 
   private void redo(Change change, PowerLoss loss) {

@@ -54,7 +54,10 @@ public final class NodeClock implements Clock {
     driftPpm = ppm;
   }
 
-  /** Stops both clocks, or resumes them where they stopped. Timers keep following the scheduler's time. */
+  /**
+   * Stops both clocks, or resumes them where they stopped. Timers keep following the scheduler's
+   * time.
+   */
   public void setStopped(boolean stopped) {
     if (stoppedAtNs >= 0) {
       missedNs += scheduler.nowNs() - stoppedAtNs;

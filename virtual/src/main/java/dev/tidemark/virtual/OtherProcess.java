@@ -54,12 +54,13 @@ public final class OtherProcess {
                 main.getName()));
     command.addAll(Arrays.asList(args));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said =
+    String output =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
     int exitCode = process.waitFor();
     if (exitCode != 0) {
-      throw new IOException("%s exited with code %d: %s".formatted(main.getName(), exitCode, said));
+      throw new IOException(
+          "%s exited with code %d: %s".formatted(main.getName(), exitCode, output));
     }
-    return said.lines().reduce("", (before, line) -> line);
+    return output.lines().reduce("", (before, line) -> line);
   }
 }

@@ -1,6 +1,9 @@
 package dev.tidemark.virtual;
 
-/** The effect of one power loss, drawn from a seed. Some lose all unsynced data, some little, and most a mix. */
+/**
+ * The effect of one power loss, drawn from a seed. Some lose all unsynced data, some little, and
+ * most a mix.
+ */
 final class PowerLoss {
   private final SeededRandomness random;
   private final int keptPercent;
@@ -25,7 +28,9 @@ final class PowerLoss {
     return random.chance(keptPercent);
   }
 
-  /** How many of a directory's {@code count} unsynced changes survive. They become durable in order. */
+  /**
+   * How many of a directory's {@code count} unsynced changes survive. They become durable in order.
+   */
   int keptNames(int count) {
     int kept = 0;
     while (kept < count && random.chance(Math.max(keptPercent, 50))) {

@@ -4,11 +4,14 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The simulation's event queue. It runs the events of all nodes by due time, and then in the order of scheduling. Events run only when the caller steps it, and time jumps to each event. */
+/**
+ * The simulation's event queue. It runs the events of all nodes by due time, and then in the order
+ * of scheduling. Events run only when the caller steps it, and time jumps to each event.
+ */
 public final class Scheduler {
   private static final long NS_PER_MS = 1_000_000;
 
-  private static final int LEAST_SWEPT = 128;
+  private static final int MIN_SWEEP_SIZE = 128;
 
   /** Paused events share one stack. */
   private static final int MAX_PAUSED = 6;
@@ -19,7 +22,7 @@ public final class Scheduler {
   private long spentNs;
   private long scheduled;
   private int paused;
-  private int sweepAt = LEAST_SWEPT;
+  private int sweepAt = MIN_SWEEP_SIZE;
 
   public Scheduler(Trace trace) {
     this.trace = trace;
@@ -53,7 +56,9 @@ public final class Scheduler {
     }
   }
 
-  /** Nanoseconds since the start of the simulation, including the time spent by the current event. */
+  /**
+   * Nanoseconds since the start of the simulation, including the time spent by the current event.
+   */
   public long nowNs() {
     return eventNs + spentNs;
   }
@@ -68,11 +73,11 @@ public final class Scheduler {
   }
 
   /**
- * Runs {@code work} once, {@code delayNs} (0 or more) from now.
- *
- * @param where the node or link, for the trace
- * @param what a short constant description, for the trace
- */
+   * Runs {@code work} once, {@code delayNs} (0 or more) from now.
+   *
+   * @param where the node or link, for the trace
+   * @param what a short constant description, for the trace
+   */
   public Event after(long delayNs, String where, String what, Runnable work) {
     if (delayNs < 0) {
       throw new IllegalArgumentException("The delay must not be negative, but is " + delayNs);
@@ -81,7 +86,7 @@ public final class Scheduler {
     events.add(event);
     if (events.size() >= sweepAt) { // most timeouts are canceled long before they are due
       events.removeIf(one -> one.work == null);
-      sweepAt = Math.max(LEAST_SWEPT, 2 * events.size());
+      sweepAt = Math.max(MIN_SWEEP_SIZE, 2 * events.size());
     }
     return event;
   }
@@ -109,7 +114,10 @@ public final class Scheduler {
     return paused < MAX_PAUSED;
   }
 
-  /** Runs other events from within the current one, for at least {@code ns}. It takes longer if one of them pauses too, because paused events resume in reverse order. */
+  /**
+   * Runs other events from within the current one, for at least {@code ns}. It takes longer if one
+   * of them pauses too, because paused events resume in reverse order.
+   */
   void pause(long ns, String where) {
     Event resume = after(ns, where, "work resumes", () -> {});
     spentNs = 0;
@@ -138,7 +146,10 @@ public final class Scheduler {
     boolean unused = runUntil(() -> false, ms);
   }
 
-  /** Runs events until {@code done} is true. Returns false if {@code limitMs} of virtual time pass first. */
+  /**
+   * Runs events until {@code done} is true. Returns false if {@code limitMs} of virtual time pass
+   * first.
+   */
   public boolean runUntil(BooleanSupplier done, long limitMs) {
     long endNs = eventNs + limitMs * NS_PER_MS;
     while (!done.getAsBoolean()) {

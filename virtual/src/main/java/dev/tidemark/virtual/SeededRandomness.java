@@ -3,7 +3,10 @@ package dev.tidemark.virtual;
 import dev.tidemark.env.Randomness;
 import java.nio.charset.StandardCharsets;
 
-/** A seeded random stream: SplitMix64 (Steele, Lea, Flood 2014), implemented here so that a seed gives the same values on every JVM and in every release. */
+/**
+ * A seeded random stream: SplitMix64 (Steele, Lea, Flood 2014), implemented here so that a seed
+ * gives the same values on every JVM and in every release.
+ */
 public final class SeededRandomness implements Randomness {
   private static final long GAMMA = 0x9E3779B97F4A7C15L;
   private static final long FNV_OFFSET = 0xCBF29CE484222325L;

@@ -19,7 +19,7 @@ public record SentFrame(
   private static final int LENGTH_BYTES = 4;
 
   /** Whether this is a request of that API. */
-  public boolean asks(ApiKeys api) {
+  public boolean isRequest(ApiKeys api) {
     return !listenerName.equals(VirtualNetwork.DIALED) && bytes.getShort(LENGTH_BYTES) == api.id;
   }
 
@@ -31,7 +31,7 @@ public record SentFrame(
   }
 
   /** Whether this is the response to a request of its connection. */
-  public boolean answers(RequestHeader request) {
+  public boolean isResponseTo(RequestHeader request) {
     return listenerName.equals(VirtualNetwork.DIALED)
         && bytes.getInt(LENGTH_BYTES) == request.correlationId();
   }
@@ -42,7 +42,7 @@ public record SentFrame(
   }
 
   /** Parses this frame as the response to a request. */
-  public ApiMessage answerTo(RequestHeader request) {
+  public ApiMessage parseResponse(RequestHeader request) {
     return AbstractResponse.parseResponse(payload(), request).data();
   }
 }

@@ -19,12 +19,14 @@ final class SimBackground implements Background {
   private final SeededRandomness durations;
   private final Map<String, ArrayDeque<Runnable>> queues = new HashMap<>();
 
-  /** Unwinds a paused task that must not resume. It is an Error so that the task does not catch it. */
-  private static final class Abandoned extends Error {
+  /**
+   * Unwinds a paused task that must not resume. It is an Error so that the task does not catch it.
+   */
+  private static final class TaskAbandonedError extends Error {
     private static final long serialVersionUID = 1;
 
-    Abandoned(@Nullable RuntimeException ofAnotherEvent) {
-      super(null, ofAnotherEvent, false, false);
+    TaskAbandonedError(@Nullable RuntimeException otherEventFailure) {
+      super(null, otherEventFailure, false, false);
     }
   }
 
@@ -63,13 +65,13 @@ final class SimBackground implements Background {
     BackgroundPauses pauses = node.drawPauses();
     try {
       Runnable outcome = outcomeOf(work, completion, pauses);
-      pauseAtTimes(pauses);
+      maybePause(pauses);
       node.leave();
       shard.execute(outcome);
       return true;
-    } catch (Abandoned e) {
-      if (e.getCause() instanceof RuntimeException ofAnotherEvent) {
-        throw ofAnotherEvent;
+    } catch (TaskAbandonedError e) {
+      if (e.getCause() instanceof RuntimeException otherEventFailure) {
+        throw otherEventFailure;
       }
       return false;
     }
@@ -92,12 +94,12 @@ final class SimBackground implements Background {
         call -> {
           node.offerToTrap(shard, true, call);
           if (call == PortCall.FILE) {
-            pauseAtTimes(pauses);
+            maybePause(pauses);
           }
         });
   }
 
-  private void pauseAtTimes(@Nullable BackgroundPauses pauses) {
+  private void maybePause(@Nullable BackgroundPauses pauses) {
     long pauseNs = pauses == null ? 0 : pauses.drawPauseNs();
     if (pauseNs == 0) {
       return;
@@ -106,10 +108,10 @@ final class SimBackground implements Background {
     try {
       node.scheduler().pause(pauseNs, where);
     } catch (RuntimeException e) {
-      throw new Abandoned(e);
+      throw new TaskAbandonedError(e);
     }
     if (!shard.isAlive()) {
-      throw new Abandoned(null);
+      throw new TaskAbandonedError(null);
     }
     enter(pauses);
   }

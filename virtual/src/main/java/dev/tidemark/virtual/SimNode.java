@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated machine: a clock, a disk, a host name, and one process at a time. A process's pending events are dropped when it ends. */
+/**
+ * A simulated machine: a clock, a disk, a host name, and one process at a time. A process's pending
+ * events are dropped when it ends.
+ */
 public final class SimNode {
   private static final long NS_PER_MS = 1_000_000;
   private static final long NS_PER_US = 1_000;
@@ -22,10 +25,10 @@ public final class SimNode {
   private final VirtualDisk disk;
   private final List<SimShard> shards = new ArrayList<>();
   private @Nullable Incarnation process;
-  private int runs;
-  private int thrownInRun;
+  private int incarnations;
+  private int thrownInIncarnation;
   private boolean frozen;
-  private boolean working;
+  private boolean isInProcessCode;
   private boolean showsRot;
   private Consumer<PortCall> portCalls = SimNode::ignore;
   private @Nullable ExceptionTrap trap;
@@ -43,11 +46,11 @@ public final class SimNode {
   }
 
   /**
- * Creates a machine that is powered on and has no process.
- *
- * @param wallMs its wall time at the start of the simulation
- * @param driftPpm how much faster its clock runs, in parts per million; negative for slower
- */
+   * Creates a machine that is powered on and has no process.
+   *
+   * @param wallMs its wall time at the start of the simulation
+   * @param driftPpm how much faster its clock runs, in parts per million; negative for slower
+   */
   public SimNode(String host, VirtualNetwork network, long seed, long wallMs, int driftPpm) {
     this.host = host;
     this.network = network;
@@ -63,13 +66,13 @@ public final class SimNode {
   }
 
   private void onSliceTaken(FileSlice slice, String path) {
-    if (process != null && working) {
+    if (process != null && isInProcessCode) {
       network.heldFrames().add(slice, process::isAlive, path, scheduler.nowNs());
     }
   }
 
   private void onSync(String path) {
-    if (working) { // otherwise a checker or a fault injector is using the disk
+    if (isInProcessCode) { // otherwise a checker or a fault injector is using the disk
       shards.forEach(shard -> shard.onSync(path));
     }
   }
@@ -100,10 +103,11 @@ public final class SimNode {
     if (running == null) {
       running = new Incarnation();
       process = running;
-      runs++;
-      network.appear(host);
+      incarnations++;
+      network.powerOn(host);
     }
-    SimShard shard = new SimShard(this, running, name, randomness.fork("run " + runs + " " + name));
+    SimShard shard =
+        new SimShard(this, running, name, randomness.fork("run " + incarnations + " " + name));
     shards.add(shard);
     return shard;
   }
@@ -115,11 +119,14 @@ public final class SimNode {
     disk.processKill();
   }
 
-  /** Cuts the power: unsynced writes may be lost, and peers are not notified. The next process powers the machine on again. */
+  /**
+   * Cuts the power: unsynced writes may be lost, and peers are not notified. The next process
+   * powers the machine on again.
+   */
   public void powerLoss() {
     end();
-    network.vanish(host);
-    disk.powerLoss(randomness.fork("power loss " + runs).nextLong());
+    network.powerOff(host);
+    disk.powerLoss(randomness.fork("power loss " + incarnations).nextLong());
   }
 
   /** Makes each sync take up to {@code maxMs}; 0 for no delay. */
@@ -136,7 +143,7 @@ public final class SimNode {
     disk.faults()
         .accessCost(
             () -> {
-              if (working && maxUs > 0) { // checkers take no time
+              if (isInProcessCode && maxUs > 0) { // checkers take no time
                 scheduler.spend(NS_PER_US * draws.nextInt(maxUs));
               }
             });
@@ -144,19 +151,19 @@ public final class SimNode {
 
   /** Denies the process access to these paths. Checkers can still use them. */
   public void denyAccess(Predicate<String> paths) {
-    disk.faults().failWhere(path -> working && paths.test(path));
+    disk.faults().failWhere(path -> isInProcessCode && paths.test(path));
   }
 
   /** Starts running code of the process. {@code observer} is notified of each of its port calls. */
   void enter(Consumer<PortCall> observer) {
-    working = true;
+    isInProcessCode = true;
     showsRot = true;
     portCalls = observer;
   }
 
   /** Called when the process's code ends or pauses. */
   void leave() {
-    working = false;
+    isInProcessCode = false;
     showsRot = false;
     portCalls = SimNode::ignore;
   }
@@ -173,7 +180,7 @@ public final class SimNode {
     portCalls = SimNode::ignore;
     showsRot = false;
     port.run();
-    showsRot = working;
+    showsRot = isInProcessCode;
     portCalls = observer;
   }
 
@@ -184,7 +191,10 @@ public final class SimNode {
     showsRot = false;
   }
 
-  /** Arms a trap in the current process. Until that process ends, exceptions from its events go to {@code handler} instead of ending the run. */
+  /**
+   * Arms a trap in the current process. Until that process ends, exceptions from its events go to
+   * {@code handler} instead of ending the run.
+   */
   public void setTrap(ExceptionTrap newTrap, BiConsumer<SimShard, RuntimeException> handler) {
     trap = newTrap;
     failureHandler = handler;
@@ -197,14 +207,17 @@ public final class SimNode {
   void offerToTrap(SimShard shard, boolean inBackground, PortCall call) {
     RuntimeException injected = trap == null ? null : trap.onCall(shard, inBackground, call);
     if (injected != null) {
-      thrownInRun = runs;
+      thrownInIncarnation = incarnations;
       throw injected;
     }
   }
 
-  /** Whether a trap has thrown in the latest process, or in the previous one, whose responses may arrive late. */
+  /**
+   * Whether a trap has thrown in the latest process, or in the previous one, whose responses may
+   * arrive late.
+   */
   public boolean hasThrown() {
-    return thrownInRun > 0 && thrownInRun >= runs - 1;
+    return thrownInIncarnation > 0 && thrownInIncarnation >= incarnations - 1;
   }
 
   boolean handlesFailures() {

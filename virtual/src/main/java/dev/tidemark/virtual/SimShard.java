@@ -9,7 +9,10 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A shard in virtual time. It runs one event at a time, and each takes a short random time. Later events wait meanwhile, and messages leave at the time that the event has reached. */
+/**
+ * A shard in virtual time. It runs one event at a time, and each takes a short random time. Later
+ * events wait meanwhile, and messages leave at the time that the event has reached.
+ */
 public final class SimShard implements Shard, Timers, Background {
   /** The maximum random duration of an event, in microseconds. */
   private static final int MAX_EVENT_US = 20;
@@ -32,9 +35,9 @@ public final class SimShard implements Shard, Timers, Background {
   private boolean running;
   private boolean stalled;
   private boolean maySync = true;
-  private @Nullable SimShard lateFrom;
-  private long lateNs;
-  private long lastLateNs;
+  private @Nullable SimShard delayedSender;
+  private long senderDelayNs;
+  private long lastDelayedArrivalNs;
 
   SimShard(SimNode node, SimNode.Incarnation process, String name, SeededRandomness randomness) {
     this.node = node;
@@ -61,8 +64,8 @@ public final class SimShard implements Shard, Timers, Background {
   }
 
   /** Runs {@code check} after each event, unless the event ended the process. */
-  public void afterEach(Runnable look) {
-    afterEach = look;
+  public void afterEach(Runnable check) {
+    afterEach = check;
   }
 
   /**
@@ -86,44 +89,47 @@ public final class SimShard implements Shard, Timers, Background {
   public void execute(Runnable event) {
     node.onPortCall(PortCall.EXECUTE);
     long delayNs = 0;
-    if (lateFrom != null && lateFrom.running) {
+    if (delayedSender != null && delayedSender.running) {
       long nowNs = node.scheduler().nowNs();
-      lastLateNs = Math.max(lastLateNs, nowNs + lateNs);
-      delayNs = lastLateNs - nowNs;
+      lastDelayedArrivalNs = Math.max(lastDelayedArrivalNs, nowNs + senderDelayNs);
+      delayNs = lastDelayedArrivalNs - nowNs;
     }
     after(delayNs, "event", () -> start(event));
   }
 
   /** Delays the messages from another shard by {@code ns}, preserving their order. */
   public void delayFrom(SimShard other, long ns) {
-    lateFrom = other;
-    lateNs = ns;
+    delayedSender = other;
+    senderDelayNs = ns;
   }
 
   /** Stalls or resumes this shard alone, independently of its process. */
-  public void stall(boolean now) {
-    stalled = now;
+  public void stall(boolean isStalled) {
+    stalled = isStalled;
     scheduleTurn();
   }
 
-  private boolean standsStill() {
+  private boolean isSuspended() {
     return frozen || stalled;
   }
 
   /** Runs {@code event} on this shard, {@code delayNs} after the caller's current time. */
   void after(long delayNs, String what, Runnable event) {
-    var unused = later(delayNs, what, event);
+    var unused = scheduleEvent(delayNs, what, event);
   }
 
-  private Scheduler.Event later(long delayNs, String what, Runnable event) {
+  private Scheduler.Event scheduleEvent(long delayNs, String what, Runnable event) {
     return node.scheduler().after(delayNs, where, what, () -> arrive(event));
   }
 
-  /** Runs {@code event} as soon as this shard is free, possibly immediately. Call from a scheduler event, never from a shard's. */
+  /**
+   * Runs {@code event} as soon as this shard is free, possibly immediately. Call from a scheduler
+   * event, never from a shard's.
+   */
   void arrive(Runnable event) {
     if (process.isAlive()) {
       ready.add(event);
-      if (!turnScheduled && !standsStill() && busyUntilNs <= node.scheduler().nowNs()) {
+      if (!turnScheduled && !isSuspended() && busyUntilNs <= node.scheduler().nowNs()) {
         turn();
       } else {
         scheduleTurn();
@@ -131,19 +137,22 @@ public final class SimShard implements Shard, Timers, Background {
     }
   }
 
-  /** Like {@link #arrive}, for a notification that takes no time and changes nothing that checkers inspect. */
-  void mention(Runnable news) {
-    if (process.isAlive() && !standsStill()) {
+  /**
+   * Like {@link #arrive}, for a notification that takes no time and changes nothing that checkers
+   * inspect.
+   */
+  void runNotification(Runnable notification) {
+    if (process.isAlive() && !isSuspended()) {
       running = true;
-      news.run();
+      notification.run();
       running = false;
     } else {
-      arrive(news);
+      arrive(notification);
     }
   }
 
   private void scheduleTurn() {
-    if (!turnScheduled && !standsStill() && !ready.isEmpty()) {
+    if (!turnScheduled && !isSuspended() && !ready.isEmpty()) {
       turnScheduled = true;
       long waitNs = Math.max(0, busyUntilNs - node.scheduler().nowNs());
       var unused = node.scheduler().after(waitNs, where, "turn", this::turn);
@@ -152,7 +161,7 @@ public final class SimShard implements Shard, Timers, Background {
 
   private void turn() {
     turnScheduled = false;
-    if (!process.isAlive() || standsStill()) {
+    if (!process.isAlive() || isSuspended()) {
       return;
     }
     Runnable event = ready.remove();
@@ -210,7 +219,7 @@ public final class SimShard implements Shard, Timers, Background {
     }
     node.onPortCall(PortCall.TIMER);
     ShardTimer timer = new ShardTimer(() -> start(task));
-    timer.event = later(node.clock().trueNs(delayMs), "timer", timer::run);
+    timer.event = scheduleEvent(node.clock().trueNs(delayMs), "timer", timer::run);
     return timer;
   }
 

@@ -3,27 +3,29 @@ package dev.tidemark.virtual;
 import java.nio.ByteBuffer;
 import java.util.NavigableSet;
 
-/** A checker's view of a directory. Reading it triggers no fault, takes no time and is not traced. */
+/**
+ * A checker's view of a directory. Reading it triggers no fault, takes no time and is not traced.
+ */
 public final class StoredFiles {
-  private final VirtualFolder folder;
+  private final DirectoryInode dir;
 
   /** A directory that does not exist is empty. */
-  StoredFiles(VirtualFolder root, String path) {
-    VirtualFolder found = root;
+  StoredFiles(DirectoryInode root, String path) {
+    DirectoryInode found = root;
     for (String name : path.split("/", -1)) {
-      found = found == null || name.isEmpty() ? found : found.folderIfAny(name);
+      found = found == null || name.isEmpty() ? found : found.directoryIfAny(name);
     }
-    this.folder = found == null ? new VirtualFolder() : found;
+    this.dir = found == null ? new DirectoryInode() : found;
   }
 
   /** A view, which is valid until the next event. */
   public NavigableSet<String> names() {
-    return folder.nameSet();
+    return dir.nameSet();
   }
 
   /** A copy of up to {@code length} bytes; empty if there is no such file. */
   public ByteBuffer read(String name, int position, int length) {
-    Inode file = folder.fileIfAny(name);
+    Inode file = dir.fileIfAny(name);
     if (file == null || position >= file.size()) {
       return ByteBuffer.allocate(0);
     }

@@ -5,7 +5,10 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A hash of all events in order: two runs with equal hashes behaved the same. Text is produced only if there is a reader. */
+/**
+ * A hash of all events in order: two runs with equal hashes behaved the same. Text is produced only
+ * if there is a reader.
+ */
 public final class Trace {
   private static final long FNV_OFFSET = 0xCBF29CE484222325L;
   private static final long FNV_PRIME = 0x100000001B3L;
@@ -16,10 +19,10 @@ public final class Trace {
   private long events;
 
   /**
- * Creates an empty trace.
- *
- * @param reader gets a line for each event; null to compute only the hash
- */
+   * Creates an empty trace.
+   *
+   * @param reader gets a line for each event; null to compute only the hash
+   */
   public Trace(@Nullable Consumer<String> reader) {
     this.reader = reader;
   }
@@ -29,7 +32,7 @@ public final class Trace {
     mix(nowNs);
     mix(where);
     mix(what);
-    tell(nowNs, where, what);
+    print(nowNs, where, what);
   }
 
   /** Adds a sent frame, including its length prefix. */
@@ -41,11 +44,11 @@ public final class Trace {
     mix(connection);
     mix(crc.getValue());
     if (reader != null) {
-      tell(nowNs, connection, "sends %d bytes, CRC %x".formatted(frame.limit(), crc.getValue()));
+      print(nowNs, connection, "sends %d bytes, CRC %x".formatted(frame.limit(), crc.getValue()));
     }
   }
 
-  private void tell(long nowNs, String where, String what) {
+  private void print(long nowNs, String where, String what) {
     if (reader != null) {
       reader.accept("%,15d us  %s  %s".formatted(nowNs / 1000, where, what));
     }

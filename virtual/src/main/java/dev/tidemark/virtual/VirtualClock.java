@@ -26,8 +26,7 @@ public final class VirtualClock implements Clock {
   /** Advances both clocks by {@code ms}, which is 0 or more. */
   public void advanceMs(long ms) {
     if (ms < 0) {
-      throw new IllegalArgumentException(
-          "Cannot move the clock back by " + -ms + " ms");
+      throw new IllegalArgumentException("Cannot move the clock back by " + -ms + " ms");
     }
     wallMs += ms;
     monotonicNs += ms * NS_PER_MS;

@@ -15,7 +15,11 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a connection. Frames are copied when they are sent, which exposes a write to a buffer after that. Their file slices are read again on arrival, because sendfile passes pages by reference. */
+/**
+ * One end of a connection. Frames are copied when they are sent, which exposes a write to a buffer
+ * after that. Their file slices are read again on arrival, because sendfile passes pages by
+ * reference.
+ */
 final class VirtualConnection implements Connection {
   private static final int LENGTH_BYTES = 4;
   private static final int FIRST_CLIENT_PORT = 32_768;
@@ -34,14 +38,14 @@ final class VirtualConnection implements Connection {
   private int maxFrameBytes = Integer.MAX_VALUE;
   private long lastArrivalNs;
   private long lagNs;
-  private int underWay;
+  private int inFlight;
   private boolean mute;
   private boolean ignoresSteps;
   private boolean paused;
   private boolean peerClosed;
   private boolean closing;
   private boolean closed;
-  private boolean gone; // its host lost power
+  private boolean lostPower; // its host lost power
 
   VirtualConnection(
       VirtualNetwork network, SimShard shard, String listenerName, int number, String peerHost) {
@@ -72,7 +76,7 @@ final class VirtualConnection implements Connection {
     try {
       listener = owner.apply(this);
     } catch (RuntimeException e) {
-      listener = Connection.Listener.DEAF;
+      listener = Connection.Listener.DISCARDING;
       throw onListenerFailure(e);
     }
     deliver();
@@ -146,11 +150,11 @@ final class VirtualConnection implements Connection {
     }
     network.leaving(sent);
     // Stepping is for Fetch requests. Scrubbing and comparison requests bypass it.
-    if (bytes.limit() >= LENGTH_BYTES + Short.BYTES && sent.asks(ApiKeys.DESCRIBE_LOG_DIRS)) {
+    if (bytes.limit() >= LENGTH_BYTES + Short.BYTES && sent.isRequest(ApiKeys.DESCRIBE_LOG_DIRS)) {
       ignoresSteps = true;
       other.ignoresSteps = true;
     }
-    underWay++;
+    inFlight++;
     if (mute) {
       return;
     }
@@ -161,12 +165,12 @@ final class VirtualConnection implements Connection {
             Math.max(lastArrivalNs, lagNs == 0 ? 0 : scheduler.nowNs() + lagNs),
             ignoresSteps,
             () -> {
-              if (other.gone) {
-                refuse();
+              if (other.lostPower) {
+                resetByPeer();
                 return;
               }
-              if (--underWay == 0) {
-                shard.mention(this::onDrained);
+              if (--inFlight == 0) {
+                shard.runNotification(this::onDrained);
               }
 
               if (!closed && network.hasListened(peerHost)) {
@@ -179,29 +183,32 @@ final class VirtualConnection implements Connection {
   }
 
   /** The peer has lost this connection and resets it, but only while it has power. */
-  private void refuse() {
+  private void resetByPeer() {
     if (network.isOn(peerHost)) {
       network.carry(peerHost, host(), this::onPeerClosed);
     }
   }
 
   /** A host has power again: the data sent to it meanwhile is retransmitted, and causes a reset. */
-  void onPowerOf(String host) {
-    if (peerHost.equals(host) && underWay > 0 && requireNonNull(peer).gone) {
-      refuse();
+  void onPoweredOn(String host) {
+    if (peerHost.equals(host) && inFlight > 0 && requireNonNull(peer).lostPower) {
+      resetByPeer();
     }
   }
 
   private void onDrained() {
     Connection.Listener owner = listener;
-    if (underWay == 0 && !closed && owner != null) {
+    if (inFlight == 0 && !closed && owner != null) {
       owner.onDrained(this);
     }
   }
 
   // --- receiving ---
 
-  /** Only a server's frames are overwritten on release: simulated clients keep responses, and taps keep requests. */
+  /**
+   * Only a server's frames are overwritten on release: simulated clients keep responses, and taps
+   * keep requests.
+   */
   private VirtualFrame frameOf(ByteBuffer bytes, Departure departure) {
     return new VirtualFrame(
         bytes, departure, shard, network.hasListened(host()) ? network.heldFrames() : null);
@@ -253,7 +260,7 @@ final class VirtualConnection implements Connection {
   public void close() {
     if (!closed && !closing) {
       closing = true;
-      tellPeer();
+      notifyPeer();
       shard.after(0, "closed", this::endOnce);
     }
   }
@@ -274,7 +281,7 @@ final class VirtualConnection implements Connection {
     closed = true;
     network.closed(this);
     if (!closing) {
-      tellPeer();
+      notifyPeer();
     }
     try {
       owner.onClosed(this);
@@ -295,15 +302,15 @@ final class VirtualConnection implements Connection {
   }
 
   /** This end's process has died, so its listener is not notified. */
-  void die(boolean tellsPeer) {
+  void die(boolean notifiesPeer) {
     closed = true;
-    gone = !tellsPeer;
-    if (tellsPeer && !closing) {
-      tellPeer();
+    lostPower = !notifiesPeer;
+    if (notifiesPeer && !closing) {
+      notifyPeer();
     }
   }
 
-  private void tellPeer() {
+  private void notifyPeer() {
     VirtualConnection other = requireNonNull(peer);
     if (mute) {
       return;

@@ -17,18 +17,18 @@ public final class VirtualDialer implements Dialer {
 
   @Override
   public void connect(String host, int port, long timeoutMs, Attempt attempt) {
-    Waiting waiting = new Waiting(host + ":" + port, attempt);
-    waiting.timer = shard.timers().schedule(timeoutMs, () -> waiting.onTimedOut(timeoutMs));
-    network.connect(shard, host, port, waiting);
+    PendingAttempt pending = new PendingAttempt(host + ":" + port, attempt);
+    pending.timer = shard.timers().schedule(timeoutMs, () -> pending.onTimedOut(timeoutMs));
+    network.connect(shard, host, port, pending);
   }
 
   /** A connection attempt that completes once: with the network's result, or with a timeout. */
-  private static final class Waiting implements VirtualNetwork.Attempt {
+  private static final class PendingAttempt implements VirtualNetwork.Attempt {
     private final String address;
     private @Nullable Attempt attempt;
     private Timers.@Nullable Timer timer;
 
-    Waiting(String address, Attempt attempt) {
+    PendingAttempt(String address, Attempt attempt) {
       this.address = address;
       this.attempt = attempt;
     }
@@ -47,7 +47,7 @@ public final class VirtualDialer implements Dialer {
       Attempt ended = end();
       if (ended == null) {
         connection.close();
-        return Connection.Listener.DEAF; // the attempt has timed out
+        return Connection.Listener.DISCARDING; // the attempt has timed out
       }
       return ended.onConnected(connection);
     }

@@ -9,19 +9,22 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of a {@link VirtualDisk}, identified by path and valid for one incarnation of the process. */
+/**
+ * A directory of a {@link VirtualDisk}, identified by path and valid for one incarnation of the
+ * process.
+ */
 final class VirtualDirectory implements Directory {
 
   private final VirtualDisk disk;
-  private final VirtualFolder root;
+  private final DirectoryInode root;
   private final String path;
-  private final int life;
+  private final int incarnation;
 
-  VirtualDirectory(VirtualDisk disk, VirtualFolder root, String path, int life) {
+  VirtualDirectory(VirtualDisk disk, DirectoryInode root, String path, int incarnation) {
     this.disk = disk;
     this.root = root;
     this.path = path;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
   @Override
@@ -29,39 +32,39 @@ final class VirtualDirectory implements Directory {
     return path.isEmpty() ? "/" : path;
   }
 
-  private VirtualFolder folder() throws IOException {
+  private DirectoryInode resolve() throws IOException {
     requireAlive();
-    disk.noteLook(path);
-    VirtualFolder folder = root;
+    disk.recordAccess(path);
+    DirectoryInode dir = root;
     for (String name : path.split("/", -1)) {
       if (!name.isEmpty()) {
-        VirtualFolder next = folder.folderIfAny(disk.spelling(folder, name));
+        DirectoryInode next = dir.directoryIfAny(disk.spelling(dir, name));
         if (next == null) {
           throw new FileNotFoundException(path() + " does not exist");
         }
-        folder = next;
+        dir = next;
       }
     }
-    return folder;
+    return dir;
   }
 
-  private @Nullable VirtualFolder folderIfAny() throws IOException {
+  private @Nullable DirectoryInode resolveIfExists() throws IOException {
     try {
-      return folder();
+      return resolve();
     } catch (FileNotFoundException e) {
       return null;
     }
   }
 
   void requireAlive() throws IOException {
-    if (disk.life() != life) {
+    if (disk.incarnation() != incarnation) {
       throw new IOException(path() + " belongs to a process that ended");
     }
     disk.faults().use(path());
   }
 
   private Inode file(String name) throws IOException {
-    Inode inode = folder().fileIfAny(name);
+    Inode inode = resolve().fileIfAny(name);
     if (inode == null) {
       throw new FileNotFoundException(path + "/" + name + " does not exist");
     }
@@ -70,58 +73,58 @@ final class VirtualDirectory implements Directory {
 
   @Override
   public List<String> list() throws IOException {
-    return folder().names();
+    return resolve().names();
   }
 
   @Override
   public boolean exists(String name) throws IOException {
-    VirtualFolder folder = folderIfAny();
-    return folder != null && folder.has(disk.spelling(folder, name));
+    DirectoryInode dir = resolveIfExists();
+    return dir != null && dir.has(disk.spelling(dir, name));
   }
 
   @Override
   public boolean isDirectory(String name) throws IOException {
-    VirtualFolder folder = folderIfAny();
-    return folder != null && folder.folderIfAny(disk.spelling(folder, name)) != null;
+    DirectoryInode dir = resolveIfExists();
+    return dir != null && dir.directoryIfAny(disk.spelling(dir, name)) != null;
   }
 
   @Override
   public Directory directory(String name) {
-    return new VirtualDirectory(disk, root, path + "/" + name, life);
+    return new VirtualDirectory(disk, root, path + "/" + name, incarnation);
   }
 
   @Override
   public void create() throws IOException {
     requireAlive();
-    disk.onFolderOpened(path);
-    VirtualFolder folder = root;
+    disk.onDirectoryOpened(path);
+    DirectoryInode dir = root;
     for (String name : path.split("/", -1)) {
       if (!name.isEmpty()) {
-        VirtualFolder next = folder.folderIfAny(disk.spelling(folder, name));
+        DirectoryInode next = dir.directoryIfAny(disk.spelling(dir, name));
         if (next == null) {
           disk.faults().before(DiskFaults.Change.CREATE, path);
-          next = new VirtualFolder();
-          folder.put(name, next);
+          next = new DirectoryInode();
+          dir.put(name, next);
           // Losing the directory's entry would lose all its synced files, so callers rely on this
           // sync.
-          folder.sync();
+          dir.sync();
         }
-        folder = next;
+        dir = next;
       }
     }
   }
 
   @Override
   public LogFile open(String name, OpenMode mode) throws IOException {
-    VirtualFolder folder = folder();
-    Inode inode = folder.fileIfAny(name);
+    DirectoryInode dir = resolve();
+    Inode inode = dir.fileIfAny(name);
     if (inode == null) {
       if (mode == OpenMode.READ) {
         throw new FileNotFoundException(path + "/" + name + " does not exist");
       }
       disk.faults().before(DiskFaults.Change.CREATE, path + "/" + name);
       inode = new Inode();
-      folder.put(name, inode);
+      dir.put(name, inode);
     }
     return new VirtualFile(disk, this, path + "/" + name, inode, mode == OpenMode.READ_WRITE);
   }
@@ -155,27 +158,27 @@ final class VirtualDirectory implements Directory {
 
   @Override
   public void rename(String oldName, String newName) throws IOException {
-    VirtualFolder folder = folder();
-    String from = disk.spelling(folder, oldName);
-    String to = disk.spelling(folder, newName);
-    if (!folder.has(from)) {
+    DirectoryInode dir = resolve();
+    String from = disk.spelling(dir, oldName);
+    String to = disk.spelling(dir, newName);
+    if (!dir.has(from)) {
       throw new FileNotFoundException(path + "/" + from + " does not exist");
     }
-    VirtualFolder replaced = folder.folderIfAny(to);
+    DirectoryInode replaced = dir.directoryIfAny(to);
     if (replaced != null && !replaced.names().isEmpty()) {
       throw new DirectoryNotEmptyException(path + "/" + to);
     }
     disk.faults().before(DiskFaults.Change.RENAME, path + "/" + from);
-    folder.rename(from, to);
+    dir.rename(from, to);
   }
 
   @Override
   public void delete(String name) throws IOException {
-    VirtualFolder folder = folder();
-    String found = disk.spelling(folder, name);
-    if (folder.has(found)) {
+    DirectoryInode dir = resolve();
+    String found = disk.spelling(dir, name);
+    if (dir.has(found)) {
       disk.faults().before(DiskFaults.Change.DELETE, path + "/" + name);
-      folder.remove(found);
+      dir.remove(found);
     }
   }
 
@@ -190,9 +193,9 @@ final class VirtualDirectory implements Directory {
 
   @Override
   public void sync() throws IOException {
-    VirtualFolder folder = folder();
-    disk.faults().before(DiskFaults.Change.SYNC_FOLDER, path());
-    folder.sync();
+    DirectoryInode dir = resolve();
+    disk.faults().before(DiskFaults.Change.SYNC_DIRECTORY, path());
+    dir.sync();
   }
 
   @Override
@@ -204,9 +207,9 @@ final class VirtualDirectory implements Directory {
 
   @Override
   public boolean syncAll() throws IOException {
-    VirtualFolder folder = folder();
-    disk.faults().before(DiskFaults.Change.SYNC_FOLDER, path());
-    folder.syncAll();
+    DirectoryInode dir = resolve();
+    disk.faults().before(DiskFaults.Change.SYNC_DIRECTORY, path());
+    dir.syncAll();
     return true;
   }
 

@@ -16,12 +16,18 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** An in-memory disk with the failure modes of a real one. Unsynced writes are visible immediately and survive a process kill, but a power loss may drop them, reorder them or tear them at page boundaries. A directory's entries become durable in order, so a power loss drops only the latest unsynced changes. Files and directories opened before a kill or power loss are unusable afterwards. */
+/**
+ * An in-memory disk with the failure modes of a real one. Unsynced writes are visible immediately
+ * and survive a process kill, but a power loss may drop them, reorder them or tear them at page
+ * boundaries. A directory's entries become durable in order, so a power loss drops only the latest
+ * unsynced changes. Files and directories opened before a kill or power loss are unusable
+ * afterwards.
+ */
 public final class VirtualDisk {
   private final DiskFaults faults = new DiskFaults();
-  private final VirtualFolder root = new VirtualFolder();
+  private final DirectoryInode root = new DirectoryInode();
   private final SeededRandomness random;
-  private @Nullable VirtualFolder backup;
+  private @Nullable DirectoryInode backup;
   private final Map<String, Inode> dropped = new HashMap<>();
   private final Set<String> evictedIn = new HashSet<>();
   private @Nullable String evictingPrefix;
@@ -29,13 +35,13 @@ public final class VirtualDisk {
   private BooleanSupplier showsLatentRot = () -> true;
   private BiConsumer<FileSlice, String> onSliceTaken = (slice, path) -> {};
   private Consumer<FileSlice> onSliceReleased = slice -> {};
-  private int life;
+  private int incarnation;
   private boolean ignoresCase;
   private int openFiles;
-  private int mostOpenFiles;
+  private int peakOpenFiles;
   private int slicesInUse;
   private int powerLosses;
-  private final Map<String, Long> looks = new HashMap<>();
+  private final Map<String, Long> accesses = new HashMap<>();
 
   /** A disk whose partial writes are drawn from {@code seed}. */
   public VirtualDisk(long seed) {
@@ -44,7 +50,7 @@ public final class VirtualDisk {
 
   /** The root directory, valid for the current incarnation of the process. */
   public Directory root() {
-    return new VirtualDirectory(this, root, "", life);
+    return new VirtualDirectory(this, root, "", incarnation);
   }
 
   /** Makes names case-insensitive, as on APFS and NTFS. */
@@ -53,9 +59,9 @@ public final class VirtualDisk {
   }
 
   /** The stored spelling of an entry of {@code dir}, or {@code name} itself if there is none. */
-  String spelling(VirtualFolder folder, String name) {
+  String spelling(DirectoryInode dir, String name) {
     return ignoresCase
-        ? folder.names().stream().filter(name::equalsIgnoreCase).findFirst().orElse(name)
+        ? dir.names().stream().filter(name::equalsIgnoreCase).findFirst().orElse(name)
         : name;
   }
 
@@ -66,7 +72,7 @@ public final class VirtualDisk {
   /** Ends the process. Its unsynced writes stay in the page cache. */
   public void processKill() {
     dropped.clear();
-    life++;
+    incarnation++;
     openFiles = 0;
     slicesInUse = 0;
   }
@@ -85,7 +91,9 @@ public final class VirtualDisk {
     root.clear();
   }
 
-  /** Under this path, evicts the pages that a failed sync dropped when the process reopens the log. */
+  /**
+   * Under this path, evicts the pages that a failed sync dropped when the process reopens the log.
+   */
   public void evictDroppedPagesUnder(String prefix) {
     evictingPrefix = prefix;
   }
@@ -102,18 +110,18 @@ public final class VirtualDisk {
     dropped.put(path, file(path));
   }
 
-  void onFolderOpened(String folder) {
+  void onDirectoryOpened(String dir) {
     for (String path : List.copyOf(dropped.keySet())) {
-      if (path.startsWith(folder + "/")) {
+      if (path.startsWith(dir + "/")) {
         requireNonNull(dropped.remove(path)).evict();
-        evictedIn.add(folder);
+        evictedIn.add(dir);
       }
     }
   }
 
   /** Whether dropped pages were evicted in a directory since the previous call. */
-  public boolean takeEviction(String folder) {
-    return evictedIn.remove(folder);
+  public boolean takeEviction(String dir) {
+    return evictedIn.remove(dir);
   }
 
   /** The kernel writes back its page cache. */
@@ -123,7 +131,7 @@ public final class VirtualDisk {
 
   /** Copies all files, replacing the previous backup. */
   public void backUp() {
-    backup = new VirtualFolder().copyFrom(root);
+    backup = new DirectoryInode().copyFrom(root);
   }
 
   public boolean hasBackup() {
@@ -137,15 +145,15 @@ public final class VirtualDisk {
   }
 
   /** The number of accesses to directories with this path prefix. */
-  public long looksInto(String pathPrefix) {
-    return looks.entrySet().stream()
-        .filter(look -> look.getKey().startsWith(pathPrefix))
+  public long accessCount(String pathPrefix) {
+    return accesses.entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith(pathPrefix))
         .mapToLong(Map.Entry::getValue)
         .sum();
   }
 
-  void noteLook(String path) {
-    looks.merge(path, 1L, Long::sum);
+  void recordAccess(String path) {
+    accesses.merge(path, 1L, Long::sum);
   }
 
   /** The number of power losses so far. */
@@ -174,27 +182,27 @@ public final class VirtualDisk {
     onSliceTaken.accept(slice, path);
   }
 
-  void sliceReleased(FileSlice slice, int inLife) {
+  void sliceReleased(FileSlice slice, int ofIncarnation) {
     onSliceReleased.accept(slice);
-    if (inLife == life) {
+    if (ofIncarnation == incarnation) {
       slicesInUse--;
     }
   }
 
   /** The peak number of open files since the previous call. */
-  public int takeMostOpenFiles() {
-    int most = mostOpenFiles;
-    mostOpenFiles = openFiles;
-    return most;
+  public int takePeakOpenFiles() {
+    int peak = peakOpenFiles;
+    peakOpenFiles = openFiles;
+    return peak;
   }
 
   void fileOpened() {
     openFiles++;
-    mostOpenFiles = Math.max(mostOpenFiles, openFiles);
+    peakOpenFiles = Math.max(peakOpenFiles, openFiles);
   }
 
-  void fileClosed(int inLife) {
-    if (inLife == life) {
+  void fileClosed(int ofIncarnation) {
+    if (ofIncarnation == incarnation) {
       openFiles--;
     }
   }
@@ -209,7 +217,10 @@ public final class VirtualDisk {
     file(path).rot(position, mask);
   }
 
-  /** Flips bits that only the process and its peers see, until they are overwritten. One byte per file. */
+  /**
+   * Flips bits that only the process and its peers see, until they are overwritten. One byte per
+   * file.
+   */
   public void rotLatently(String path, int position, int mask) {
     file(path).rotLatently(position, mask);
   }
@@ -252,16 +263,16 @@ public final class VirtualDisk {
   }
 
   private @Nullable Inode fileIfAny(String path) {
-    VirtualFolder folder = root;
+    DirectoryInode dir = root;
     String[] names = path.split("/", -1);
-    for (int i = path.startsWith("/") ? 1 : 0; folder != null && i < names.length - 1; i++) {
-      folder = folder.folderIfAny(names[i]);
+    for (int i = path.startsWith("/") ? 1 : 0; dir != null && i < names.length - 1; i++) {
+      dir = dir.directoryIfAny(names[i]);
     }
-    return folder == null ? null : folder.fileIfAny(names[names.length - 1]);
+    return dir == null ? null : dir.fileIfAny(names[names.length - 1]);
   }
 
-  int life() {
-    return life;
+  int incarnation() {
+    return incarnation;
   }
 
   SeededRandomness random() {
@@ -279,7 +290,9 @@ public final class VirtualDisk {
     return root.usedBytes();
   }
 
-  /** Sets the clock for modification times, which retention uses for segments without timestamps. */
+  /**
+   * Sets the clock for modification times, which retention uses for segments without timestamps.
+   */
   void useClock(LongSupplier clock) {
     wallMs = clock;
   }

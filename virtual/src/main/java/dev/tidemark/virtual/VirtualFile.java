@@ -8,22 +8,21 @@ import java.nio.ByteBuffer;
 /** An open file of a {@link VirtualDisk}. */
 final class VirtualFile implements LogFile {
   private final VirtualDisk disk;
-  private final VirtualDirectory folder;
+  private final VirtualDirectory dir;
   private final String path;
   private final Inode inode;
   private final boolean writable;
-  private final int life;
+  private final int incarnation;
   private boolean closed;
   private int reportedErrors;
 
-  VirtualFile(
-      VirtualDisk disk, VirtualDirectory folder, String path, Inode inode, boolean writable) {
+  VirtualFile(VirtualDisk disk, VirtualDirectory dir, String path, Inode inode, boolean writable) {
     this.disk = disk;
-    this.folder = folder;
+    this.dir = dir;
     this.path = path;
     this.inode = inode;
     this.writable = writable;
-    this.life = disk.life();
+    this.incarnation = disk.incarnation();
     this.reportedErrors = inode.writeBackErrors();
     disk.fileOpened();
   }
@@ -34,7 +33,7 @@ final class VirtualFile implements LogFile {
   }
 
   private void requireOpen() throws IOException {
-    folder.requireAlive();
+    dir.requireAlive();
     if (closed) {
       throw new IOException(path + " is closed");
     }
@@ -128,7 +127,7 @@ final class VirtualFile implements LogFile {
   public void close() {
     if (!closed) {
       closed = true;
-      disk.fileClosed(life);
+      disk.fileClosed(incarnation);
     }
   }
 
@@ -155,7 +154,9 @@ final class VirtualFile implements LogFile {
       return readPages(target, offset);
     }
 
-    /** Reads as the kernel does, which still has the pages of a slice that was sent and released. */
+    /**
+     * Reads as the kernel does, which still has the pages of a slice that was sent and released.
+     */
     int readPages(ByteBuffer target, int offset) {
       int wanted = Math.max(0, Math.min(target.remaining(), length - offset));
       ByteBuffer part = target.slice(target.position(), wanted);
@@ -174,7 +175,7 @@ final class VirtualFile implements LogFile {
     public void release() {
       requireHeld();
       isReleased = true;
-      disk.sliceReleased(this, life);
+      disk.sliceReleased(this, incarnation);
     }
 
     private void requireHeld() {

@@ -13,12 +13,15 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
-/** A simulated TCP network with random delays. Each direction of a connection keeps its order. A cut link loses nothing, but holds data back until it is healed or the connection ends. */
+/**
+ * A simulated TCP network with random delays. Each direction of a connection keeps its order. A cut
+ * link loses nothing, but holds data back until it is healed or the connection ends.
+ */
 public final class VirtualNetwork {
   /** The mean of a frame's exponentially distributed delay, in microseconds. */
   private static final double MEAN_DELAY_US = 150;
 
-  private static final long LEAST_DELAY_NS = 20_000;
+  private static final long MIN_DELAY_NS = 20_000;
   private static final long NS_PER_MS = 1_000_000;
 
   /** The listener name of a connection's initiating end. */
@@ -100,7 +103,10 @@ public final class VirtualNetwork {
         port, new ListeningSocket(List.of(shard), listenerName, securityProtocol, i -> acceptor));
   }
 
-  /** Starts a listener that gives each connection to a random shard, and to the acceptor of that index. */
+  /**
+   * Starts a listener that gives each connection to a random shard, and to the acceptor of that
+   * index.
+   */
   public void listen(
       List<SimShard> shards,
       int port,
@@ -129,7 +135,10 @@ public final class VirtualNetwork {
     }
   }
 
-  /** Connects to a port of a host. The attempt is delayed while the link is cut, and never completes if the host has no power. */
+  /**
+   * Connects to a port of a host. The attempt is delayed while the link is cut, and never completes
+   * if the host has no power.
+   */
   public void connect(SimShard from, String host, int port, Attempt attempt) {
     String source = from.node().host();
     carryHandshake(source, host, () -> accept(from, host, port, attempt));
@@ -182,10 +191,10 @@ public final class VirtualNetwork {
   }
 
   /**
- * Like {@code carry}, but not before {@code earliestNs}.
- *
- * @return the arrival time, unless the link holds it back
- */
+   * Like {@code carry}, but not before {@code earliestNs}.
+   *
+   * @return the arrival time, unless the link holds it back
+   */
   long carryNotBefore(String from, String to, long earliestNs, Runnable arrival) {
     return carry(from, to, earliestNs, new Held(false, arrival));
   }
@@ -195,10 +204,9 @@ public final class VirtualNetwork {
     return carry(from, to, earliestNs, new Held(!ignoresSteps, ignoresSteps, arrival));
   }
 
-  private long carry(String from, String to, long earliestNs, Held what) {
+  private long carry(String from, String to, long earliestNs, Held delivery) {
     double uniform = (randomness.nextLong() >>> 11) / TWO_TO_THE_53;
-    long delayNs =
-        LEAST_DELAY_NS + (long) (-StrictMath.log(1 - uniform) * MEAN_DELAY_US * NS_PER_US);
+    long delayNs = MIN_DELAY_NS + (long) (-StrictMath.log(1 - uniform) * MEAN_DELAY_US * NS_PER_US);
     String link = link(from, to);
     if (!slow.isEmpty()) {
       delayNs += slow.getOrDefault(link, 0L);
@@ -214,13 +222,13 @@ public final class VirtualNetwork {
             "arrival",
             () -> {
               // Held deliveries come first, to keep the link's order.
-              boolean overtakes = what.ignoresSteps && stepped.contains(link);
+              boolean overtakes = delivery.ignoresSteps && stepped.contains(link);
               if (cuts.contains(link)
                   || (held.containsKey(link) && !overtakes)
-                  || (what.isFrame && stepped.contains(link))) {
-                held.computeIfAbsent(link, key -> new ArrayList<>()).add(what);
+                  || (delivery.isFrame && stepped.contains(link))) {
+                held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
               } else {
-                what.arrival.run();
+                delivery.arrival.run();
               }
             });
     return arrivesNs;
@@ -286,8 +294,8 @@ public final class VirtualNetwork {
     }
   }
 
-  private void arrive(String link, Held what) {
-    var unused = scheduler.after(0, link, "held arrival", what.arrival);
+  private void arrive(String link, Held delivery) {
+    var unused = scheduler.after(0, link, "held arrival", delivery.arrival);
   }
 
   /** Sets a permanent latency from one host to another, which adds to that of {@link #slow}. */
@@ -341,7 +349,10 @@ public final class VirtualNetwork {
     forEachBetween(one, other, VirtualConnection::onPeerClosed);
   }
 
-  /** Makes the open connections between two hosts drop everything silently, as when a middlebox loses their state. New connections are not affected. */
+  /**
+   * Makes the open connections between two hosts drop everything silently, as when a middlebox
+   * loses their state. New connections are not affected.
+   */
   public void muteBetween(String one, String other) {
     forEachBetween(one, other, VirtualConnection::mute);
   }
@@ -397,7 +408,10 @@ public final class VirtualNetwork {
     }
   }
 
-  /** Discards the deliveries that a link holds back, as when the sender dies before it can retransmit. */
+  /**
+   * Discards the deliveries that a link holds back, as when the sender dies before it can
+   * retransmit.
+   */
   public void loseHeld(String from, String to) {
     held.remove(link(from, to));
   }
@@ -408,15 +422,15 @@ public final class VirtualNetwork {
   }
 
   /** A host has lost power. Its peers are not notified, and can only time out. */
-  void vanish(String host) {
+  void powerOff(String host) {
     switchedOff.add(host);
     forget(host, false);
   }
 
   /** A host has power again. It resets old connections, though no process may be listening yet. */
-  void appear(String host) {
+  void powerOn(String host) {
     if (switchedOff.remove(host)) {
-      List.copyOf(connections).forEach(one -> one.onPowerOf(host));
+      List.copyOf(connections).forEach(one -> one.onPoweredOn(host));
     }
   }
 
@@ -428,7 +442,7 @@ public final class VirtualNetwork {
     return !switchedOff.contains(host);
   }
 
-  private void forget(String host, boolean tellPeers) {
+  private void forget(String host, boolean notifyPeers) {
     listening.keySet().removeIf(address -> address.startsWith(host + ":"));
     List.copyOf(bound.keySet()).stream()
         .filter(address -> address.startsWith(host + ":"))
@@ -436,7 +450,7 @@ public final class VirtualNetwork {
     for (VirtualConnection one : List.copyOf(connections)) {
       if (one.host().equals(host)) {
         connections.remove(one);
-        one.die(tellPeers);
+        one.die(notifyPeers);
       }
     }
   }

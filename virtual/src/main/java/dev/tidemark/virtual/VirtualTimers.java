@@ -4,7 +4,10 @@ import dev.tidemark.env.Timers;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** Timers on a {@link VirtualClock}. Tasks run only when the caller advances time, by due time and then in the order of scheduling. */
+/**
+ * Timers on a {@link VirtualClock}. Tasks run only when the caller advances time, by due time and
+ * then in the order of scheduling.
+ */
 public final class VirtualTimers implements Timers {
   private static final Comparator<Task> ORDER =
       Comparator.<Task>comparingLong(task -> task.dueMs).thenComparingLong(task -> task.number);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SeededRandomnessTest {
   @Test
-  void aSeedMeansTheSameForEver() {
+  void aSeedAlwaysGivesTheSameValues() {
     SeededRandomness random = new SeededRandomness(42);
     assertThat(random.nextLong()).isEqualTo(-4767286540954276203L);
     assertThat(random.nextLong()).isEqualTo(2949826092126892291L);
@@ -17,7 +17,7 @@ class SeededRandomnessTest {
   }
 
   @Test
-  void aForkDependsOnSeedAndLabelButNotOnWhatWasDrawn() {
+  void aForkDependsOnSeedAndLabelButNotOnEarlierDraws() {
     SeededRandomness first = new SeededRandomness(7);
     SeededRandomness second = new SeededRandomness(7);
     second.nextLong();
@@ -28,7 +28,7 @@ class SeededRandomnessTest {
   }
 
   @Test
-  void valuesFallEvenlyBelowTheBound() {
+  void valuesAreUniformBelowTheBound() {
     SeededRandomness random = new SeededRandomness(1);
     int[] counts = new int[10];
     for (int i = 0; i < 100_000; i++) {

@@ -23,7 +23,7 @@ class SimShardTest {
   private boolean isInTask;
 
   @Test
-  void eventsRunOneAfterTheOtherInTheirOrder() {
+  void eventsRunOneAtATimeInOrder() {
     IntStream.range(0, 100).forEach(i -> shard.execute(() -> done.add(i)));
     scheduler.runForMs(10);
     assertThat(done).hasSize(100);
@@ -31,7 +31,7 @@ class SimShardTest {
   }
 
   @Test
-  void aShardThatMustNotSyncEndsTheRunUnlessItSyncsInTheBackground() {
+  void aSyncOnAShardThatMustNotSyncFailsTheRunUnlessItIsInTheBackground() {
     shard.forbidSyncs();
     Background.Work<String> sync =
         () -> {
@@ -56,7 +56,7 @@ class SimShardTest {
   }
 
   @Test
-  void eventsFallInsideBackgroundTasksThatPause() {
+  void eventsInterleaveWithBackgroundTasksThatPause() {
     runTasksBesideEvents(this::useFiles);
 
     assertThat(done).contains("event inside a task");
@@ -86,7 +86,7 @@ class SimShardTest {
   }
 
   @Test
-  void whatAnEventThrowsDuringAPauseEndsTheRun() {
+  void anExceptionFromAnEventDuringAPauseEndsTheRun() {
     shard.afterEach(
         () -> {
           if (isInTask) {
@@ -126,7 +126,7 @@ class SimShardTest {
   }
 
   @Test
-  void aTrapThrowsOnceAndTheShardGoesOn() {
+  void aTrapThrowsOnceAndTheShardContinues() {
     node.setTrap(
         new ExceptionTrap(PortCall.CLOCK, false, any -> true, 0), (where, e) -> done.add("thrown"));
     for (int i = 0; i < 2; i++) {
@@ -138,7 +138,7 @@ class SimShardTest {
   }
 
   @Test
-  void whileAnEventTakesItsTimeLaterOnesAndWhatItStartsWait() {
+  void aSlowEventDelaysLaterEventsAndTheWorkThatItStarts() {
     SimShard other = node.newShard("shard-1");
     shard.execute(
         () -> {
@@ -182,7 +182,7 @@ class SimShardTest {
   }
 
   @Test
-  void worksOfOneQueueRunInOrderAndTheirCompletionsOnTheShard() {
+  void tasksOfOneQueueRunInOrderAndCompleteOnTheShard() {
     for (int i = 0; i < 20; i++) {
       int number = i;
       shard
@@ -200,7 +200,7 @@ class SimShardTest {
   }
 
   @Test
-  void whatAKilledProcessHadUnderWayIsDropped() {
+  void thePendingWorkOfAKilledProcessIsDropped() {
     shard.execute(() -> done.add("event"));
     shard.background().run("queue", () -> done.add("work"), (result, failure) -> done.add("done"));
     var unused = shard.timers().schedule(1, () -> done.add("timer"));

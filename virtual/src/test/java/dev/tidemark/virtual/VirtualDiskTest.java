@@ -22,7 +22,7 @@ class VirtualDiskTest {
 
   private final VirtualDisk disk = new VirtualDisk(1);
 
-  private Directory folder() throws IOException {
+  private Directory dir() throws IOException {
     Directory folder = disk.root().directory("f");
     folder.create();
     return folder;
@@ -39,24 +39,24 @@ class VirtualDiskTest {
   }
 
   @Test
-  void whatWasNotSyncedStaysWhenTheProcessIsKilled() throws Exception {
-    write(folder(), "a", PAGES, false);
+  void unsyncedWritesSurviveAProcessKill() throws Exception {
+    write(dir(), "a", PAGES, false);
     disk.processKill();
-    assertThat(folder().readAll("a")).isEqualTo(PAGES);
+    assertThat(dir().readAll("a")).isEqualTo(PAGES);
   }
 
   @Test
-  void whatWasSyncedStaysWhenPowerIsLost() throws Exception {
+  void syncedWritesSurviveAPowerLoss() throws Exception {
     for (int seed = 0; seed < 100; seed++) {
-      write(folder(), "a", PAGES, true);
-      folder().sync();
+      write(dir(), "a", PAGES, true);
+      dir().sync();
       disk.powerLoss(seed);
-      assertThat(folder().readAll("a")).isEqualTo(PAGES);
+      assertThat(dir().readAll("a")).isEqualTo(PAGES);
     }
   }
 
   @Test
-  void whatWasNotSyncedVanishesTearsOrStaysWhenPowerIsLost() throws Exception {
+  void unsyncedWritesVanishTearOrSurviveInAPowerLoss() throws Exception {
     Set<String> outcomes = new HashSet<>();
     for (int seed = 0; seed < 200; seed++) {
       VirtualDisk other = new VirtualDisk(seed);
@@ -101,7 +101,7 @@ class VirtualDiskTest {
   }
 
   @Test
-  void theSameSeedLosesTheSame() throws Exception {
+  void theSameSeedLosesTheSameWrites() throws Exception {
     byte[][] left = new byte[2][];
     for (int i = 0; i < 2; i++) {
       VirtualDisk other = new VirtualDisk(5);
@@ -117,8 +117,8 @@ class VirtualDiskTest {
   }
 
   @Test
-  void filesOfAnEndedProcessAreDead() throws Exception {
-    Directory folder = folder();
+  void filesOfAKilledProcessAreUnusable() throws Exception {
+    Directory folder = dir();
     LogFile file = folder.open("a", OpenMode.READ_WRITE);
     disk.processKill();
     assertThatThrownBy(() -> file.write(ByteBuffer.allocate(1), 0))
@@ -128,7 +128,7 @@ class VirtualDiskTest {
 
   @Test
   void aSliceStaysReadableWhenItsFileIsDeletedAndClosed() throws Exception {
-    Directory folder = folder();
+    Directory folder = dir();
     LogFile file = folder.open("a", OpenMode.READ_WRITE);
     file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);
     FileSlice slice = file.slice(1, 2);
@@ -141,7 +141,7 @@ class VirtualDiskTest {
   }
 
   @Test
-  void whatAFailedSyncDroppedIsSeenButNeverReachesTheDiskUnlessWrittenAgain() throws Exception {
+  void pagesDroppedByAFailedSyncAreReadableButNotDurableUntilRewritten() throws Exception {
     for (boolean again : new boolean[] {false, true}) {
       VirtualDisk other = new VirtualDisk(1);
       other.faults().failedSyncsDrop(true);
@@ -166,8 +166,8 @@ class VirtualDiskTest {
   }
 
   @Test
-  void failuresAreInjectedWhereAsked() throws Exception {
-    Directory folder = folder();
+  void failuresAreInjectedWhereRequested() throws Exception {
+    Directory folder = dir();
     LogFile file = folder.open("a", OpenMode.READ_WRITE);
     disk.faults().failNext(DiskFaults.Change.SYNC, 1);
     file.sync();
@@ -179,7 +179,7 @@ class VirtualDiskTest {
         .hasMessageContaining("no space left");
     assertThat(folder.usableBytes()).isZero();
     disk.faults().powerOffAt(disk.faults().changes());
-    assertThatThrownBy(file::sync).isInstanceOf(DiskFaults.PowerWentOff.class);
+    assertThatThrownBy(file::sync).isInstanceOf(DiskFaults.PowerLossError.class);
   }
 
   @Test
@@ -192,7 +192,7 @@ class VirtualDiskTest {
       other.faults().powerOffAt(other.faults().changes() + seed % 6);
       try {
         folder.writeAtomically("a", PAGES);
-      } catch (DiskFaults.PowerWentOff e) {
+      } catch (DiskFaults.PowerLossError e) {
         other.faults().powerOffAt(-1);
       }
       other.powerLoss(seed);
@@ -205,7 +205,7 @@ class VirtualDiskTest {
 
   @Test
   void droppedPagesFailOneSyncOfAFileThatWasOpen() throws IOException {
-    try (LogFile file = folder().open("a", OpenMode.READ_WRITE)) {
+    try (LogFile file = dir().open("a", OpenMode.READ_WRITE)) {
       file.write(ByteBuffer.allocate(10), 0);
       disk.dropUnsyncedPages(file.path());
 

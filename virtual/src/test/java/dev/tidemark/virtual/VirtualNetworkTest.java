@@ -84,7 +84,7 @@ class VirtualNetworkTest {
         });
   }
 
-  private void assertHundredHeard() {
+  private void assertHundredReceived() {
     assertThat(server.heard).hasSize(100).isSorted();
   }
 
@@ -93,7 +93,7 @@ class VirtualNetworkTest {
     connect();
     sendHundred();
     scheduler.runForMs(100);
-    assertHundredHeard();
+    assertHundredReceived();
     assertThat(client.drained).isPositive();
   }
 
@@ -124,19 +124,19 @@ class VirtualNetworkTest {
   }
 
   @Test
-  void whatWasSentBeforeAnEndArrivesBeforeIt() {
+  void framesSentBeforeACloseArriveBeforeIt() {
     connect();
     sendHundred();
     onA.execute(() -> client.connection.closeAfterSending());
     scheduler.runForMs(100);
-    assertHundredHeard();
+    assertHundredReceived();
     assertThat(server.closed).isEqualTo(1);
     assertThat(client.closed).isEqualTo(1);
     assertThat(network.openEnds()).isZero();
   }
 
   @Test
-  void peersOfAKilledProcessHearOfItAndNewOnesAreRefused() {
+  void peersOfAKilledProcessAreDisconnectedAndNewOnesAreRefused() {
     connect();
     b.kill();
     scheduler.runForMs(100);
@@ -149,7 +149,7 @@ class VirtualNetworkTest {
   }
 
   @Test
-  void peersOfAMachineWithoutPowerHearNothing() {
+  void peersOfAMachineWithoutPowerGetNoNotification() {
     connect();
     b.powerLoss();
     sendHundred();
@@ -159,7 +159,7 @@ class VirtualNetworkTest {
   }
 
   @Test
-  void aFrozenProcessHearsEverythingWhenItWakes() {
+  void aFrozenProcessReceivesEverythingWhenItThaws() {
     connect();
     b.freeze();
     sendHundred();
@@ -167,11 +167,11 @@ class VirtualNetworkTest {
     assertThat(server.heard).isEmpty();
     b.wake();
     scheduler.runForMs(100);
-    assertHundredHeard();
+    assertHundredReceived();
   }
 
   @Test
-  void aPeerThatIsNotReadFromWaits() {
+  void aPeerWaitsWhileReadingIsPaused() {
     connect();
     onB.execute(() -> server.connection.pauseReading(true));
     scheduler.runForMs(100);
@@ -180,6 +180,6 @@ class VirtualNetworkTest {
     assertThat(server.heard).isEmpty();
     onB.execute(() -> server.connection.pauseReading(false));
     scheduler.runForMs(100);
-    assertHundredHeard();
+    assertHundredReceived();
   }
 }

@@ -31,7 +31,7 @@ class VirtualTimeTest {
   }
 
   @Test
-  void aTaskMayScheduleOthersWithinTheTimeThatPasses() {
+  void aTaskMayScheduleOthersWithinTheSameAdvance() {
     timers.schedule(2, () -> schedule(2, "later"));
     timers.advanceMs(10);
     assertThat(ran).containsExactly("later@4");

@@ -11,7 +11,11 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The access rules of the APIs that need more than a single permission on the cluster, as in Kafka's broker and controller. This is an enum so that a node without an authorizer loads none of their code. */
+/**
+ * The access rules of the APIs that need more than a single permission on the cluster, as in
+ * Kafka's broker and controller. This is an enum so that a node without an authorizer loads none of
+ * their code.
+ */
 public enum ApiRule implements AccessRule.OnManyTopics {
   PRODUCE,
   /** The handler checks consumers, since only it has the partitions of their fetch sessions. */
@@ -62,7 +66,7 @@ public enum ApiRule implements AccessRule.OnManyTopics {
       return Filter.map(page.topics(), topic -> topic.name());
     }
     boolean checksAll =
-        this == DESCRIBE_TOPIC_PARTITIONS || (this == METADATA && FilteredField.isAsked(data));
+        this == DESCRIBE_TOPIC_PARTITIONS || (this == METADATA && FilteredField.isRequested(data));
     return checksAll ? caller.topics().topicsByName().keySet() : List.of();
   }
 

@@ -39,7 +39,10 @@ final class DiscoveryRules {
 
   private DiscoveryRules() {}
 
-  /** The handler checks the permission to create a missing topic, since it decides whether to create one. It also filters the listing of all topics, which takes several events. */
+  /**
+   * The handler checks the permission to create a missing topic, since it decides whether to create
+   * one. It also filters the listing of all topics, which takes several events.
+   */
   static boolean metadata(Request request, Permissions caller) {
     Filter<MetadataResponseData> filter = new Filter<>(request, MetadataResponseData.class);
     MetadataRequestData data = request.data(MetadataRequestData.class);
@@ -110,13 +113,13 @@ final class DiscoveryRules {
                   name -> caller.has(DESCRIBE, TOPIC, name)),
               name -> new TopicRequest().setName(name)));
       if (data.topics().isEmpty()) {
-        request.answer(new DescribeTopicPartitionsResponseData());
+        request.respond(new DescribeTopicPartitionsResponseData());
         return false;
       }
     }
     int named = data.topics().size();
     return new Filter<>(request, DescribeTopicPartitionsResponseData.class)
-        .checkAhead(caller, response -> response.topics().stream(), topic -> granted(topic, caller))
+        .precheck(caller, response -> response.topics().stream(), topic -> granted(topic, caller))
         .amend(
             response -> {
               KeyedCollections.reserve(response.topics(), named);
@@ -156,7 +159,7 @@ final class DiscoveryRules {
   }
 
   private static int onCluster(int operations, Permissions caller) {
-    return operations == AuthorizedOperations.NOT_ASKED || caller.hasOnCluster(DESCRIBE)
+    return operations == AuthorizedOperations.OMITTED || caller.hasOnCluster(DESCRIBE)
         ? AuthorizedOperations.granted(operations, caller, CLUSTER, Resource.CLUSTER_NAME)
         : 0;
   }
@@ -171,7 +174,7 @@ final class DiscoveryRules {
       return Filter.require(request, caller.check(DESCRIBE, type, data.key()));
     }
     if (data.coordinatorKeys().isEmpty()) { // the handler would create the internal topic
-      request.answer(new FindCoordinatorResponseData());
+      request.respond(new FindCoordinatorResponseData());
       return false;
     }
     return new Filter<>(request, FindCoordinatorResponseData.class)

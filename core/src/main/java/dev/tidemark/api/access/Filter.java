@@ -79,9 +79,12 @@ final class Filter<R extends ApiMessage> {
     return this;
   }
 
-  /** Registers the checks that the amendments make for each entry, so that a large listing can run them in advance. */
-  <T> Filter<R> checkAhead(Permissions caller, Function<R, Stream<T>> entries, Consumer<T> check) {
-    request.checksAhead(
+  /**
+   * Registers the checks that the amendments make for each entry, so that a large listing can run
+   * them in advance.
+   */
+  <T> Filter<R> precheck(Permissions caller, Function<R, Stream<T>> entries, Consumer<T> check) {
+    request.setPrechecks(
         response -> {
           caller.rememberDecisions();
           return entries
@@ -95,16 +98,20 @@ final class Filter<R extends ApiMessage> {
   /** Installs the amendments and returns true, so that the handler runs. */
   boolean admit() {
     if (!amendments.isEmpty()) {
-      request.beforeAnswer(response -> amendments.forEach(one -> one.accept(type.cast(response))));
+      request.beforeResponse(
+          response -> amendments.forEach(one -> one.accept(type.cast(response))));
     }
     return true;
   }
 
-  /** Responds at once if everything was denied, since an empty request could mean "all" or be forwarded. */
+  /**
+   * Responds at once if everything was denied, since an empty request could mean "all" or be
+   * forwarded.
+   */
   boolean admitIfAny(Collection<?> remaining) {
     boolean admitted = admit() && !(removed && remaining.isEmpty());
     if (!admitted) {
-      request.answer(request.api().messageType.newResponse());
+      request.respond(request.api().messageType.newResponse());
     }
     return admitted;
   }

@@ -59,7 +59,7 @@ final class GroupRules {
   static boolean list(Request request, Permissions caller) {
     return caller.hasOnCluster(DESCRIBE)
         || new Filter<>(request, ListGroupsResponseData.class)
-            .checkAhead(
+            .precheck(
                 caller,
                 response -> response.groups().stream(),
                 group -> caller.has(DESCRIBE, GROUP, group.groupId()))

@@ -19,7 +19,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The rules of the log directory APIs, whose tagged fields carry Tidemark's own commands. A command that returns or deletes records needs a permission on the topic as well as on the cluster. */
+/**
+ * The rules of the log directory APIs, whose tagged fields carry Tidemark's own commands. A command
+ * that returns or deletes records needs a permission on the topic as well as on the cluster.
+ */
 final class LogDirRules {
   private LogDirRules() {}
 
@@ -28,9 +31,9 @@ final class LogDirRules {
     if (CompareField.isIn(data) && !AccessRule.cluster(CLUSTER_ACTION).admit(request, caller)) {
       return false;
     }
-    String lostTailCall = LostTailField.questionIn(data);
-    if (lostTailCall != null) {
-      return lostTails(request, caller, lostTailCall, DESCRIBE, READ);
+    String lostTailCommand = LostTailField.commandIn(data);
+    if (lostTailCommand != null) {
+      return lostTails(request, caller, lostTailCommand, DESCRIBE, READ);
     }
     CheckQuery check = CheckField.queryIn(data);
     if ((check != null || CompareField.isIn(data)) && caller.hasOnCluster(CLUSTER_ACTION)) {
@@ -42,20 +45,22 @@ final class LogDirRules {
   }
 
   static boolean alter(Request request, Permissions caller) {
-    String lostTailCall = LostTailField.questionIn(request.body().data());
-    return lostTailCall == null
+    String lostTailCommand = LostTailField.commandIn(request.body().data());
+    return lostTailCommand == null
         ? AccessRule.cluster(ALTER).admit(request, caller)
-        : lostTails(request, caller, lostTailCall, ALTER, DELETE);
+        : lostTails(request, caller, lostTailCommand, ALTER, DELETE);
   }
 
-  /** Every command except {@code list} accesses the records of the topic that its second word names. */
+  /**
+   * Every command except {@code list} accesses the records of the topic that its second word names.
+   */
   private static boolean lostTails(
       Request request,
       Permissions caller,
-      String call,
+      String command,
       AclOperation onCluster,
       AclOperation onTopic) {
-    String[] words = call.split(" ", 3);
+    String[] words = command.split(" ", 3);
     String missing;
     if (!caller.allowsOnCluster(onCluster)) {
       missing = onCluster + " permission on the cluster";
@@ -67,9 +72,9 @@ final class LogDirRules {
       return true;
     }
     ApiMessage response = request.api().messageType.newResponse();
-    LostTailField.answer(
+    LostTailField.putResult(
         response, false, ("not authorized: this needs " + missing).getBytes(UTF_8));
-    request.answer(response);
+    request.respond(response);
     return false;
   }
 }

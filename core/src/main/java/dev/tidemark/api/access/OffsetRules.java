@@ -153,7 +153,8 @@ final class OffsetRules {
                             OffsetFetchResponse.groupError(group, error, request.version()))));
     boolean byId = OffsetFetchRequest.useTopicIds(request.version());
     for (int i = 0; i < data.groups().size(); i++) {
-      int index = i; // by position, since the response keeps the order and a group may be named twice
+      int index =
+          i; // by position, since the response keeps the order and a group may be named twice
       List<OffsetFetchRequestTopics> topics = data.groups().get(i).topics();
       if (topics == null) {
         filter.amend(
@@ -173,7 +174,7 @@ final class OffsetRules {
       }
     }
     return filter
-        .checkAhead(
+        .precheck(
             caller,
             response -> response.groups().stream().flatMap(group -> group.topics().stream()),
             topic -> caller.has(DESCRIBE, TOPIC, topic.name()))
@@ -202,7 +203,7 @@ final class OffsetRules {
       Request request, OffsetFetchRequestData data, Permissions caller) {
     Filter<OffsetFetchResponseData> filter = new Filter<>(request, OffsetFetchResponseData.class);
     if (data.topics() == null) {
-      filter.checkAhead(
+      filter.precheck(
           caller,
           response -> response.topics().stream(),
           topic -> caller.has(DESCRIBE, TOPIC, topic.name()));

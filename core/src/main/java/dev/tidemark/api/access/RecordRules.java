@@ -91,7 +91,8 @@ final class RecordRules {
     var filter =
         new Filter<>(request, ProduceResponseData.class)
             .remove(data.topicData(), denial, RecordRules::denyProduce);
-    unknown.forEach(UnknownTopicId::mark); // only after filtering, since the collection hashes the name
+    unknown.forEach(
+        UnknownTopicId::mark); // only after filtering, since the collection hashes the name
     return filter.admitIfAny(data.topicData());
   }
 
@@ -124,7 +125,9 @@ final class RecordRules {
     to.responses().add(denied);
   }
 
-  /** A fetch with a replica id reads above the high watermark, and its fetch offset commits records. */
+  /**
+   * A fetch with a replica id reads above the high watermark, and its fetch offset commits records.
+   */
   static boolean fetch(Request request, Permissions caller) {
     FetchRequestData data = request.data(FetchRequestData.class);
     boolean fromReplica = data.replicaId() >= 0 || data.replicaState().replicaId() >= 0;
@@ -146,7 +149,7 @@ final class RecordRules {
                               FetchResponse.partitionResponse(
                                   one.partition(), Errors.TOPIC_AUTHORIZATION_FAILED))));
     }
-    request.answer(response);
+    request.respond(response);
     return false;
   }
 

@@ -69,7 +69,7 @@ final class TxnRules {
     // Partitions are added together or not at all.
     errors.replaceAll(
         (one, error) -> error == Errors.NONE ? Errors.OPERATION_NOT_ATTEMPTED : error);
-    request.answer(
+    request.respond(
         new AddPartitionsToTxnResponseData()
             .setResultsByTopicV3AndBelow(
                 AddPartitionsToTxnResponse.resultForTransaction("", errors).topicResults()));
@@ -113,7 +113,7 @@ final class TxnRules {
 
   static boolean list(Request request, Permissions caller) {
     return new Filter<>(request, ListTransactionsResponseData.class)
-        .checkAhead(
+        .precheck(
             caller,
             response -> response.transactionStates().stream(),
             state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId()))

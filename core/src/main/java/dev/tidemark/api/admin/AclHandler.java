@@ -19,7 +19,10 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 
-/** Serves DescribeAcls from this node's metadata, and passes CreateAcls and DeleteAcls to the controller (KIP-140). */
+/**
+ * Serves DescribeAcls from this node's metadata, and passes CreateAcls and DeleteAcls to the
+ * controller (KIP-140).
+ */
 public final class AclHandler implements RequestHandler {
   private final ControllerCalls controller;
   private final Supplier<MetadataImage> metadata;
@@ -44,18 +47,18 @@ public final class AclHandler implements RequestHandler {
               .map(StandardAcl::toBinding)
               .filter(describe.filter()::matches)
               .toList();
-      request.answer(
+      request.respond(
           new DescribeAclsResponseData()
               .setResources(DescribeAclsResponse.aclsResources(matching)));
     } else if (request.body() instanceof DeleteAclsRequest delete) {
       List<AclBindingFilter> filters = delete.filters();
       controller.call(
-          (decider, reply) -> decider.deleteAcls(filters, reply),
+          (active, reply) -> active.deleteAcls(filters, reply),
           new ControllerResponder<DeleteAclsResponseData>(request));
     } else {
       CreateAclsRequestData data = request.data(CreateAclsRequestData.class);
       controller.call(
-          (decider, reply) -> decider.createAcls(data, reply),
+          (active, reply) -> active.createAcls(data, reply),
           new ControllerResponder<CreateAclsResponseData>(request));
     }
   }

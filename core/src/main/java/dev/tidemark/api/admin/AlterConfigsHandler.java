@@ -19,7 +19,7 @@ public final class AlterConfigsHandler implements RequestHandler {
   public void handle(Request request) {
     AlterConfigsRequestData data = request.data(AlterConfigsRequestData.class);
     controller.call(
-        (decider, reply) -> decider.alterConfigs(data, reply),
+        (active, reply) -> active.alterConfigs(data, reply),
         new ControllerResponder<AlterConfigsResponseData>(request));
   }
 }

@@ -20,7 +20,7 @@ public final class AlterPartitionReassignmentsHandler implements RequestHandler 
     AlterPartitionReassignmentsRequestData data =
         request.data(AlterPartitionReassignmentsRequestData.class);
     controller.call(
-        (decider, reply) -> decider.alterPartitionReassignments(data, reply),
+        (active, reply) -> active.alterPartitionReassignments(data, reply),
         new ControllerResponder<AlterPartitionReassignmentsResponseData>(request));
   }
 }

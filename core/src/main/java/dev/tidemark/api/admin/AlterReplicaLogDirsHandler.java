@@ -26,7 +26,7 @@ public final class AlterReplicaLogDirsHandler implements RequestHandler {
   public void handle(Request request) {
     Map<String, AlterReplicaLogDirTopicResult> results = new LinkedHashMap<>();
     AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
-    PendingResults pending = new PendingResults(() -> request.answer(response));
+    PendingResults pending = new PendingResults(() -> request.respond(response));
     for (AlterReplicaLogDir dir : request.data(AlterReplicaLogDirsRequestData.class).dirs()) {
       for (AlterReplicaLogDirTopic topic : dir.topics()) {
         AlterReplicaLogDirTopicResult result =

@@ -53,8 +53,10 @@ record ConfigDescription(
             .setValue(sensitive ? null : fallback)
             .setDocumentation(null);
     if (!levels.isEmpty()) {
-      Level holding = levels.get(0);
-      result.setValue(sensitive ? null : holding.value()).setConfigSource(holding.source().id());
+      Level effective = levels.get(0);
+      result
+          .setValue(sensitive ? null : effective.value())
+          .setConfigSource(effective.source().id());
     }
     if (detail.synonyms()) {
       for (Level level : levels) {

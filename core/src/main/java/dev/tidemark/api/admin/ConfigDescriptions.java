@@ -40,18 +40,18 @@ public final class ConfigDescriptions {
   private final LoggerConfigs loggers;
   private final Map<String, String> staticConfigs;
 
-  public ConfigDescriptions(BrokerConfig settings, MetadataView view, LoggerConfigs loggers) {
+  public ConfigDescriptions(BrokerConfig config, MetadataView view, LoggerConfigs loggers) {
     this.view = view;
     this.loggers = loggers;
-    this.staticConfigs = settings.texts();
-    this.nodeId = settings.nodeId();
-    this.effective = new EffectiveConfigs(nodeId, withBrokerId(settings));
+    this.staticConfigs = config.texts();
+    this.nodeId = config.nodeId();
+    this.effective = new EffectiveConfigs(nodeId, withBrokerId(config));
   }
 
   /** Adds {@code broker.id}, which defaults to the node id. */
-  private static Map<String, String> withBrokerId(BrokerConfig settings) {
-    Map<String, String> texts = new TreeMap<>(settings.texts());
-    texts.putIfAbsent(SupportedConfigs.BROKER_ID.name(), Integer.toString(settings.nodeId()));
+  private static Map<String, String> withBrokerId(BrokerConfig config) {
+    Map<String, String> texts = new TreeMap<>(config.texts());
+    texts.putIfAbsent(SupportedConfigs.BROKER_ID.name(), Integer.toString(config.nodeId()));
     return texts;
   }
 
@@ -91,7 +91,10 @@ public final class ConfigDescriptions {
     return all;
   }
 
-  /** A topic's default is reported under the first broker synonym with a default, in that key's unit. */
+  /**
+   * A topic's default is reported under the first broker synonym with a default, in that key's
+   * unit.
+   */
   private static @Nullable Level topicDefault(ConfigKey key) {
     String value = ConfigDescription.defaultOf(key);
     if (value == null) {
@@ -165,7 +168,10 @@ public final class ConfigDescriptions {
     return all;
   }
 
-  /** For a key with synonyms in other units, Kafka omits the levels that take precedence over the key's own name. */
+  /**
+   * For a key with synonyms in other units, Kafka omits the levels that take precedence over the
+   * key's own name.
+   */
   private List<Level> brokerLevels(ConfigKey key) {
     List<String> synonyms = DynamicBrokerConfig.brokerConfigSynonyms(key.name, false);
     List<Level> levels = new ArrayList<>(effective.ofBroker(view.image(), synonyms));
@@ -184,11 +190,11 @@ public final class ConfigDescriptions {
 
   /** Returns Tidemark's default for a supported key, and Kafka's for any other. */
   private static @Nullable String brokerDefault(ConfigKey key) {
-    ConfigDefinition<?> setting = SupportedConfigs.find(key.name);
-    if (setting == null || !key.hasDefault()) {
+    ConfigDefinition<?> supported = SupportedConfigs.find(key.name);
+    if (supported == null || !key.hasDefault()) {
       return ConfigDescription.defaultOf(key);
     }
-    Object value = setting.defaultValue();
+    Object value = supported.defaultValue();
     return value instanceof List<?> list
         ? String.join(",", list.stream().map(String::valueOf).toList())
         : value == null ? null : ConfigDef.convertToString(value, key.type);

@@ -11,20 +11,20 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData;
 /** CreatePartitions: adds partitions to topics (KIP-195). */
 public final class CreatePartitionsHandler implements RequestHandler {
   private final ControllerCalls controller;
-  private final SpaceForPartitions room;
+  private final SpaceForPartitions freeSpace;
 
-  public CreatePartitionsHandler(ControllerCalls controller, SpaceForPartitions room) {
+  public CreatePartitionsHandler(ControllerCalls controller, SpaceForPartitions freeSpace) {
     this.controller = controller;
-    this.room = room;
+    this.freeSpace = freeSpace;
   }
 
   @Override
   public void handle(Request request) {
     CreatePartitionsRequestData data = request.data(CreatePartitionsRequestData.class);
-    room.check(
+    freeSpace.check(
         () ->
             controller.call(
-                (decider, reply) -> decider.createPartitions(data, reply),
+                (active, reply) -> active.createPartitions(data, reply),
                 new ControllerResponder<CreatePartitionsResponseData>(request)),
         request::fail);
   }

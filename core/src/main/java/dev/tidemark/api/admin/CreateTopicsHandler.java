@@ -11,34 +11,38 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** CreateTopics: responds once the controller has committed the topics. Without free disk space, nothing is created. If a new topic's partitions cannot be opened, the topic still exists, and the response reports it as offline until the disk recovers. */
+/**
+ * CreateTopics: responds once the controller has committed the topics. Without free disk space,
+ * nothing is created. If a new topic's partitions cannot be opened, the topic still exists, and the
+ * response reports it as offline until the disk recovers.
+ */
 public final class CreateTopicsHandler implements RequestHandler {
   private final ControllerCalls controller;
-  private final SpaceForPartitions room;
+  private final SpaceForPartitions freeSpace;
   private final OfflinePartitions partitions;
 
   public CreateTopicsHandler(
-      ControllerCalls controller, SpaceForPartitions room, OfflinePartitions partitions) {
+      ControllerCalls controller, SpaceForPartitions freeSpace, OfflinePartitions partitions) {
     this.controller = controller;
-    this.room = room;
+    this.freeSpace = freeSpace;
     this.partitions = partitions;
   }
 
   @Override
   public void handle(Request request) {
     CreateTopicsRequestData data = request.data(CreateTopicsRequestData.class);
-    room.check(
+    freeSpace.check(
         () ->
             controller.call(
-                (decider, reply) -> decider.createTopics(data, reply), new Created(request)),
+                (active, reply) -> active.createTopics(data, reply), new CreationReply(request)),
         request::fail);
   }
 
   /** Handles the controller's reply, which arrives after this broker has applied the new topics. */
-  private final class Created implements Reply<CreateTopicsResponseData> {
+  private final class CreationReply implements Reply<CreateTopicsResponseData> {
     private final Request request;
 
-    Created(Request request) {
+    CreationReply(Request request) {
       this.request = request;
     }
 
@@ -47,7 +51,7 @@ public final class CreateTopicsHandler implements RequestHandler {
       partitions.afterCreation(
           () -> {
             result.topics().forEach(this::checkOnline);
-            request.answer(result);
+            request.respond(result);
           });
     }
 
@@ -56,13 +60,13 @@ public final class CreateTopicsHandler implements RequestHandler {
         return;
       }
       for (int partition = 0; partition < topic.numPartitions(); partition++) {
-        String whyOffline = partitions.whyOffline(topic.name(), partition);
-        if (whyOffline != null) {
+        String reason = partitions.offlineReason(topic.name(), partition);
+        if (reason != null) {
           topic
               .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code())
               .setErrorMessage(
                   "The topic was created, but "
-                      + whyOffline
+                      + reason
                       + ". It becomes available when the disk recovers.");
           return;
         }

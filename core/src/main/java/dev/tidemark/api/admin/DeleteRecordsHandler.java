@@ -18,7 +18,7 @@ public final class DeleteRecordsHandler implements RequestHandler {
     request.whenAbandoned(
         router.deleteRecords(
             request.data(DeleteRecordsRequestData.class),
-            request::answer,
+            request::respond,
             request::onHandlerFailure));
   }
 }

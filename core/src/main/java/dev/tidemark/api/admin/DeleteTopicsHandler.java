@@ -19,7 +19,7 @@ public final class DeleteTopicsHandler implements RequestHandler {
   public void handle(Request request) {
     DeleteTopicsRequestData data = request.data(DeleteTopicsRequestData.class);
     controller.call(
-        (decider, reply) -> decider.deleteTopics(data, reply),
+        (active, reply) -> active.deleteTopics(data, reply),
         new ControllerResponder<DeleteTopicsResponseData>(request));
   }
 }

@@ -24,7 +24,10 @@ public final class DescribeConfigsHandler implements RequestHandler {
   private static final String TOO_LARGE =
       "The configs exceed " + MAX_RESPONSE_BYTES + " bytes; send several requests.";
 
-  /** The minimum charge for a resource other than a topic, whose keys are all built before filtering. */
+  /**
+   * The minimum charge for a resource other than a topic, whose keys are all built before
+   * filtering.
+   */
   private static final int MIN_BYTES_BESIDES_TOPICS = 4_096;
 
   private final ConfigDescriptions descriptions;
@@ -51,7 +54,7 @@ public final class DescribeConfigsHandler implements RequestHandler {
               result.size(new ObjectSerializationCache(), request.version())));
       response.results().add(result);
     }
-    request.answer(response);
+    request.respond(response);
   }
 
   private static DescribeConfigsResult resultFor(DescribeConfigsResource resource) {
@@ -71,8 +74,8 @@ public final class DescribeConfigsHandler implements RequestHandler {
               new ConfigDescriptions.Detail(data.includeSynonyms(), data.includeDocumentation()));
       // As in Kafka, a null list and an empty list both mean all keys.
       if (resource.configurationKeys() != null && !resource.configurationKeys().isEmpty()) {
-        Set<String> asked = new TreeSet<>(resource.configurationKeys());
-        configs = configs.stream().filter(config -> asked.contains(config.name())).toList();
+        Set<String> requested = new TreeSet<>(resource.configurationKeys());
+        configs = configs.stream().filter(config -> requested.contains(config.name())).toList();
       }
       return result.setConfigs(configs);
     } catch (ApiException e) {

@@ -26,7 +26,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeLogDirs: the log directories, the free space on their volumes, and the sizes of their partitions (KIP-113, KIP-827). The volumes are queried in the background. */
+/**
+ * DescribeLogDirs: the log directories, the free space on their volumes, and the sizes of their
+ * partitions (KIP-113, KIP-827). The volumes are queried in the background.
+ */
 public final class DescribeLogDirsHandler implements RequestHandler {
   private final PartitionRouter router;
   private final Supplier<List<LogDirStatus>> dirs;
@@ -46,19 +49,20 @@ public final class DescribeLogDirsHandler implements RequestHandler {
 
   @Override
   public void handle(Request request) {
-    BiPredicate<String, Integer> asked = asked(request.data(DescribeLogDirsRequestData.class));
+    BiPredicate<String, Integer> requested =
+        requested(request.data(DescribeLogDirsRequestData.class));
     router.replicaSizes(
-        id -> asked.test(id.topic(), id.partition()),
+        id -> requested.test(id.topic(), id.partition()),
         replicas ->
             moves.<List<FutureReplica>>gather(
-                (owner, done) -> done.accept(owner.underWay()),
+                (owner, done) -> done.accept(owner.futureReplicas()),
                 all ->
-                    request.goOnWith(
+                    request.runOrDefer(
                         replicas.size(),
                         () ->
                             respond(
                                 request,
-                                asked,
+                                requested,
                                 replicas,
                                 all.stream().flatMap(List::stream).toList())),
                 request::onHandlerFailure),
@@ -67,7 +71,7 @@ public final class DescribeLogDirsHandler implements RequestHandler {
 
   private void respond(
       Request request,
-      BiPredicate<String, Integer> asked,
+      BiPredicate<String, Integer> requested,
       List<ReplicaSize> replicas,
       List<FutureReplica> futures) {
     List<LogDirStatus> all = dirs.get();
@@ -75,36 +79,36 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     for (LogDirStatus dir : all) {
       DescribeLogDirsResult result = new DescribeLogDirsResult().setLogDir(dir.directory().path());
       if (dir.online()) {
-        result.setTopics(topics(dir, asked, replicas, futures));
+        result.setTopics(topics(dir, requested, replicas, futures));
       } else {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       }
       response.results().add(result);
     }
-    VolumeQueries questions =
+    VolumeQueries queries =
         new VolumeQueries(
-            timers, () -> request.goOnWith(replicas.size(), () -> request.answer(response)));
+            timers, () -> request.runOrDefer(replicas.size(), () -> request.respond(response)));
     for (int i = 0; i < all.size(); i++) {
-      questions.ask(all.get(i), response.results().get(i));
+      queries.query(all.get(i), response.results().get(i));
     }
-    questions.allAsked();
+    queries.onAllStarted();
   }
 
   /** Keyed by topic name, since a hash map handles colliding strings efficiently, but not pairs. */
-  private static BiPredicate<String, Integer> asked(DescribeLogDirsRequestData data) {
+  private static BiPredicate<String, Integer> requested(DescribeLogDirsRequestData data) {
     if (data.topics() == null) {
       return (topic, partition) -> true;
     }
-    Map<String, Set<Integer>> asked = new HashMap<>();
+    Map<String, Set<Integer>> requested = new HashMap<>();
     for (DescribableLogDirTopic topic : data.topics()) {
-      asked.computeIfAbsent(topic.topic(), name -> new HashSet<>()).addAll(topic.partitions());
+      requested.computeIfAbsent(topic.topic(), name -> new HashSet<>()).addAll(topic.partitions());
     }
-    return (topic, partition) -> asked.getOrDefault(topic, Set.of()).contains(partition);
+    return (topic, partition) -> requested.getOrDefault(topic, Set.of()).contains(partition);
   }
 
   private List<DescribeLogDirsTopic> topics(
       LogDirStatus dir,
-      BiPredicate<String, Integer> asked,
+      BiPredicate<String, Integer> requested,
       List<ReplicaSize> replicas,
       List<FutureReplica> futures) {
     List<DescribeLogDirsTopic> topics = new ArrayList<>();
@@ -115,7 +119,7 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     }
     for (FutureReplica future : futures) {
       if (future.path().equals(dir.directory().path())
-          && asked.test(future.topic(), future.partition())) {
+          && requested.test(future.topic(), future.partition())) {
         lastOf(topics, future.topic()).partitions().add(describe(future));
       }
     }
@@ -130,7 +134,9 @@ public final class DescribeLogDirsHandler implements RequestHandler {
         .setIsFutureKey(true);
   }
 
-  /** Returns the topic's entry, which can only be the last because partitions are grouped by topic. */
+  /**
+   * Returns the topic's entry, which can only be the last because partitions are grouped by topic.
+   */
   private static DescribeLogDirsTopic lastOf(List<DescribeLogDirsTopic> topics, String name) {
     if (topics.isEmpty() || !topics.get(topics.size() - 1).name().equals(name)) {
       topics.add(new DescribeLogDirsTopic().setName(name));

@@ -19,7 +19,7 @@ public final class ElectLeadersHandler implements RequestHandler {
   public void handle(Request request) {
     ElectLeadersRequestData data = request.data(ElectLeadersRequestData.class);
     controller.call(
-        (decider, reply) -> decider.electLeaders(data, reply),
+        (active, reply) -> active.electLeaders(data, reply),
         new ControllerResponder<ElectLeadersResponseData>(request));
   }
 }

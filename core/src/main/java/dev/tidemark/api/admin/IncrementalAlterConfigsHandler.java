@@ -12,7 +12,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 
-/** IncrementalAlterConfigs: changes individual configs, with immediate effect (KIP-339). Logger levels are changed on this broker, and all other configs by the controller. */
+/**
+ * IncrementalAlterConfigs: changes individual configs, with immediate effect (KIP-339). Logger
+ * levels are changed on this broker, and all other configs by the controller.
+ */
 public final class IncrementalAlterConfigsHandler implements RequestHandler {
   private final Alterer controller;
   private final LoggerConfigs loggers;
@@ -22,14 +25,13 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
   public interface Alterer {
     void alter(
         Request request,
-        IncrementalAlterConfigsRequestData asked,
+        IncrementalAlterConfigsRequestData data,
         Reply<IncrementalAlterConfigsResponseData> reply);
 
     /** Calls the controller in this process. */
     static Alterer of(ControllerCalls controller) {
-      return (request, asked, reply) ->
-          controller.call(
-              (decider, answer) -> decider.incrementalAlterConfigs(asked, answer), reply);
+      return (request, data, reply) ->
+          controller.call((active, done) -> active.incrementalAlterConfigs(data, done), reply);
     }
   }
 
@@ -46,18 +48,18 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
   public void handle(Request request) {
     IncrementalAlterConfigsRequestData data =
         request.data(IncrementalAlterConfigsRequestData.class);
-    List<AlterConfigsResourceResponse> own = new ArrayList<>();
+    List<AlterConfigsResourceResponse> loggerResults = new ArrayList<>();
     IncrementalAlterConfigsRequestData others =
         new IncrementalAlterConfigsRequestData().setValidateOnly(data.validateOnly());
     for (AlterConfigsResource resource : data.resources()) {
       if (resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.id()) {
-        own.add(loggers.alter(resource, data.validateOnly()));
+        loggerResults.add(loggers.alter(resource, data.validateOnly()));
       } else {
         others.resources().add(resource.duplicate());
       }
     }
     if (others.resources().isEmpty()) {
-      request.answer(new IncrementalAlterConfigsResponseData().setResponses(own));
+      request.respond(new IncrementalAlterConfigsResponseData().setResponses(loggerResults));
       return;
     }
     controller.alter(
@@ -66,8 +68,8 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
         new Reply<IncrementalAlterConfigsResponseData>() {
           @Override
           public void succeed(IncrementalAlterConfigsResponseData result) {
-            result.responses().addAll(own);
-            request.answer(result);
+            result.responses().addAll(loggerResults);
+            request.respond(result);
           }
 
           @Override

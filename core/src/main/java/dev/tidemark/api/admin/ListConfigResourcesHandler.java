@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListConfigResources: the resources whose configs can be described (KIP-1142). Version 0 is the former ListClientMetricsResources. */
+/**
+ * ListConfigResources: the resources whose configs can be described (KIP-1142). Version 0 is the
+ * former ListClientMetricsResources.
+ */
 public final class ListConfigResourcesHandler implements RequestHandler {
   private static final List<ConfigResource.Type> ALL =
       List.of(
@@ -32,9 +35,9 @@ public final class ListConfigResourcesHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
-    for (ConfigResource.Type type : asked(request)) {
+    for (ConfigResource.Type type : requestedTypes(request)) {
       if (!ALL.contains(type)) {
-        request.answer(
+        request.respond(
             new ListConfigResourcesResponseData().setErrorCode(Errors.UNSUPPORTED_VERSION.code()));
         return;
       }
@@ -47,10 +50,10 @@ public final class ListConfigResourcesHandler implements RequestHandler {
                     .setResourceType(type.id()));
       }
     }
-    request.answer(response);
+    request.respond(response);
   }
 
-  private static Collection<ConfigResource.Type> asked(Request request) {
+  private static Collection<ConfigResource.Type> requestedTypes(Request request) {
     if (request.version() == 0) {
       return List.of(ConfigResource.Type.CLIENT_METRICS);
     }

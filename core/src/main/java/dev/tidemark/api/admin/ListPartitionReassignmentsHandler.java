@@ -20,7 +20,7 @@ public final class ListPartitionReassignmentsHandler implements RequestHandler {
     ListPartitionReassignmentsRequestData data =
         request.data(ListPartitionReassignmentsRequestData.class);
     controller.call(
-        (decider, reply) -> decider.listPartitionReassignments(data, reply),
+        (active, reply) -> active.listPartitionReassignments(data, reply),
         new ControllerResponder<ListPartitionReassignmentsResponseData>(request));
   }
 }

@@ -47,24 +47,24 @@ public final class LoggerConfigs {
   }
 
   /** Changes all of the levels or, if the result has an error, none. */
-  AlterConfigsResourceResponse alter(AlterConfigsResource asked, boolean validateOnly) {
+  AlterConfigsResourceResponse alter(AlterConfigsResource resource, boolean validateOnly) {
     AlterConfigsResourceResponse result =
         new AlterConfigsResourceResponse()
-            .setResourceType(asked.resourceType())
-            .setResourceName(asked.resourceName())
+            .setResourceType(resource.resourceType())
+            .setResourceName(resource.resourceName())
             .setErrorMessage(null);
     try {
-      checkBroker(asked.resourceName());
+      checkBroker(resource.resourceName());
       Map<String, String> known = levels.levels();
       Set<String> seen = new HashSet<>();
-      for (AlterableConfig config : asked.configs()) {
+      for (AlterableConfig config : resource.configs()) {
         if (!seen.add(config.name())) {
           throw new InvalidRequestException("The request names " + config.name() + " twice.");
         }
         check(known, config);
       }
       if (!validateOnly) {
-        asked.configs().forEach(this::apply);
+        resource.configs().forEach(this::apply);
       }
     } catch (ApiException e) {
       result.setErrorCode(Errors.forException(e).code()).setErrorMessage(e.getMessage());

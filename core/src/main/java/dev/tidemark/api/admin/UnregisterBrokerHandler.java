@@ -19,11 +19,11 @@ public final class UnregisterBrokerHandler implements RequestHandler {
   public void handle(Request request) {
     int brokerId = request.data(UnregisterBrokerRequestData.class).brokerId();
     controller.<Integer>call(
-        (decider, reply) -> decider.unregisterBroker(brokerId, reply),
+        (active, reply) -> active.unregisterBroker(brokerId, reply),
         new Reply<>() {
           @Override
-          public void succeed(Integer gone) {
-            request.answer(new UnregisterBrokerResponseData());
+          public void succeed(Integer removedId) {
+            request.respond(new UnregisterBrokerResponseData());
           }
 
           @Override

@@ -19,7 +19,7 @@ public final class UpdateFeaturesHandler implements RequestHandler {
   public void handle(Request request) {
     UpdateFeaturesRequestData data = request.data(UpdateFeaturesRequestData.class);
     controller.call(
-        (decider, reply) -> decider.updateFeatures(data, request.version(), reply),
+        (active, reply) -> active.updateFeatures(data, request.version(), reply),
         new ControllerResponder<UpdateFeaturesResponseData>(request));
   }
 }

@@ -7,7 +7,9 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureK
 import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.image.MetadataImage;
 
-/** The features for ApiVersions: those this broker supports, and those the cluster has finalized. */
+/**
+ * The features for ApiVersions: those this broker supports, and those the cluster has finalized.
+ */
 public final class AdvertisedFeatures {
   private final Supplier<MetadataImage> metadata;
 
@@ -16,12 +18,12 @@ public final class AdvertisedFeatures {
   }
 
   /** Returns a response with only the features filled in. */
-  public ApiVersionsResponseData make() {
-    ApiVersionsResponseData answer = new ApiVersionsResponseData();
+  public ApiVersionsResponseData newResponse() {
+    ApiVersionsResponseData response = new ApiVersionsResponseData();
     ClusterFeatures.supported()
         .forEach(
             (name, range) ->
-                answer
+                response
                     .supportedFeatures()
                     .add(
                         new SupportedFeatureKey()
@@ -32,13 +34,13 @@ public final class AdvertisedFeatures {
     ClusterFeatures.finalizedLevels(image)
         .forEach(
             (name, level) ->
-                answer
+                response
                     .finalizedFeatures()
                     .add(
                         new FinalizedFeatureKey()
                             .setName(name)
                             .setMinVersionLevel(level)
                             .setMaxVersionLevel(level)));
-    return answer.setFinalizedFeaturesEpoch(image.highestOffsetAndEpoch().offset());
+    return response.setFinalizedFeaturesEpoch(image.highestOffsetAndEpoch().offset());
   }
 }

@@ -37,7 +37,7 @@ public final class ApiVersionsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     if (request.unsupportedVersion()) {
-      request.answer(
+      request.respond(
           new ApiVersionsResponseData()
               .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
               .setApiKeys(handlers.advertised()));
@@ -57,7 +57,7 @@ public final class ApiVersionsHandler implements RequestHandler {
       return;
     }
     if (request.version() >= FIRST_VERSION_WITH_SOFTWARE) {
-      request.clientSoftware(
+      request.setClientSoftware(
           new ClientInformation(data.clientSoftwareName(), data.clientSoftwareVersion()));
     }
     ApiVersionsResponseData response = features.get().setApiKeys(handlers.advertised());
@@ -66,6 +66,6 @@ public final class ApiVersionsHandler implements RequestHandler {
       response.supportedFeatures().removeIf(feature -> feature.minVersion() == 0);
     }
     SoftwareVersionField.respond(data, response);
-    request.answer(response);
+    request.respond(response);
   }
 }

@@ -26,10 +26,11 @@ public final class DescribeClusterHandler implements RequestHandler {
     DescribeClusterResponseData response =
         new DescribeClusterResponseData().setEndpointType(data.endpointType());
     if (data.endpointType() != BROKERS) {
-      request.answer(
+      request.respond(
           response
               .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
-              .setErrorMessage("This is a broker listener, so it can describe only broker endpoints."));
+              .setErrorMessage(
+                  "This is a broker listener, so it can describe only broker endpoints."));
       return;
     }
     response
@@ -50,6 +51,6 @@ public final class DescribeClusterHandler implements RequestHandler {
                   .setRack(node.rack())
                   .setIsFenced(broker.fenced()));
     }
-    request.answer(response);
+    request.respond(response);
   }
 }

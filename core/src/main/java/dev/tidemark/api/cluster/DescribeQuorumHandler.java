@@ -20,7 +20,10 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeQuorum on a standalone node: the only voter and its log end offset (KIP-595, KIP-836, KIP-853). The controller has no listener of its own, so the response has the broker's. */
+/**
+ * DescribeQuorum on a standalone node: the only voter and its log end offset (KIP-595, KIP-836,
+ * KIP-853). The controller has no listener of its own, so the response has the broker's.
+ */
 public final class DescribeQuorumHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_TIMES = 1;
   private static final short FIRST_VERSION_WITH_DIRECTORIES = 2;
@@ -38,16 +41,16 @@ public final class DescribeQuorumHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     DescribeQuorumRequestData data = request.data(DescribeQuorumRequestData.class);
-    if (!asksForMetadata(data)) {
-      request.answer(unknown(data));
+    if (!isForMetadataLog(data)) {
+      request.respond(unknown(data));
       return;
     }
     controller.call(
-        (Controller decider, Reply<QuorumState> reply) -> reply.succeed(decider.quorumState()),
+        (Controller active, Reply<QuorumState> reply) -> reply.succeed(active.quorumState()),
         new Reply<>() {
           @Override
           public void succeed(QuorumState state) {
-            request.answer(answer(state, request.version(), request.client().listenerName()));
+            request.respond(describe(state, request.version(), request.client().listenerName()));
           }
 
           @Override
@@ -57,7 +60,7 @@ public final class DescribeQuorumHandler implements RequestHandler {
         });
   }
 
-  private static boolean asksForMetadata(DescribeQuorumRequestData data) {
+  private static boolean isForMetadataLog(DescribeQuorumRequestData data) {
     if (data.topics().size() != 1) {
       return false;
     }
@@ -91,7 +94,7 @@ public final class DescribeQuorumHandler implements RequestHandler {
     return response;
   }
 
-  private DescribeQuorumResponseData answer(
+  private DescribeQuorumResponseData describe(
       QuorumState state, short version, ListenerName listener) {
     long nowMs = clock.wallMs();
     ReplicaState leader =
@@ -125,9 +128,10 @@ public final class DescribeQuorumHandler implements RequestHandler {
     if (node == null) {
       return;
     }
-    DescribeQuorumResponseData.Node told = new DescribeQuorumResponseData.Node().setNodeId(nodeId);
-    told.listeners()
+    DescribeQuorumResponseData.Node entry = new DescribeQuorumResponseData.Node().setNodeId(nodeId);
+    entry
+        .listeners()
         .add(new Listener().setName(listener.value()).setHost(node.host()).setPort(node.port()));
-    response.nodes().add(told);
+    response.nodes().add(entry);
   }
 }

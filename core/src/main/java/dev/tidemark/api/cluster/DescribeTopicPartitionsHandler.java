@@ -36,7 +36,7 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
     DescribeTopicPartitionsRequestData data =
         request.data(DescribeTopicPartitionsRequestData.class);
     DescribeTopicPartitionsResponseData page = describe(data, request.client().listenerName());
-    Steps.answer(request, page, page.topics().size());
+    Steps.respond(request, page, page.topics().size());
   }
 
   DescribeTopicPartitionsResponseData describe(
@@ -54,12 +54,12 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
       data.topics().forEach(topic -> names.add(topic.name()));
     }
     String first = cursor == null ? "" : cursor.topicName();
-    int left = Math.max(1, Math.min(data.responsePartitionLimit(), maxPartitions));
+    int remaining = Math.max(1, Math.min(data.responsePartitionLimit(), maxPartitions));
     DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
     KeyedCollections.reserve(response.topics(), names.size());
     for (String name : names.tailSet(first)) {
       int firstPartition = cursor != null && name.equals(first) ? cursor.partitionIndex() : 0;
-      if (left <= 0) {
+      if (remaining <= 0) {
         return response.setNextCursor(
             new Cursor().setTopicName(name).setPartitionIndex(firstPartition));
       }
@@ -69,9 +69,9 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
         continue;
       }
       int end = topic.partitions().size();
-      int endOfPage = Math.min(end, firstPartition + left);
+      int endOfPage = Math.min(end, firstPartition + remaining);
       response.topics().add(page(topic, firstPartition, endOfPage, listener));
-      left -= endOfPage - firstPartition;
+      remaining -= endOfPage - firstPartition;
       if (endOfPage < end) {
         return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(endOfPage));
       }
@@ -91,7 +91,7 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
 
   private DescribeTopicPartitionsResponseTopic page(
       TopicImage topic, int first, int endExclusive, ListenerName listener) {
-    DescribeTopicPartitionsResponseTopic answer =
+    DescribeTopicPartitionsResponseTopic result =
         new DescribeTopicPartitionsResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
@@ -100,10 +100,10 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
     for (int id = first; id < endExclusive; id++) {
       PartitionRegistration partition = topic.partitions().get(id);
       if (partition != null) {
-        answer.partitions().add(partition(topic.name(), id, partition, listener));
+        result.partitions().add(partition(topic.name(), id, partition, listener));
       }
     }
-    return answer;
+    return result;
   }
 
   private DescribeTopicPartitionsResponsePartition partition(

@@ -56,9 +56,9 @@ public final class MetadataHandler implements RequestHandler {
   public void handle(Request request) {
     MetadataRequest body = (MetadataRequest) request.body();
     MetadataRequestData data = request.data(MetadataRequestData.class);
-    MetadataResponseBuilder answer = new MetadataResponseBuilder(nodes, request);
+    MetadataResponseBuilder builder = new MetadataResponseBuilder(nodes, request);
     if (body.isAllTopics()) {
-      answerAllTopics(request, answer);
+      respondWithAllTopics(request, builder);
       return;
     }
     checkNames(request.version(), data);
@@ -67,17 +67,20 @@ public final class MetadataHandler implements RequestHandler {
       List<String> missing = missing(data);
       Set<String> denied = deniedCreations(request, missing);
       missing.removeIf(denied::contains);
-      long left = Math.max(0, AutoTopicCreation.MAX_TOPICS - request.spend(missing.size()));
-      missing.subList((int) Math.min(left, missing.size()), missing.size()).clear();
+      long remaining = Math.max(0, AutoTopicCreation.MAX_TOPICS - request.spend(missing.size()));
+      missing.subList((int) Math.min(remaining, missing.size()), missing.size()).clear();
       creation.create(
-          missing, () -> request.goOn(() -> request.answer(answer.of(data.topics(), denied))));
+          missing,
+          () -> request.runContinuation(() -> request.respond(builder.of(data.topics(), denied))));
     } else {
-      request.answer(answer.of(data.topics(), Set.of()));
+      request.respond(builder.of(data.topics(), Set.of()));
     }
   }
 
-  /** Checks the ACLs here rather than in the access rule, so that the work can be split into steps. */
-  private void answerAllTopics(Request request, MetadataResponseBuilder answer) {
+  /**
+   * Checks the ACLs here rather than in the access rule, so that the work can be split into steps.
+   */
+  private void respondWithAllTopics(Request request, MetadataResponseBuilder builder) {
     Permissions caller = permissions.apply(request);
     List<TopicImage> all = new ArrayList<>(nodes.image().topics().topicsByName().values());
     all.sort(Comparator.comparing(TopicImage::name));
@@ -87,14 +90,14 @@ public final class MetadataHandler implements RequestHandler {
         all,
         topic -> {
           if (caller == null) {
-            visible.add(answer.known(topic));
+            visible.add(builder.describe(topic));
           } else if (caller.has(DESCRIBE, TOPIC, topic.name())) {
-            visible.add(AuthorizedOperations.grant(answer.known(topic), caller));
+            visible.add(AuthorizedOperations.grant(builder.describe(topic), caller));
           }
         },
         () -> {
-          MetadataResponseData response = answer.ofDescribed(visible);
-          request.goOnWith(visible.size(), () -> request.answer(response));
+          MetadataResponseData response = builder.ofDescribed(visible);
+          request.runOrDefer(visible.size(), () -> request.respond(response));
         });
   }
 

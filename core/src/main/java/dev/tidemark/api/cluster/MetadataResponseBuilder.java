@@ -57,8 +57,8 @@ final class MetadataResponseBuilder {
   /** {@code deniedCreations} are the missing topics that the client may not create. */
   MetadataResponseData of(List<MetadataRequestTopic> topics, Set<String> deniedCreations) {
     MetadataResponseData response = brokers();
-    for (MetadataRequestTopic asked : topics) {
-      MetadataResponseTopic topic = one(asked);
+    for (MetadataRequestTopic requested : topics) {
+      MetadataResponseTopic topic = lookUp(requested);
       if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
           && deniedCreations.contains(topic.name())) {
         topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
@@ -68,24 +68,24 @@ final class MetadataResponseBuilder {
     return response;
   }
 
-  private MetadataResponseTopic one(MetadataRequestTopic asked) {
-    String name = asked.name();
-    boolean byId = name == null || !asked.topicId().equals(Uuid.ZERO_UUID);
+  private MetadataResponseTopic lookUp(MetadataRequestTopic requested) {
+    String name = requested.name();
+    boolean byId = name == null || !requested.topicId().equals(Uuid.ZERO_UUID);
     TopicImage topic =
         byId
-            ? nodes.image().topics().getTopic(asked.topicId())
+            ? nodes.image().topics().getTopic(requested.topicId())
             : nodes.image().topics().getTopic(name);
     if (topic != null) {
-      return known(topic);
+      return describe(topic);
     }
     MetadataResponseTopic unknown =
         new MetadataResponseTopic()
             .setName(name)
-            .setTopicId(asked.topicId())
-            .setTopicAuthorizedOperations(AuthorizedOperations.NOT_ASKED);
+            .setTopicId(requested.topicId())
+            .setTopicAuthorizedOperations(AuthorizedOperations.OMITTED);
     if (byId) {
       return unknown.setErrorCode(
-          asked.topicId().equals(Uuid.ZERO_UUID)
+          requested.topicId().equals(Uuid.ZERO_UUID)
               ? Errors.INVALID_REQUEST.code()
               : Errors.UNKNOWN_TOPIC_ID.code());
     }
@@ -96,8 +96,8 @@ final class MetadataResponseBuilder {
             : Errors.INVALID_TOPIC_EXCEPTION.code());
   }
 
-  MetadataResponseTopic known(TopicImage topic) {
-    MetadataResponseTopic answer =
+  MetadataResponseTopic describe(TopicImage topic) {
+    MetadataResponseTopic result =
         new MetadataResponseTopic()
             .setErrorCode(Errors.NONE.code())
             .setName(topic.name())
@@ -111,12 +111,12 @@ final class MetadataResponseBuilder {
         partitions.add(partition(topic.name(), id, partition));
       }
     }
-    return answer.setPartitions(partitions);
+    return result.setPartitions(partitions);
   }
 
   private MetadataResponsePartition partition(
       String topic, int id, PartitionRegistration partition) {
-    MetadataResponsePartition answer =
+    MetadataResponsePartition result =
         new MetadataResponsePartition()
             .setPartitionIndex(id)
             .setLeaderId(partition.leader)
@@ -126,13 +126,14 @@ final class MetadataResponseBuilder {
             .setOfflineReplicas(nodes.offlineReplicas(topic, id, partition, listener));
     if (nodes.alive(partition.leader, listener) == null) {
       BrokerRegistration leader = nodes.image().cluster().broker(partition.leader);
-      boolean lives = leader != null && !leader.fenced();
-      Errors error = lives ? LegacyErrors.listenerNotFound(version) : Errors.LEADER_NOT_AVAILABLE;
-      answer.setErrorCode(error.code()).setLeaderId(-1);
+      boolean isUnfenced = leader != null && !leader.fenced();
+      Errors error =
+          isUnfenced ? LegacyErrors.listenerNotFound(version) : Errors.LEADER_NOT_AVAILABLE;
+      result.setErrorCode(error.code()).setLeaderId(-1);
     } else if (!nodes.isServed(topic, id, partition, listener)) {
-      answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
+      result.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
     }
-    return answer;
+    return result;
   }
 
   private MetadataResponseData brokers() {

@@ -20,11 +20,11 @@ public final class AllocateProducerIdsHandler implements RequestHandler {
   public void handle(Request request) {
     AllocateProducerIdsRequestData data = request.data(AllocateProducerIdsRequestData.class);
     controller.<ProducerIdsBlock>call(
-        (decider, reply) -> decider.allocateProducerIds(data.brokerId(), data.brokerEpoch(), reply),
+        (active, reply) -> active.allocateProducerIds(data.brokerId(), data.brokerEpoch(), reply),
         new Reply<>() {
           @Override
           public void succeed(ProducerIdsBlock block) {
-            request.answer(
+            request.respond(
                 new AllocateProducerIdsResponseData()
                     .setProducerIdStart(block.firstProducerId())
                     .setProducerIdLen(block.size()));

@@ -19,7 +19,7 @@ public final class AlterPartitionHandler implements RequestHandler {
   public void handle(Request request) {
     AlterPartitionRequestData data = request.data(AlterPartitionRequestData.class);
     controller.call(
-        (decider, reply) -> decider.alterPartition(data, reply),
+        (active, reply) -> active.alterPartition(data, reply),
         new ControllerResponder<AlterPartitionResponseData>(request));
   }
 }

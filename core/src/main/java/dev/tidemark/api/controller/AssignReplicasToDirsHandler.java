@@ -19,7 +19,7 @@ public final class AssignReplicasToDirsHandler implements RequestHandler {
   public void handle(Request request) {
     AssignReplicasToDirsRequestData data = request.data(AssignReplicasToDirsRequestData.class);
     controller.call(
-        (decider, reply) -> decider.assignReplicasToDirs(data, reply),
+        (active, reply) -> active.assignReplicasToDirs(data, reply),
         new ControllerResponder<AssignReplicasToDirsResponseData>(request));
   }
 }

@@ -7,7 +7,10 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 
-/** BrokerHeartbeat: renews a broker's session and lease (KIP-631). When the connection that carries the heartbeats closes, the controller probes whether the broker is down. */
+/**
+ * BrokerHeartbeat: renews a broker's session and lease (KIP-631). When the connection that carries
+ * the heartbeats closes, the controller probes whether the broker is down.
+ */
 public final class BrokerHeartbeatHandler implements RequestHandler {
   private final ControllerCalls controller;
 
@@ -21,9 +24,9 @@ public final class BrokerHeartbeatHandler implements RequestHandler {
     int brokerId = data.brokerId();
     long brokerEpoch = data.brokerEpoch();
     request.whenConnectionEnds(
-        () -> controller.tell(decider -> decider.onConnectionLost(brokerId, brokerEpoch)));
+        () -> controller.execute(active -> active.onConnectionLost(brokerId, brokerEpoch)));
     controller.call(
-        (decider, reply) -> decider.heartbeat(data, reply),
+        (active, reply) -> active.heartbeat(data, reply),
         new ControllerResponder<BrokerHeartbeatResponseData>(request));
   }
 }

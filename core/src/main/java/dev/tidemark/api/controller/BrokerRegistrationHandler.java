@@ -19,11 +19,11 @@ public final class BrokerRegistrationHandler implements RequestHandler {
   public void handle(Request request) {
     BrokerRegistrationRequestData data = request.data(BrokerRegistrationRequestData.class);
     controller.<Long>call(
-        (decider, reply) -> decider.registerBroker(data, reply),
+        (active, reply) -> active.registerBroker(data, reply),
         new Reply<>() {
           @Override
           public void succeed(Long brokerEpoch) {
-            request.answer(new BrokerRegistrationResponseData().setBrokerEpoch(brokerEpoch));
+            request.respond(new BrokerRegistrationResponseData().setBrokerEpoch(brokerEpoch));
           }
 
           @Override

@@ -21,11 +21,11 @@ public final class ControllerEndpointsHandler implements RequestHandler {
   private final Supplier<List<QuorumVoter>> voters;
 
   /**
- * Creates the handler.
- *
- * @param active the active controller's id; -1 while it is unknown
- * @param voters the quorum's voters, ordered by id
- */
+   * Creates the handler.
+   *
+   * @param active the active controller's id; -1 while it is unknown
+   * @param voters the quorum's voters, ordered by id
+   */
   public ControllerEndpointsHandler(
       String clusterId, IntSupplier active, Supplier<List<QuorumVoter>> voters) {
     this.clusterId = clusterId;
@@ -39,10 +39,11 @@ public final class ControllerEndpointsHandler implements RequestHandler {
     DescribeClusterResponseData response =
         new DescribeClusterResponseData().setEndpointType(data.endpointType());
     if (data.endpointType() != CONTROLLERS) {
-      request.answer(
+      request.respond(
           response
               .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
-              .setErrorMessage("This is a controller listener, so it can describe only controller endpoints."));
+              .setErrorMessage(
+                  "This is a controller listener, so it can describe only controller endpoints."));
       return;
     }
     response
@@ -62,6 +63,6 @@ public final class ControllerEndpointsHandler implements RequestHandler {
                     .setRack(null));
       }
     }
-    request.answer(response);
+    request.respond(response);
   }
 }

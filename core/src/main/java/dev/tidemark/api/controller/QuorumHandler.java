@@ -24,7 +24,7 @@ public final class QuorumHandler implements RequestHandler {
         request.body().data(),
         response -> {
           if (!request.isAbandoned()) {
-            request.answer(writable(response));
+            request.respond(writable(response));
           }
         });
   }

@@ -21,7 +21,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a consumer's fetch that it is not authorized to read. All partitions of its session are checked on every request, so that a revoked permission takes effect at once.
+ * The partitions of a consumer's fetch that it is not authorized to read. All partitions of its
+ * session are checked on every request, so that a revoked permission takes effect at once.
  *
  * @param others the permitted partitions, in order
  * @param errors the denied partitions, by their position in the whole fetch
@@ -30,16 +31,18 @@ record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, Partit
 
   /** Checks the partitions in {@link Steps}. {@code caller} is null without an authorizer. */
   static void among(
-      List<FetchedPartition> wanted,
+      List<FetchedPartition> requested,
       Request request,
       @Nullable Permissions caller,
       Consumer<DeniedPartitions> done) {
     if (caller == null) {
-      done.accept(new DeniedPartitions(wanted, Collections.emptySortedMap()));
+      done.accept(new DeniedPartitions(requested, Collections.emptySortedMap()));
       return;
     }
-    DeniedPartitions denied = new DeniedPartitions(new ArrayList<>(wanted.size()), new TreeMap<>());
-    Steps.forEach(request, wanted, next -> denied.check(next, caller), () -> done.accept(denied));
+    DeniedPartitions denied =
+        new DeniedPartitions(new ArrayList<>(requested.size()), new TreeMap<>());
+    Steps.forEach(
+        request, requested, next -> denied.check(next, caller), () -> done.accept(denied));
   }
 
   private void check(FetchedPartition next, Permissions caller) {
@@ -56,7 +59,7 @@ record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, Partit
     }
   }
 
-  boolean areAll() {
+  boolean areAllDenied() {
     return others.isEmpty() && !errors.isEmpty();
   }
 

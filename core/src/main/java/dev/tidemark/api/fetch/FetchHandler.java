@@ -24,7 +24,9 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Fetch: reads committed records, and waits for more if the request allows it (KIP-227, KIP-320). */
+/**
+ * Fetch: reads committed records, and waits for more if the request allows it (KIP-227, KIP-320).
+ */
 public final class FetchHandler implements RequestHandler {
   /** The first version in which a follower sends its broker epoch. */
   private static final short FIRST_VERSION_WITH_EPOCH = 15;
@@ -36,16 +38,16 @@ public final class FetchHandler implements RequestHandler {
   private final CurrentLeaders leaders;
   private final FetchSizeLimit limit;
   private final Function<Request, @Nullable Permissions> permissions;
-  private final BooleanSupplier mayServe; // shared by all requests
+  private final BooleanSupplier holdsLease; // shared by all requests
 
   /**
- * Creates the handler.
- *
- * @param maxBytes {@code fetch.max.bytes}, which only a response's first batch may exceed
- * @param servesFollowersOn whether a broker may fetch as a follower on a listener
- * @param leaders adds the current leaders for clients that use the wrong broker
- * @param permissions returns null without an authorizer
- */
+   * Creates the handler.
+   *
+   * @param maxBytes {@code fetch.max.bytes}, which only a response's first batch may exceed
+   * @param servesFollowersOn whether a broker may fetch as a follower on a listener
+   * @param leaders adds the current leaders for clients that use the wrong broker
+   * @param permissions returns null without an authorizer
+   */
   public FetchHandler(
       PartitionRouter router,
       FetchSessions sessions,
@@ -59,7 +61,7 @@ public final class FetchHandler implements RequestHandler {
     this.servesFollowersOn = servesFollowersOn;
     this.leaders = leaders;
     this.limit = new FetchSizeLimit(leaders::partitionCount);
-    this.mayServe = router::holdsLease;
+    this.holdsLease = router::holdsLease;
     this.sessions = sessions;
   }
 
@@ -69,7 +71,7 @@ public final class FetchHandler implements RequestHandler {
     if (isFromFollower(request, data)) {
       String connectionId = request.client().connectionId();
       request.whenConnectionEnds(() -> router.endFollowerSession(connectionId));
-      router.fetchForFollower(connectionId, data, request::answer, request::onHandlerFailure);
+      router.fetchForFollower(connectionId, data, request::respond, request::onHandlerFailure);
       return;
     }
     limit.check(data);
@@ -79,60 +81,62 @@ public final class FetchHandler implements RequestHandler {
       rejectSession(request, lookup.error());
       return;
     }
-    List<FetchedPartition> wanted = session.inOrder();
-    if (!limit.admits(wanted.size())) {
-      sessions.drop(session.id()); // the session has outgrown the limit, so the next full fetch is rejected
+    List<FetchedPartition> requested = session.inOrder();
+    if (!limit.admits(requested.size())) {
+      sessions.drop(
+          session.id()); // the session has outgrown the limit, so the next full fetch is rejected
       rejectSession(request, Errors.FETCH_SESSION_ID_NOT_FOUND);
       return;
     }
     if (FetchRequest.isValidBrokerId(FetchRequest.replicaId(data))) {
-      refuseFollower(request, session, wanted);
+      rejectFollower(request, session, requested);
       return;
     }
     DeniedPartitions.among(
-        wanted,
+        requested,
         request,
         permissions.apply(request),
-        denied -> serve(request, session, wanted, denied, lookup.incremental()));
+        denied -> serve(request, session, requested, denied, lookup.incremental()));
   }
 
   private void serve(
       Request request,
       FetchSession session,
-      List<FetchedPartition> wanted,
+      List<FetchedPartition> requested,
       DeniedPartitions denied,
       boolean incremental) {
     Consumer<FetchResult> respond =
         result -> {
           request.whenAbandoned(null); // the response releases the records from here on
           if (result.needsLease()) {
-            request.leavesOnlyWhile(mayServe);
+            request.sendOnlyIf(holdsLease);
           }
-          request.goOnWith(
-              wanted.size(),
+          request.runOrDefer(
+              requested.size(),
               () -> {
                 FetchResponseData response =
-                    session.respond(wanted, denied.addTo(result), incremental);
-                leaders.tell(request, response);
-                request.goOnWith(wanted.size(), () -> request.answer(response));
+                    session.respond(requested, denied.addTo(result), incremental);
+                leaders.addTo(request, response);
+                request.runOrDefer(requested.size(), () -> request.respond(response));
               });
         };
-    if (denied.areAll()) {
+    if (denied.areAllDenied()) {
       respond.accept(new FetchResult(List.of(), false));
     } else {
-      request.goOnWith(wanted.size(), () -> read(request, denied.others(), respond));
+      request.runOrDefer(requested.size(), () -> read(request, denied.others(), respond));
     }
   }
 
-  private void read(Request request, List<FetchedPartition> wanted, Consumer<FetchResult> done) {
+  private void read(Request request, List<FetchedPartition> requested, Consumer<FetchResult> done) {
     if (!request.isAbandoned()) {
-      ConsumerFetch fetch = toFetch(request.data(FetchRequestData.class), request.header(), wanted);
+      ConsumerFetch fetch =
+          toFetch(request.data(FetchRequestData.class), request.header(), requested);
       request.whenAbandoned(router.fetch(fetch, done, request::onHandlerFailure));
     }
   }
 
   private static void rejectSession(Request request, Errors error) {
-    request.answer(
+    request.respond(
         new FetchResponseData()
             .setErrorCode(error.code())
             .setSessionId(FetchMetadata.INVALID_SESSION_ID));
@@ -146,9 +150,9 @@ public final class FetchHandler implements RequestHandler {
   }
 
   private ConsumerFetch toFetch(
-      FetchRequestData data, RequestHeader header, List<FetchedPartition> wanted) {
-    List<PartitionFetch> positions = new ArrayList<>(wanted.size());
-    for (FetchedPartition partition : wanted) {
+      FetchRequestData data, RequestHeader header, List<FetchedPartition> requested) {
+    List<PartitionFetch> positions = new ArrayList<>(requested.size());
+    for (FetchedPartition partition : requested) {
       positions.add(partition.position());
     }
     return new ConsumerFetch(
@@ -160,16 +164,16 @@ public final class FetchHandler implements RequestHandler {
   }
 
   /** Rejects a fetch that has a replica id but may not be served as a follower's. */
-  private static void refuseFollower(
-      Request request, FetchSession session, List<FetchedPartition> wanted) {
+  private static void rejectFollower(
+      Request request, FetchSession session, List<FetchedPartition> requested) {
     FetchResponseData response = new FetchResponseData().setSessionId(session.id());
     FetchResponseTopics topics = new FetchResponseTopics(response);
-    for (FetchedPartition one : wanted) {
+    for (FetchedPartition one : requested) {
       topics.add(
           one.key(),
           FetchResponse.partitionResponse(one.key().partition(), Errors.NOT_LEADER_OR_FOLLOWER)
               .setAbortedTransactions(null));
     }
-    request.answer(response);
+    request.respond(response);
   }
 }

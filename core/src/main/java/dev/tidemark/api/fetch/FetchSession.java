@@ -16,7 +16,9 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** The partitions that one client fetches, cached so that its requests list only changes (KIP-227). */
+/**
+ * The partitions that one client fetches, cached so that its requests list only changes (KIP-227).
+ */
 final class FetchSession {
   /** A name of this length takes about half as much memory as a partition. */
   private static final int CHARS_PER_WEIGHT = 64;
@@ -62,9 +64,9 @@ final class FetchSession {
   void update(FetchRequestData request) {
     for (FetchTopic topic : request.topics()) {
       int before = partitions.size();
-      for (FetchPartition wanted : topic.partitions()) {
-        PartitionFetch.Key key = key(topic.topic(), topic.topicId(), wanted.partition());
-        partitions.computeIfAbsent(key, FetchedPartition::new).update(wanted);
+      for (FetchPartition requested : topic.partitions()) {
+        PartitionFetch.Key key = key(topic.topic(), topic.topicId(), requested.partition());
+        partitions.computeIfAbsent(key, FetchedPartition::new).update(requested);
       }
       weight += (partitions.size() - before) * weightOf(topic.topic());
     }
@@ -102,13 +104,13 @@ final class FetchSession {
 
   /** Builds the response to a read of {@code requested}; an incremental one lists only changes. */
   FetchResponseData respond(
-      List<FetchedPartition> wanted, FetchResult result, boolean incremental) {
+      List<FetchedPartition> requested, FetchResult result, boolean incremental) {
     FetchResponseData response = new FetchResponseData().setSessionId(id);
     FetchResponseTopics topics = new FetchResponseTopics(response);
-    for (int i = 0; i < wanted.size(); i++) {
-      FetchedPartition partition = wanted.get(i);
+    for (int i = 0; i < requested.size(); i++) {
+      FetchedPartition partition = requested.get(i);
       PartitionData data = result.partitions().get(i);
-      boolean changed = partition.noteTold(data);
+      boolean changed = partition.recordResponse(data);
       if (!incremental || changed) {
         topics.add(partition.key(), data);
       }

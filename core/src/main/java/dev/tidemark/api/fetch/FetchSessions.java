@@ -11,7 +11,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. When all slots are taken, the least recently used session is evicted if it has been idle for two minutes, as in Kafka. Otherwise the client gets no session and sends full fetch requests. */
+/**
+ * The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. When
+ * all slots are taken, the least recently used session is evicted if it has been idle for two
+ * minutes, as in Kafka. Otherwise the client gets no session and sends full fetch requests.
+ */
 public final class FetchSessions {
   /** The broker-wide limit on the total {@link FetchSession#weight}; about 40 to 60 MB. */
   static final int MAX_PARTITIONS = 250_000;
@@ -20,11 +24,11 @@ public final class FetchSessions {
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
 
   /**
- * The result of looking up a request's session.
- *
- * @param session the partitions to serve; its id is 0 if it is not cached
- * @param incremental whether the response lists only changes
- */
+   * The result of looking up a request's session.
+   *
+   * @param session the partitions to serve; its id is 0 if it is not cached
+   * @param incremental whether the response lists only changes
+   */
   record Lookup(Errors error, @Nullable FetchSession session, boolean incremental) {}
 
   private final int maxSessions;
@@ -32,8 +36,9 @@ public final class FetchSessions {
   private final Share share;
   private final Clock clock;
   private final Randomness randomness;
-  private int keptPartitions;
-  private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(); // least recently used first
+  private int cachedPartitions;
+  private final Map<Integer, FetchSession> sessions =
+      new LinkedHashMap<>(); // least recently used first
 
   /**
    * {@code slots} is {@code max.incremental.fetch.session.cache.slots}, which the shards divide.
@@ -61,23 +66,23 @@ public final class FetchSessions {
       FetchSession session =
           epoch == FetchMetadata.INITIAL_EPOCH && !request.topics().isEmpty()
               ? newSession(usesTopicIds, partitionsOf(request))
-              : unkept(usesTopicIds);
+              : uncached(usesTopicIds);
       session.update(request);
-      keep(session);
+      cache(session);
       return new Lookup(Errors.NONE, session, false);
     }
-    return continued(request, epoch, usesTopicIds);
+    return lookUpIncremental(request, epoch, usesTopicIds);
   }
 
-  private Lookup continued(FetchRequestData request, int epoch, boolean usesTopicIds) {
+  private Lookup lookUpIncremental(FetchRequestData request, int epoch, boolean usesTopicIds) {
     FetchSession session = drop(request.sessionId());
     if (session == null) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false);
     }
-    if (keptPartitions + session.weight() + partitionsOf(request) > maxPartitions) {
+    if (cachedPartitions + session.weight() + partitionsOf(request) > maxPartitions) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false); // forces a full fetch
     }
-    keep(session);
+    cache(session);
     if (session.nextEpoch() != epoch) {
       return new Lookup(Errors.INVALID_FETCH_SESSION_EPOCH, null, false);
     }
@@ -85,23 +90,23 @@ public final class FetchSessions {
       return new Lookup(Errors.FETCH_SESSION_TOPIC_ID_ERROR, null, false);
     }
     session.advance(clock.monotonicMs());
-    keptPartitions -= session.weight();
+    cachedPartitions -= session.weight();
     session.update(request);
-    keptPartitions += session.weight();
+    cachedPartitions += session.weight();
     return new Lookup(Errors.NONE, session, true);
   }
 
-  private void keep(FetchSession session) {
+  private void cache(FetchSession session) {
     if (session.id() != FetchMetadata.INVALID_SESSION_ID) {
       sessions.put(session.id(), session);
-      keptPartitions += session.weight();
+      cachedPartitions += session.weight();
     }
   }
 
   @Nullable FetchSession drop(int id) {
     FetchSession session = sessions.remove(id);
     if (session != null) {
-      keptPartitions -= session.weight();
+      cachedPartitions -= session.weight();
     }
     return session;
   }
@@ -115,12 +120,12 @@ public final class FetchSessions {
   }
 
   private FetchSession newSession(boolean usesTopicIds, int partitions) {
-    if (keptPartitions + partitions > maxPartitions) {
-      return unkept(usesTopicIds);
+    if (cachedPartitions + partitions > maxPartitions) {
+      return uncached(usesTopicIds);
     }
     long nowMs = clock.monotonicMs();
     if (sessions.size() >= maxSessions && !evictIdle(nowMs)) {
-      return unkept(usesTopicIds);
+      return uncached(usesTopicIds);
     }
     int id;
     do {
@@ -142,11 +147,11 @@ public final class FetchSessions {
       return false;
     }
     oldest.remove();
-    keptPartitions -= session.weight();
+    cachedPartitions -= session.weight();
     return true;
   }
 
-  private FetchSession unkept(boolean usesTopicIds) {
+  private FetchSession uncached(boolean usesTopicIds) {
     return new FetchSession(FetchMetadata.INVALID_SESSION_ID, usesTopicIds, clock.monotonicMs());
   }
 }

@@ -4,7 +4,11 @@ import dev.tidemark.protocol.RequestLimitException;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 
-/** Bounds the partitions of a consumer's fetch, which a shard serves in one event. A fetch may exceed the limit only up to the cluster's partition count, so that nonexistent partitions cost little. */
+/**
+ * Bounds the partitions of a consumer's fetch, which a shard serves in one event. A fetch may
+ * exceed the limit only up to the cluster's partition count, so that nonexistent partitions cost
+ * little.
+ */
 record FetchSizeLimit(IntSupplier existingPartitions) {
   static final int MAX_PARTITIONS = 25_000;
 

@@ -6,12 +6,14 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** A partition in a fetch session: the client's position, and the offsets last sent to it (KIP-227). */
+/**
+ * A partition in a fetch session: the client's position, and the offsets last sent to it (KIP-227).
+ */
 final class FetchedPartition {
   private PartitionFetch position;
-  private long toldHighWatermark = -1;
-  private long toldLastStableOffset = -1;
-  private long toldLogStartOffset = -1;
+  private long sentHighWatermark = -1;
+  private long sentLastStableOffset = -1;
+  private long sentLogStartOffset = -1;
 
   FetchedPartition(PartitionFetch.Key key) {
     this.position = new PartitionFetch(key, 0, -1, -1, 0);
@@ -25,32 +27,34 @@ final class FetchedPartition {
     return position;
   }
 
-  void update(FetchPartition wanted) {
+  void update(FetchPartition requested) {
     position =
         new PartitionFetch(
             key(),
-            wanted.fetchOffset(),
-            wanted.currentLeaderEpoch(),
-            wanted.lastFetchedEpoch(),
-            wanted.partitionMaxBytes());
+            requested.fetchOffset(),
+            requested.currentLeaderEpoch(),
+            requested.lastFetchedEpoch(),
+            requested.partitionMaxBytes());
   }
 
-  /** Records the offsets in a response, and returns whether an incremental one must include them. */
-  boolean noteTold(PartitionData answer) {
-    boolean news =
-        FetchResponse.recordsSize(answer) > 0
-            || answer.highWatermark() != toldHighWatermark
-            || answer.lastStableOffset() != toldLastStableOffset
-            || answer.logStartOffset() != toldLogStartOffset
-            || FetchResponse.isPreferredReplica(answer)
-            || FetchResponse.isDivergingEpoch(answer)
-            || answer.errorCode() != Errors.NONE.code();
-    toldHighWatermark = answer.highWatermark();
-    toldLastStableOffset = answer.lastStableOffset();
-    toldLogStartOffset = answer.logStartOffset();
-    if (answer.errorCode() != Errors.NONE.code()) {
-      toldHighWatermark = -1; // so that the first response after the error is included too
+  /**
+   * Records the offsets in a response, and returns whether an incremental one must include them.
+   */
+  boolean recordResponse(PartitionData response) {
+    boolean changed =
+        FetchResponse.recordsSize(response) > 0
+            || response.highWatermark() != sentHighWatermark
+            || response.lastStableOffset() != sentLastStableOffset
+            || response.logStartOffset() != sentLogStartOffset
+            || FetchResponse.isPreferredReplica(response)
+            || FetchResponse.isDivergingEpoch(response)
+            || response.errorCode() != Errors.NONE.code();
+    sentHighWatermark = response.highWatermark();
+    sentLastStableOffset = response.lastStableOffset();
+    sentLogStartOffset = response.logStartOffset();
+    if (response.errorCode() != Errors.NONE.code()) {
+      sentHighWatermark = -1; // so that the first response after the error is included too
     }
-    return news;
+    return changed;
   }
 }

@@ -23,7 +23,11 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** ListOffsets: the earliest or latest offset, or the first one at or after a timestamp (KIP-79, KIP-207, KIP-734). There is no tiered storage, so the local log start offset is the log start offset, and queries for remote offsets find none. */
+/**
+ * ListOffsets: the earliest or latest offset, or the first one at or after a timestamp (KIP-79,
+ * KIP-207, KIP-734). There is no tiered storage, so the local log start offset is the log start
+ * offset, and queries for remote offsets find none.
+ */
 public final class ListOffsetsHandler implements RequestHandler {
   /** A request yields the shard after the first lookup that ends beyond this time. */
   private static final long MAX_STEP_NS = 5_000_000;
@@ -41,17 +45,17 @@ public final class ListOffsetsHandler implements RequestHandler {
 
   @Override
   public void handle(Request request) {
-    new Run(request).proceed();
+    new Lookups(request).proceed();
   }
 
   /** The lookups of one request, which are spread over several events if there are many. */
-  private final class Run {
+  private final class Lookups {
     private final Request request;
     private final PendingResults pending;
     private final ListOffsetsRequestData data;
     private final Set<TopicPartition> duplicates;
     private final boolean readCommitted;
-    private final Set<TopicPartition> answered = new HashSet<>();
+    private final Set<TopicPartition> seenDuplicates = new HashSet<>();
     private final ListOffsetsResponseData response = new ListOffsetsResponseData();
     private final Iterator<ListOffsetsTopic> topics;
     private Iterator<ListOffsetsPartition> partitionsOfTopic = Collections.emptyIterator();
@@ -60,9 +64,9 @@ public final class ListOffsetsHandler implements RequestHandler {
     private int pendingLookups;
     private boolean awaitsLookups;
 
-    Run(Request request) {
+    Lookups(Request request) {
       this.request = request;
-      this.pending = new PendingResults(() -> request.answer(response));
+      this.pending = new PendingResults(() -> request.respond(response));
       this.data = request.data(ListOffsetsRequestData.class);
       this.duplicates = ((ListOffsetsRequest) request.body()).duplicatePartitions();
       this.readCommitted = data.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
@@ -73,7 +77,7 @@ public final class ListOffsetsHandler implements RequestHandler {
       long startNs = shard.clock().monotonicNs();
       while (partitionsOfTopic.hasNext() || nextTopic()) {
         if (partitionsOfTopic.hasNext()) {
-          answer(partitionsOfTopic.next());
+          lookUp(partitionsOfTopic.next());
         }
         if (pendingLookups == MAX_PENDING_LOOKUPS) {
           awaitsLookups = true;
@@ -89,7 +93,7 @@ public final class ListOffsetsHandler implements RequestHandler {
 
     private void proceedUnlessAbandoned() {
       if (!request.isAbandoned()) {
-        request.goOn(this::proceed);
+        request.runContinuation(this::proceed);
       }
     }
 
@@ -104,18 +108,18 @@ public final class ListOffsetsHandler implements RequestHandler {
       return true;
     }
 
-    private void answer(ListOffsetsPartition asked) {
-      TopicPartition key = new TopicPartition(topic.name(), asked.partitionIndex());
-      boolean twice = duplicates.contains(key);
-      if (twice && !answered.add(key)) {
+    private void lookUp(ListOffsetsPartition requested) {
+      TopicPartition key = new TopicPartition(topic.name(), requested.partitionIndex());
+      boolean isDuplicate = duplicates.contains(key);
+      if (isDuplicate && !seenDuplicates.add(key)) {
         return;
       }
-      if (twice) {
+      if (isDuplicate) {
         topic
             .partitions()
             .add(
                 new ListOffsetsPartitionResponse()
-                    .setPartitionIndex(asked.partitionIndex())
+                    .setPartitionIndex(requested.partitionIndex())
                     .setErrorCode(Errors.INVALID_REQUEST.code()));
       } else {
         Consumer<ListOffsetsPartitionResponse> slot = pending.nextIn(topic.partitions());
@@ -123,7 +127,7 @@ public final class ListOffsetsHandler implements RequestHandler {
         router.listOffset(
             new OffsetQuery(
                 topic.name(),
-                asked,
+                requested,
                 request.version(),
                 readCommitted,
                 data.replicaId(),

@@ -21,13 +21,16 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
-    PendingResults pending = new PendingResults(() -> request.answer(response));
+    PendingResults pending = new PendingResults(() -> request.respond(response));
     for (OffsetForLeaderTopic topic :
         request.data(OffsetForLeaderEpochRequestData.class).topics()) {
       OffsetForLeaderTopicResult result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
-      for (OffsetForLeaderPartition asked : topic.partitions()) {
+      for (OffsetForLeaderPartition requested : topic.partitions()) {
         router.endOffsetForEpoch(
-            topic.topic(), asked, pending.nextIn(result.partitions()), request::onHandlerFailure);
+            topic.topic(),
+            requested,
+            pending.nextIn(result.partitions()),
+            request::onHandlerFailure);
       }
       response.topics().add(result);
     }

@@ -11,9 +11,11 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupHeartbeat: joins or leaves a consumer group, or maintains the membership (KIP-848). */
+/**
+ * ConsumerGroupHeartbeat: joins or leaves a consumer group, or maintains the membership (KIP-848).
+ */
 public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
-  private static final short LAST_VERSION_WITH_IDS_OF_THE_BROKER = 0;
+  private static final short LAST_VERSION_WITH_GENERATED_ID = 0;
   private static final int JOIN = 0;
 
   private final GroupCoordination groups;
@@ -35,12 +37,12 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
       return;
     }
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
-    groups.checkRoomFor(data.groupId());
+    groups.checkCapacityFor(data.groupId());
     if (data.subscribedTopicRegex() != null) {
       RegexLimit.check(data.subscribedTopicRegex())
           .checkTopics(view.image().topics().topicsByName().keySet());
     }
-    if (request.version() <= LAST_VERSION_WITH_IDS_OF_THE_BROKER
+    if (request.version() <= LAST_VERSION_WITH_GENERATED_ID
         && data.memberEpoch() == JOIN
         && data.memberId().isEmpty()) {
       // The coordinator would generate a random id that a simulation seed cannot reproduce.

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeGroups: state and members of classic groups (KIP-1043 for missing ones). */
 public final class DescribeGroupsHandler implements RequestHandler {
-  private static final short FIRST_VERSION_THAT_TELLS_MISSING = 6;
+  private static final short FIRST_VERSION_WITH_NOT_FOUND = 6;
 
   private final GroupCoordination groups;
 
@@ -29,7 +29,7 @@ public final class DescribeGroupsHandler implements RequestHandler {
         described -> {
           for (DescribedGroup group : described) {
             boolean notFound = group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code();
-            if (notFound && version < FIRST_VERSION_THAT_TELLS_MISSING) {
+            if (notFound && version < FIRST_VERSION_WITH_NOT_FOUND) {
               group.setErrorCode(Errors.NONE.code());
             }
             if (group.errorCode() == Errors.NONE.code()) {

@@ -20,9 +20,12 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** FindCoordinator: the leader of the partition that owns a group or transactional id. Supports batched keys (KIP-699). */
+/**
+ * FindCoordinator: the leader of the partition that owns a group or transactional id. Supports
+ * batched keys (KIP-699).
+ */
 public final class FindCoordinatorHandler implements RequestHandler {
-  private static final short FIRST_VERSION_WITH_SEVERAL = 4;
+  private static final short FIRST_BATCHED_VERSION = 4;
 
   private final ClusterNodes nodes;
   private final AutoTopicCreation creation;
@@ -40,9 +43,9 @@ public final class FindCoordinatorHandler implements RequestHandler {
     FindCoordinatorRequestData data = request.data(FindCoordinatorRequestData.class);
     String topic = topicOf(data.keyType());
     if (topic != null && mayCreate(topic)) {
-      creation.create(List.of(topic), () -> request.goOn(() -> answer(request, data)));
+      creation.create(List.of(topic), () -> request.runContinuation(() -> respond(request, data)));
     } else {
-      answer(request, data);
+      respond(request, data);
     }
   }
 
@@ -58,7 +61,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
         || ClusterFeatures.supportsTransactions(nodes.image());
   }
 
-  private String whyMissing(String topic) {
+  private String missingTopicReason(String topic) {
     if (!mayCreate(topic)) {
       return "Transactions need every registered broker to be newer than 0.1.0 (commit 57ce7a5). Upgrade or unregister the others.";
     }
@@ -68,13 +71,13 @@ public final class FindCoordinatorHandler implements RequestHandler {
         .formatted(topic, prefix);
   }
 
-  private void answer(Request request, FindCoordinatorRequestData data) {
+  private void respond(Request request, FindCoordinatorRequestData data) {
     if (data.keyType() == CoordinatorType.GROUP.id()) {
       groups.warmUp(); // a group request is likely to follow
     }
     ListenerName listener = request.client().listenerName();
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
-    if (request.version() >= FIRST_VERSION_WITH_SEVERAL) {
+    if (request.version() >= FIRST_BATCHED_VERSION) {
       for (String key : data.coordinatorKeys()) {
         Coordinator found = find(data.keyType(), key, listener);
         boolean isFound = found.errorCode() == Errors.NONE.code();
@@ -89,23 +92,24 @@ public final class FindCoordinatorHandler implements RequestHandler {
           .setHost(found.host())
           .setPort(found.port());
     }
-    request.answer(response);
+    request.respond(response);
   }
 
   private Coordinator find(byte keyType, String key, ListenerName listener) {
     String name = topicOf(keyType);
     if (name == null) {
-      return none(key, Errors.INVALID_REQUEST, "There are no coordinators of type " + keyType);
+      return errorResult(
+          key, Errors.INVALID_REQUEST, "There are no coordinators of type " + keyType);
     }
     TopicImage topic = nodes.image().topics().getTopic(name);
     if (topic == null) {
-      return none(key, Errors.COORDINATOR_NOT_AVAILABLE, whyMissing(name));
+      return errorResult(key, Errors.COORDINATOR_NOT_AVAILABLE, missingTopicReason(name));
     }
     int id = Utils.abs(key.hashCode()) % topic.partitions().size();
     PartitionRegistration partition = topic.partitions().get(id);
     Node node = partition == null ? null : nodes.alive(partition.leader, listener);
     if (node == null) {
-      return none(
+      return errorResult(
           key,
           Errors.COORDINATOR_NOT_AVAILABLE,
           "%s-%d has no leader on listener %s.".formatted(name, id, listener.value()));
@@ -118,7 +122,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
         .setErrorMessage(Errors.NONE.message());
   }
 
-  private static Coordinator none(String key, Errors error, String message) {
+  private static Coordinator errorResult(String key, Errors error, String message) {
     return new Coordinator()
         .setKey(key)
         .setErrorCode(error.code())

@@ -14,7 +14,7 @@ final class GroupResponder {
   /** Responds once {@code future} completes; {@code response} converts its result. */
   static <T> void whenDone(
       Request request, CompletableFuture<T> future, Function<T, ApiMessage> response) {
-    afterwards(request, future, result -> request.answer(response.apply(result)));
+    thenRun(request, future, result -> request.respond(response.apply(result)));
   }
 
   static <T extends ApiMessage> void whenDone(Request request, CompletableFuture<T> future) {
@@ -22,7 +22,7 @@ final class GroupResponder {
   }
 
   /** Runs {@code step} with the result of {@code future}, or fails the request. */
-  static <T> void afterwards(Request request, CompletableFuture<T> future, Consumer<T> step) {
+  static <T> void thenRun(Request request, CompletableFuture<T> future, Consumer<T> step) {
     // The returned future is not needed: the connection handles a failure to respond.
     var unused =
         future.whenComplete(
@@ -30,7 +30,7 @@ final class GroupResponder {
               if (failure != null) {
                 request.fail(cause(failure));
               } else {
-                request.goOn(() -> step.accept(result));
+                request.runContinuation(() -> step.accept(result));
               }
             });
   }

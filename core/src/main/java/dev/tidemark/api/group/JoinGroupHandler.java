@@ -21,7 +21,10 @@ public final class JoinGroupHandler implements RequestHandler {
 
   private final GroupCoordination groups;
 
-  /** The UUID suffixes of recent dynamic member ids. The coordinator throws if a static member uses one. */
+  /**
+   * The UUID suffixes of recent dynamic member ids. The coordinator throws if a static member uses
+   * one.
+   */
   private final Set<String> dynamicIds = new LinkedHashSet<>();
 
   public JoinGroupHandler(GroupCoordination groups) {
@@ -31,7 +34,7 @@ public final class JoinGroupHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     groups.checkStorable(request.sizeInBytes());
-    groups.checkRoomFor(request.data(JoinGroupRequestData.class).groupId());
+    groups.checkCapacityFor(request.data(JoinGroupRequestData.class).groupId());
     checkMemberId(request);
     short version = request.version();
     GroupResponder.whenDone(
@@ -42,12 +45,12 @@ public final class JoinGroupHandler implements RequestHandler {
                 request.context(),
                 request.data(JoinGroupRequestData.class),
                 BufferSupplier.NO_CACHING),
-        result -> new JoinGroupResponse(noteDynamicId(result), version).data());
+        result -> new JoinGroupResponse(recordDynamicId(result), version).data());
   }
 
-  private JoinGroupResponseData noteDynamicId(JoinGroupResponseData result) {
+  private JoinGroupResponseData recordDynamicId(JoinGroupResponseData result) {
     if (result.errorCode() == Errors.MEMBER_ID_REQUIRED.code()) {
-      dynamicIds.add(end(result.memberId()));
+      dynamicIds.add(uuidSuffix(result.memberId()));
       if (dynamicIds.size() > MAX_DYNAMIC_IDS) {
         dynamicIds.remove(dynamicIds.iterator().next());
       }
@@ -55,14 +58,14 @@ public final class JoinGroupHandler implements RequestHandler {
     return result;
   }
 
-  private static String end(String memberId) {
+  private static String uuidSuffix(String memberId) {
     return memberId.substring(Math.max(0, memberId.length() - UUID_CHARS));
   }
 
   private void checkMemberId(Request request) {
     JoinGroupRequestData data = request.data(JoinGroupRequestData.class);
     String instanceId = data.groupInstanceId();
-    if (instanceId != null && dynamicIds.contains(end(data.memberId()))) {
+    if (instanceId != null && dynamicIds.contains(uuidSuffix(data.memberId()))) {
       throw Errors.UNKNOWN_MEMBER_ID.exception();
     }
     // The coordinator builds a member id from one of these and a UUID.

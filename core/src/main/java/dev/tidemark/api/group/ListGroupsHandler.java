@@ -16,11 +16,11 @@ public final class ListGroupsHandler implements RequestHandler {
 
   @Override
   public void handle(Request request) {
-    GroupResponder.afterwards(
+    GroupResponder.thenRun(
         request,
         groups
             .coordinator()
             .listGroups(request.context(), request.data(ListGroupsRequestData.class)),
-        response -> Steps.answer(request, response, response.groups().size()));
+        response -> Steps.respond(request, response, response.groups().size()));
   }
 }

@@ -15,7 +15,10 @@ import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.TopicImage;
 
-/** OffsetCommit: by topic name, or by topic id from version 10 on. Unknown topics and partitions are rejected here. The coordinator gets the rest, with both name and id in every version. */
+/**
+ * OffsetCommit: by topic name, or by topic id from version 10 on. Unknown topics and partitions are
+ * rejected here. The coordinator gets the rest, with both name and id in every version.
+ */
 public final class OffsetCommitHandler implements RequestHandler {
   private final GroupCoordination groups;
   private final MetadataView view;
@@ -28,7 +31,7 @@ public final class OffsetCommitHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     OffsetCommitRequestData data = request.data(OffsetCommitRequestData.class);
-    groups.checkRoomFor(data.groupId());
+    groups.checkCapacityFor(data.groupId());
     boolean byId = OffsetCommitResponse.useTopicIds(request.version());
     OffsetCommitResponse.Builder response = OffsetCommitResponse.newBuilder(byId);
     List<OffsetCommitRequestTopic> known = new ArrayList<>();
@@ -53,7 +56,7 @@ public final class OffsetCommitHandler implements RequestHandler {
       }
     }
     if (known.isEmpty()) {
-      request.answer(response.build().data());
+      request.respond(response.build().data());
       return;
     }
     groups.checkOffsets(

@@ -19,7 +19,10 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.image.TopicImage;
 
-/** OffsetFetch: the offsets of one or more groups (KIP-709), by topic name, or by topic id from version 10 on. */
+/**
+ * OffsetFetch: the offsets of one or more groups (KIP-709), by topic name, or by topic id from
+ * version 10 on.
+ */
 public final class OffsetFetchHandler implements RequestHandler {
   private static final int NO_LEADER_EPOCH = -1;
 
@@ -38,7 +41,7 @@ public final class OffsetFetchHandler implements RequestHandler {
   public void handle(Request request) {
     OffsetFetchRequest body = (OffsetFetchRequest) request.body();
     boolean byId = OffsetFetchRequest.useTopicIds(request.version());
-    List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
+    List<CompletableFuture<OffsetFetchResponseGroup>> results = new ArrayList<>();
     long distinct = body.groups().stream().map(OffsetFetchRequestGroup::groupId).distinct().count();
     if (body.groups().size() - distinct > MAX_REPEATED_GROUPS) {
       throw new InvalidRequestException(
@@ -46,16 +49,16 @@ public final class OffsetFetchHandler implements RequestHandler {
               .formatted(MAX_REPEATED_GROUPS));
     }
     for (OffsetFetchRequestGroup group : body.groups()) {
-      answers.add(fetch(request, group, byId, body.requireStable()));
+      results.add(fetch(request, group, byId, body.requireStable()));
     }
-    GroupResponder.afterwards(
+    GroupResponder.thenRun(
         request,
-        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)),
-        done -> answer(request, answers.stream().map(CompletableFuture::join).toList()));
+        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
+        done -> respond(request, results.stream().map(CompletableFuture::join).toList()));
   }
 
-  private static void answer(Request request, List<OffsetFetchResponseGroup> fetched) {
-    Steps.answer(
+  private static void respond(Request request, List<OffsetFetchResponseGroup> fetched) {
+    Steps.respond(
         request,
         new OffsetFetchResponse.Builder(fetched).build(request.version()).data(),
         fetched.stream()
@@ -95,7 +98,9 @@ public final class OffsetFetchHandler implements RequestHandler {
     }
   }
 
-  /** Turns a failure into the group's own error, so that the request's other groups still succeed. */
+  /**
+   * Turns a failure into the group's own error, so that the request's other groups still succeed.
+   */
   private static OffsetFetchResponseGroup failed(
       Request request, OffsetFetchRequestGroup group, Throwable failure) {
     return OffsetFetchResponse.groupError(
@@ -118,10 +123,10 @@ public final class OffsetFetchHandler implements RequestHandler {
   }
 
   private static OffsetFetchResponseTopics unknown(OffsetFetchRequestTopics topic) {
-    OffsetFetchResponseTopics answer =
+    OffsetFetchResponseTopics result =
         new OffsetFetchResponseTopics().setTopicId(topic.topicId()).setName(topic.name());
     for (int partition : topic.partitionIndexes()) {
-      answer
+      result
           .partitions()
           .add(
               new OffsetFetchResponsePartitions()
@@ -131,7 +136,7 @@ public final class OffsetFetchHandler implements RequestHandler {
                   .setCommittedLeaderEpoch(NO_LEADER_EPOCH)
                   .setMetadata(""));
     }
-    return answer;
+    return result;
   }
 
   private OffsetFetchResponseGroup complete(

@@ -7,7 +7,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** SyncGroup: the leader of a classic group sends the assignment, and each member receives its part. */
+/**
+ * SyncGroup: the leader of a classic group sends the assignment, and each member receives its part.
+ */
 public final class SyncGroupHandler implements RequestHandler {
   private final GroupCoordination groups;
 

@@ -15,7 +15,10 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
-/** TxnOffsetCommit: offsets that take effect with their transaction (KIP-98, KIP-447). Topics are identified by name, or by id from version 6 on; the coordinator gets both. */
+/**
+ * TxnOffsetCommit: offsets that take effect with their transaction (KIP-98, KIP-447). Topics are
+ * identified by name, or by id from version 6 on; the coordinator gets both.
+ */
 public final class TxnOffsetCommitHandler implements RequestHandler {
   private static final short FIRST_VERSION_THAT_RETRIES_A_LOAD = 2;
 
@@ -30,7 +33,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     TxnOffsetCommitRequestData data = request.data(TxnOffsetCommitRequestData.class);
-    groups.checkRoomFor(data.groupId());
+    groups.checkCapacityFor(data.groupId());
     boolean byId = TxnOffsetCommitResponse.useTopicIds(request.version());
     TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(byId);
     List<TxnOffsetCommitRequestTopic> known =
@@ -39,7 +42,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
             .filter(topic -> !topic.partitions().isEmpty())
             .toList();
     if (known.isEmpty()) {
-      request.answer(response.build().data());
+      request.respond(response.build().data());
       return;
     }
     if (data.producerId() < 0 || data.producerEpoch() < 0) {

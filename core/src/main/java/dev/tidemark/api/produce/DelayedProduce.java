@@ -11,7 +11,9 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the results of one Produce request, and delays its response until they are acknowledged. */
+/**
+ * Collects the results of one Produce request, and delays its response until they are acknowledged.
+ */
 final class DelayedProduce {
   private static final short ACKS_NONE = 0;
 
@@ -24,7 +26,7 @@ final class DelayedProduce {
   private Timers.@Nullable Timer timeout;
   private int waitingPartitions;
   private boolean allAppended;
-  private boolean answered;
+  private boolean completed;
 
   DelayedProduce(
       Request request, short acks, int timeoutMs, Timers timers, CurrentLeaders leaders) {
@@ -36,7 +38,7 @@ final class DelayedProduce {
   }
 
   /** Runs {@code action} after the request's timeout, but no sooner than {@code minMs}. */
-  Timers.Timer whenOverdue(long minMs, Runnable action) {
+  Timers.Timer afterTimeout(long minMs, Runnable action) {
     return timers.schedule(Math.max(minMs, timeoutMs), action);
   }
 
@@ -55,17 +57,17 @@ final class DelayedProduce {
     }
   }
 
-  void acknowledged(PartitionProduceResponse answer, short successCode, Errors error) {
-    answer.setErrorCode(error == Errors.NONE ? successCode : error.code());
+  void acknowledged(PartitionProduceResponse result, short successCode, Errors error) {
+    result.setErrorCode(error == Errors.NONE ? successCode : error.code());
     if (error != Errors.NONE) {
-      answer.setBaseOffset(-1);
+      result.setBaseOffset(-1);
     }
     waitingPartitions--;
     if (allAppended && waitingPartitions == 0) {
       if (timeout != null) {
         timeout.cancel();
       }
-      answerOnce();
+      respondOnce();
     }
   }
 
@@ -73,36 +75,36 @@ final class DelayedProduce {
   void allAppended() {
     allAppended = true;
     if (acks == ACKS_NONE) {
-      answerNothing();
+      completeWithoutResponse();
     } else if (waitingPartitions == 0) {
-      answerOnce();
+      respondOnce();
     } else {
-      timeout = timers.schedule(Math.max(0, timeoutMs), this::answerOnce);
+      timeout = timers.schedule(Math.max(0, timeoutMs), this::respondOnce);
     }
   }
 
   /** The last acknowledgement can race with the timeout; only the first responds. */
-  private void answerOnce() {
-    if (!answered) {
-      answered = true;
-      leaders.tell(request, response);
-      request.answer(response);
+  private void respondOnce() {
+    if (!completed) {
+      completed = true;
+      leaders.addTo(request, response);
+      request.respond(response);
     }
   }
 
   /** With acks=0, an error is signaled by closing the connection, as in Kafka. */
-  private void answerNothing() {
+  private void completeWithoutResponse() {
     for (TopicProduceResponse failed : response.responses()) {
       for (PartitionProduceResponse partition : failed.partitionResponses()) {
         if (partition.errorCode() != Errors.NONE.code()) {
           request.closeConnection(
               "Produce with acks=0 failed with %s: %s"
                   .formatted(Errors.forCode(partition.errorCode()), partition.errorMessage()));
-          request.answerNothing();
+          request.completeWithoutResponse();
           return;
         }
       }
     }
-    request.answerNothing();
+    request.completeWithoutResponse();
   }
 }

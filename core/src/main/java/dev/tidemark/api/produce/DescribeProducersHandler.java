@@ -23,7 +23,7 @@ public final class DescribeProducersHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     DescribeProducersResponseData response = new DescribeProducersResponseData();
-    PendingResults pending = new PendingResults(() -> request.answer(response));
+    PendingResults pending = new PendingResults(() -> request.respond(response));
     Set<String> seen = new HashSet<>();
     for (TopicRequest topic : request.data(DescribeProducersRequestData.class).topics()) {
       if (!seen.add(topic.name())) {

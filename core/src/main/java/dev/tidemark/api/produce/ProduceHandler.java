@@ -32,7 +32,7 @@ public final class ProduceHandler implements RequestHandler {
       request.fail(new InvalidRequiredAcksException("acks is " + acks + "; it must be -1, 0 or 1"));
       return;
     }
-    DelayedProduce answer = new DelayedProduce(request, acks, data.timeoutMs(), timers, leaders);
-    new ProduceRun(request, answer, router).start(verifier);
+    DelayedProduce response = new DelayedProduce(request, acks, data.timeoutMs(), timers, leaders);
+    new ProduceRun(request, response, router).start(verifier);
   }
 }

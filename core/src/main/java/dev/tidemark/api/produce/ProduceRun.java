@@ -8,7 +8,7 @@ import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ProduceBatch;
 import dev.tidemark.partition.ProduceOptions;
 import dev.tidemark.partition.TransactionalWrite;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.transaction.WriteVerifier;
 import java.nio.ByteBuffer;
@@ -27,7 +27,12 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the batches of one Produce request. Those for other shards are handed off first, and then this shard's are appended in order. A batch is validated in the background if it decompresses to a large size, changes its codec or follows very many records. Only the same connection's later batches wait for it. */
+/**
+ * Appends the batches of one Produce request. Those for other shards are handed off first, and then
+ * this shard's are appended in order. A batch is validated in the background if it decompresses to
+ * a large size, changes its codec or follows very many records. Only the same connection's later
+ * batches wait for it.
+ */
 final class ProduceRun {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
@@ -35,8 +40,8 @@ final class ProduceRun {
 
   // How many bytes a request may decompress on the shard: a few milliseconds of work at most.
   private static final int SHARD_GROWTH = 16;
-  private static final long SHARD_AT_LEAST_BYTES = 256 << 10;
-  private static final long SHARD_AT_MOST_BYTES = 4 << 20;
+  private static final long MIN_SHARD_BYTES = 256 << 10;
+  private static final long MAX_SHARD_BYTES = 4 << 20;
 
   private final Request request;
   private final DelayedProduce response;
@@ -44,7 +49,7 @@ final class ProduceRun {
   private final ProduceOptions options;
   private final ArrayDeque<Outcome> local = new ArrayDeque<>();
   private @Nullable ProduceVerification verification;
-  private int missingRemoteResults;
+  private int pendingRemoteResults;
   private boolean localDone;
 
   ProduceRun(Request request, DelayedProduce response, PartitionRouter router) {
@@ -52,7 +57,7 @@ final class ProduceRun {
     this.response = response;
     this.router = router;
     ProduceRequestData data = request.data(ProduceRequestData.class);
-    long shardBytes = Math.max(SHARD_AT_LEAST_BYTES, (long) request.sizeInBytes() * SHARD_GROWTH);
+    long shardBytes = Math.max(MIN_SHARD_BYTES, (long) request.sizeInBytes() * SHARD_GROWTH);
     // A commit must not survive without its records, so transactional writes always wait for the
     // ISR.
     short acks = data.transactionalId() != null && data.acks() == 1 ? -1 : data.acks();
@@ -61,8 +66,8 @@ final class ProduceRun {
             acks,
             ADMIN_CLIENT_ID.equals(request.header().clientId()),
             request.version() >= FIRST_VERSION_WITH_ZSTD,
-            InflationBudget.onShard(Math.min(SHARD_AT_MOST_BYTES, shardBytes)),
-            InflationBudget.ofRequest(request.sizeInBytes()));
+            DecompressionBudget.onShard(Math.min(MAX_SHARD_BYTES, shardBytes)),
+            DecompressionBudget.ofRequest(request.sizeInBytes()));
   }
 
   /** The connection's later requests wait for a verification too, so that batches stay in order. */
@@ -80,8 +85,8 @@ final class ProduceRun {
         }
       }
       if (verification.start(verifier, () -> resume(this::appendAll), request::onHandlerFailure)) {
-        request.takesLonger();
-        request.whenAbandoned(verification::giveUp);
+        request.suspend();
+        request.whenAbandoned(verification::abort);
         return;
       }
     }
@@ -89,7 +94,7 @@ final class ProduceRun {
   }
 
   private void resume(Runnable step) {
-    request.goOn(request.isAbandoned() ? request::tookIn : step);
+    request.runContinuation(request.isAbandoned() ? request::endSuspension : step);
   }
 
   private @Nullable String nameOf(TopicProduceData data) {
@@ -115,7 +120,7 @@ final class ProduceRun {
         }
       }
     }
-    missingRemoteResults = remote.size();
+    pendingRemoteResults = remote.size();
     if (!remote.isEmpty()) {
       request.retainFrame();
       router.appendRemotely(request.client().connectionId(), remote);
@@ -139,24 +144,24 @@ final class ProduceRun {
       router.append(next.batch, next);
       if (next.result == null) {
         next.suspended = true;
-        request.takesLonger();
+        request.suspend();
         return;
       }
     }
     localDone = true;
-    if (missingRemoteResults == 0) {
+    if (pendingRemoteResults == 0) {
       response.allAppended();
     }
-    if (request.isTakingLonger()) {
-      request.tookIn();
+    if (request.isSuspended()) {
+      request.endSuspension();
     }
   }
 
   private void onRemoteResult() {
-    if (--missingRemoteResults == 0) {
+    if (--pendingRemoteResults == 0) {
       request.releaseFrame();
       if (localDone) {
-        request.goOn(response::allAppended);
+        request.runContinuation(response::allAppended);
       }
     }
   }

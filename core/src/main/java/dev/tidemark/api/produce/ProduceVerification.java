@@ -21,7 +21,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies, in one call to the coordinator, all partitions in which a Produce request would start a transaction. */
+/**
+ * Verifies, in one call to the coordinator, all partitions in which a Produce request would start a
+ * transaction.
+ */
 final class ProduceVerification {
   /** Kafka applies no timeout here, so clients that send a very short one must still succeed. */
   private static final long MIN_TIMEOUT_MS = 1_000;
@@ -32,7 +35,7 @@ final class ProduceVerification {
   private final DelayedProduce response;
   private final Map<TopicPartition, TransactionGuard> guards = new LinkedHashMap<>();
   private final List<TopicPartition> transactional = new ArrayList<>();
-  private int missingGuards;
+  private int pendingGuards;
   private Function<TopicPartition, Errors> verdicts = partition -> Errors.NONE;
   private long producerId = -1;
   private short producerEpoch;
@@ -74,7 +77,7 @@ final class ProduceVerification {
    * Returns false if there is nothing to wait for; otherwise {@code done} runs in a later event.
    */
   boolean start(WriteVerifier verifier, Runnable done, Consumer<RuntimeException> onFailure) {
-    missingGuards = transactional.size() + 1; // one extra, for the end of the loop
+    pendingGuards = transactional.size() + 1; // one extra, for the end of the loop
     for (TopicPartition partition : transactional) {
       router.guardTransaction(
           partition,
@@ -82,13 +85,13 @@ final class ProduceVerification {
           producerEpoch,
           guard -> {
             guard.ifPresent(present -> guards.put(partition, present));
-            if (--missingGuards == 0 && !verify(verifier, done)) {
+            if (--pendingGuards == 0 && !verify(verifier, done)) {
               done.run();
             }
           },
           onFailure);
     }
-    return --missingGuards > 0 || verify(verifier, done);
+    return --pendingGuards > 0 || verify(verifier, done);
   }
 
   private boolean verify(WriteVerifier verifier, Runnable done) {
@@ -96,7 +99,7 @@ final class ProduceVerification {
       return false;
     }
     onVerdicts = done;
-    timeout = response.whenOverdue(MIN_TIMEOUT_MS, this::giveUp);
+    timeout = response.afterTimeout(MIN_TIMEOUT_MS, this::abort);
     verifier.verify(
         transactionalId,
         producerId,
@@ -111,7 +114,7 @@ final class ProduceVerification {
   }
 
   /** Stops waiting for the coordinator, with the error that every producer retries. */
-  void giveUp() {
+  void abort() {
     finish(partition -> Errors.NOT_ENOUGH_REPLICAS);
   }
 

@@ -21,7 +21,10 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** One write through {@link RecordAccess}, from the append until it is acknowledged with its position. */
+/**
+ * One write through {@link RecordAccess}, from the append until it is acknowledged with its
+ * position.
+ */
 final class PendingWrite implements AppendListener {
   private static final long RETRY_BACKOFF_MS = 20;
 
@@ -151,7 +154,9 @@ final class PendingWrite implements AppendListener {
     }
   }
 
-  /** An error rather than a redirect, which a client would follow and so write the records twice. */
+  /**
+   * An error rather than a redirect, which a client would follow and so write the records twice.
+   */
   private static Rejected unknownOutcome(Errors error) {
     return new Rejected(
         error,

@@ -10,7 +10,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ProduceBatch;
 import dev.tidemark.partition.ProduceOptions;
-import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.DecompressionBudget;
 import dev.tidemark.shard.ShardCalls;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -19,7 +19,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes with options that the Kafka protocol cannot express. Call it on its data shard. Each callback runs once on that shard, possibly within the call, and must not start another operation. */
+/**
+ * Reads and writes with options that the Kafka protocol cannot express. Call it on its data shard.
+ * Each callback runs once on that shard, possibly within the call, and must not start another
+ * operation.
+ */
 public final class RecordAccess {
   private static final Logger LOG = LoggerFactory.getLogger(RecordAccess.class);
 
@@ -70,9 +74,9 @@ public final class RecordAccess {
       short acks,
       long timeoutMs,
       Consumer<RecordResult> done) {
-    InflationBudget budget = InflationBudget.ofRequest(batch.remaining());
+    DecompressionBudget budget = DecompressionBudget.ofRequest(batch.remaining());
     ProduceOptions options =
-        new ProduceOptions(acks, false, true, InflationBudget.of(batch.remaining()), budget);
+        new ProduceOptions(acks, false, true, DecompressionBudget.of(batch.remaining()), budget);
     ProduceBatch produce =
         new ProduceBatch(topic, Uuid.ZERO_UUID, partition, batch, false, options, null);
     shards.call(

@@ -36,7 +36,7 @@ public final class AddOffsetsToTxnHandler implements RequestHandler {
         new TopicPartition(
             Topic.GROUP_METADATA_TOPIC_NAME, Utils.abs(data.groupId().hashCode()) % partitions),
         error ->
-            request.answer(
+            request.respond(
                 new AddOffsetsToTxnResponseData()
                     .setErrorCode(
                         LegacyErrors.forTransaction(error, request.api(), request.version())

@@ -42,7 +42,7 @@ public final class AddPartitionsToTxnHandler implements RequestHandler {
     PendingResults pending =
         new PendingResults(
             () ->
-                request.answer(
+                request.respond(
                     new AddPartitionsToTxnResponseData()
                         .setResultsByTransaction(
                             new AddPartitionsToTxnResultCollection(results.iterator()))));
@@ -83,7 +83,7 @@ public final class AddPartitionsToTxnHandler implements RequestHandler {
   private static void respondToProducer(Request request, Map<TopicPartition, Errors> errors) {
     errors.replaceAll(
         (partition, error) -> LegacyErrors.forTransaction(error, request.api(), request.version()));
-    request.answer(
+    request.respond(
         new AddPartitionsToTxnResponseData()
             .setResultsByTopicV3AndBelow(
                 AddPartitionsToTxnResponse.resultForTransaction("", errors).topicResults()));

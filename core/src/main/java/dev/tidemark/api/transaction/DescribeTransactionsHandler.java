@@ -18,7 +18,7 @@ public final class DescribeTransactionsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     List<String> ids = request.data(DescribeTransactionsRequestData.class).transactionalIds();
-    request.answer(
+    request.respond(
         new DescribeTransactionsResponseData()
             .setTransactionStates(ids.stream().map(coordinator::describe).toList()));
   }

@@ -26,7 +26,7 @@ public final class EndTxnHandler implements RequestHandler {
         result -> {
           Errors error =
               LegacyErrors.forTransaction(result.error(), request.api(), request.version());
-          request.answer(
+          request.respond(
               new EndTxnResponseData()
                   .setErrorCode(error.code())
                   .setProducerId(result.producerId())

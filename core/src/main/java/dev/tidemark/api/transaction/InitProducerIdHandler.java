@@ -54,7 +54,7 @@ public final class InitProducerIdHandler implements RequestHandler {
   }
 
   private static void respond(Request request, TransactionCoordinator.Result result) {
-    request.answer(
+    request.respond(
         new InitProducerIdResponseData()
             .setErrorCode(
                 LegacyErrors.forTransaction(result.error(), request.api(), request.version())

@@ -36,14 +36,14 @@ public final class ListTransactionsHandler implements RequestHandler {
     ListTransactionsRequestData data = request.data(ListTransactionsRequestData.class);
     String regex = data.transactionalIdPattern();
     if (regex == null || regex.isEmpty()) {
-      answer(request, coordinator.list(data, id -> true));
+      respond(request, coordinator.list(data, id -> true));
     } else {
       new Matching(request, regex, coordinator.list(data, id -> true)).continueInBackground();
     }
   }
 
-  private static void answer(Request request, ListTransactionsResponseData response) {
-    Steps.answer(request, response, response.transactionStates().size());
+  private static void respond(Request request, ListTransactionsResponseData response) {
+    Steps.respond(request, response, response.transactionStates().size());
   }
 
   private static Pattern compile(String regex) {
@@ -54,7 +54,9 @@ public final class ListTransactionsHandler implements RequestHandler {
     }
   }
 
-  /** Filters a response by a pattern of transactional ids, in as many background tasks as needed. */
+  /**
+   * Filters a response by a pattern of transactional ids, in as many background tasks as needed.
+   */
   private final class Matching {
     private final Request request;
     private final String regex;
@@ -79,7 +81,7 @@ public final class ListTransactionsHandler implements RequestHandler {
             if (failure != null) {
               request.onHandlerFailure(failure);
             } else if (Boolean.FALSE.equals(hasMore)) {
-              request.goOn(() -> answer(request, response));
+              request.runContinuation(() -> respond(request, response));
             } else if (!request.isAbandoned()) {
               continueInBackground();
             }

@@ -75,7 +75,9 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     response.countDown();
   }
 
-  /** Returns false if the sender's broker epoch is stale, or a later request has overtaken this one. */
+  /**
+   * Returns false if the sender's broker epoch is stale, or a later request has overtaken this one.
+   */
   private boolean admit(Sender sender) {
     BrokerRegistration broker = view.image().cluster().broker(sender.brokerId());
     Sender last = newest.get(sender.brokerId());
@@ -94,7 +96,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     private final Request request;
     private final Map<Long, Map<TopicPartition, Errors>> results = new LinkedHashMap<>();
     private final Timers.Timer timeout = timers.schedule(TIMEOUT_MS, this::send);
-    private int missing = 1; // one extra, until all writes have started
+    private int remaining = 1; // one extra, until all writes have started
     private boolean sent;
 
     Response(Request request) {
@@ -109,7 +111,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
         return;
       }
       ofProducer.put(marker.partition(), Errors.REQUEST_TIMED_OUT);
-      missing++;
+      remaining++;
       writer.write(
           marker,
           error -> {
@@ -119,7 +121,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     }
 
     void countDown() {
-      if (--missing == 0) {
+      if (--remaining == 0) {
         timeout.cancel();
         send();
       }
@@ -128,7 +130,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     private void send() {
       if (!sent) {
         sent = true;
-        request.answer(new WriteTxnMarkersResponse(results).data());
+        request.respond(new WriteTxnMarkersResponse(results).data());
       }
     }
   }

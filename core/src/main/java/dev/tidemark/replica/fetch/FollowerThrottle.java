@@ -5,7 +5,11 @@ import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.SeenLeader;
 import java.util.function.Predicate;
 
-/** Decides which of a broker's followers wait while the fetch quota is exceeded (KIP-73): the throttled replicas that are lagging. An in-sync replica never waits, because acks=all writes wait for it. Owned by the data shard. */
+/**
+ * Decides which of a broker's followers wait while the fetch quota is exceeded (KIP-73): the
+ * throttled replicas that are lagging. An in-sync replica never waits, because acks=all writes wait
+ * for it. Owned by the data shard.
+ */
 public final class FollowerThrottle {
   private final ReplicationThrottle throttle;
   private final Predicate<LogId> inSync;
@@ -18,24 +22,24 @@ public final class FollowerThrottle {
 
   /** Counts the bytes fetched for a follower. */
   void record(PartitionFollower follower, long nowMs, long bytes) {
-    if (bytes > 0 && throttle.covers(follower.log().id())) {
+    if (bytes > 0 && throttle.isThrottled(follower.log().id())) {
       throttle.record(nowMs, bytes);
     }
   }
 
   /** How long throttled followers must wait; 0 if the quota is not exceeded. */
-  long freeInMs(long nowMs) {
-    return throttle.freeInMs(nowMs);
+  long throttleTimeMs(long nowMs) {
+    return throttle.throttleTimeMs(nowMs);
   }
 
   /** Whether the follower must wait while the quota is exceeded. */
-  boolean holds(PartitionFollower follower) {
+  boolean shouldThrottle(PartitionFollower follower) {
     LogId id = follower.log().id();
-    return throttle.covers(id) && !hasAll(follower) && !inSync.test(id);
+    return throttle.isThrottled(id) && !isCaughtUp(follower) && !inSync.test(id);
   }
 
   /** A caught-up follower keeps fetching, so that it reports its position and joins the ISR. */
-  private static boolean hasAll(PartitionFollower follower) {
+  private static boolean isCaughtUp(PartitionFollower follower) {
     SeenLeader seen = follower.seenLeader();
     return seen != null
         && seen.leaderEpoch() == follower.leaderEpoch()

@@ -5,13 +5,16 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to one leader broker. Each callback runs at most once, on the caller's shard, after the call has returned. It may never run. */
+/**
+ * A connection to one leader broker. Each callback runs at most once, on the caller's shard, after
+ * the call has returned. It may never run.
+ */
 public interface LeaderConnection {
   /** Sends a Fetch request, connecting first if necessary. */
   void fetch(FetchRequestData request, FetchReply reply);
 
   /** Gets a partition's log start and end offsets from the leader (ListOffsets as a replica). */
-  void askOffsets(OffsetsQuestion question, OffsetsReply reply);
+  void fetchOffsetRange(ListOffsetsQuery query, OffsetsReply reply);
 
   /** Closes the connection and abandons any outstanding response. */
   void drop();
@@ -20,10 +23,10 @@ public interface LeaderConnection {
   @FunctionalInterface
   interface FetchReply {
     /**
- * Buffers in the response are valid only during the call.
- *
- * @param response null if and only if {@code error} reports a transport error
- */
+     * Buffers in the response are valid only during the call.
+     *
+     * @param response null if and only if {@code error} reports a transport error
+     */
     void onReply(Errors error, @Nullable FetchResponseData response);
   }
 

@@ -1,7 +1,8 @@
 package dev.tidemark.replica.fetch;
 
 /**
- * The window over which a quota is measured. It consists of several spans, of which the newest is still open.
+ * The window over which a quota is measured. It consists of several spans, of which the newest is
+ * still open.
  *
  * @param spans {@code replication.quota.window.num}, at least 1
  * @param spanMs {@code replication.quota.window.size.seconds} in milliseconds, at least 1
@@ -11,7 +12,8 @@ public record QuotaWindow(int spans, long spanMs) {
 
   public QuotaWindow {
     if (spans < 1 || spanMs < 1) {
-      throw new IllegalArgumentException("The quota window must not be empty: " + spans + " x " + spanMs);
+      throw new IllegalArgumentException(
+          "The quota window must not be empty: " + spans + " x " + spanMs);
     }
   }
 

@@ -4,9 +4,9 @@ import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.PurgeMark;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.AnnouncedRange;
-import dev.tidemark.replica.FollowerAnswer;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PurgeNotice;
+import dev.tidemark.replica.ReplicaFetchResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ReplicaFetchFields {
   }
 
   /** Must be called after all other tagged fields were added, as tags ascend. */
-  static void addTo(PartitionData data, FollowerAnswer response) {
+  static void addTo(PartitionData data, ReplicaFetchResponse response) {
     AnnouncedRange range = response.range();
     if (!range.epochs().isEmpty()) {
       ByteBuffer field = ByteBuffer.allocate(range.epochs().size() * EPOCH_BYTES);

@@ -2,7 +2,12 @@ package dev.tidemark.replica.fetch;
 
 import java.util.ArrayDeque;
 
-/** A limit on bytes per second, measured as in Kafka (KIP-73): the bytes in the window, divided by the time since its oldest span started, but at least by one span. Bytes are counted after the transfer, so the rate can exceed the limit temporarily, but not on average. Shared by the data shards; callers pass the time. */
+/**
+ * A limit on bytes per second, measured as in Kafka (KIP-73): the bytes in the window, divided by
+ * the time since its oldest span started, but at least by one span. Bytes are counted after the
+ * transfer, so the rate can exceed the limit temporarily, but not on average. Shared by the data
+ * shards; callers pass the time.
+ */
 final class ReplicationQuota {
   /** No limit. */
   static final long UNBOUNDED = Long.MAX_VALUE;
@@ -26,8 +31,8 @@ final class ReplicationQuota {
   }
 
   /** Sets the limit, 0 or more. Bytes that were already recorded still count. */
-  synchronized void bytesPerSecond(long bound) {
-    bytesPerSecond = bound;
+  synchronized void bytesPerSecond(long limit) {
+    bytesPerSecond = limit;
   }
 
   /** Counts transferred bytes. */
@@ -52,12 +57,12 @@ final class ReplicationQuota {
   }
 
   /** Whether transfers must wait. */
-  boolean isUsedUp(long nowMs) {
-    return bytesPerSecond != UNBOUNDED && freeInMs(nowMs) > 0;
+  boolean isExceeded(long nowMs) {
+    return bytesPerSecond != UNBOUNDED && throttleTimeMs(nowMs) > 0;
   }
 
   /** How long the quota stays exceeded if no more bytes are recorded; 0 if it is not exceeded. */
-  synchronized long freeInMs(long nowMs) {
+  synchronized long throttleTimeMs(long nowMs) {
     if (bytesPerSecond == UNBOUNDED) {
       return 0;
     }

@@ -4,7 +4,11 @@ import dev.tidemark.log.LogId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A broker's leader or follower replication throttle (KIP-73): a quota, and the partitions that it applies to. It has no effect without a limit or without partitions. Owned by the data shard; callers pass the time. */
+/**
+ * A broker's leader or follower replication throttle (KIP-73): a quota, and the partitions that it
+ * applies to. It has no effect without a limit or without partitions. Owned by the data shard;
+ * callers pass the time.
+ */
 public final class ReplicationThrottle {
   private final ReplicationQuota quota;
   private final Map<String, ThrottledReplicas> byTopic = new HashMap<>();
@@ -25,8 +29,8 @@ public final class ReplicationThrottle {
   }
 
   /** Sets the limit, 0 or more; {@code Long.MAX_VALUE} removes it. */
-  public void bytesPerSecond(long bound) {
-    quota.bytesPerSecond(bound);
+  public void bytesPerSecond(long limit) {
+    quota.bytesPerSecond(limit);
     changes++;
   }
 
@@ -46,7 +50,7 @@ public final class ReplicationThrottle {
   }
 
   /** Whether the throttle applies to the partition. */
-  boolean covers(LogId id) {
+  boolean isThrottled(LogId id) {
     if (byTopic.isEmpty()) {
       return false; // the common case
     }
@@ -60,12 +64,12 @@ public final class ReplicationThrottle {
   }
 
   /** Whether throttled partitions must wait. */
-  boolean isUsedUp(long nowMs) {
-    return quota.isUsedUp(nowMs);
+  boolean isQuotaExceeded(long nowMs) {
+    return quota.isExceeded(nowMs);
   }
 
   /** How long throttled partitions must wait; 0 if the quota is not exceeded. */
-  long freeInMs(long nowMs) {
-    return quota.freeInMs(nowMs);
+  long throttleTimeMs(long nowMs) {
+    return quota.throttleTimeMs(nowMs);
   }
 }

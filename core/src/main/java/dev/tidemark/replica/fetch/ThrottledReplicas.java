@@ -23,7 +23,10 @@ public final class ThrottledReplicas {
     this.partitions = partitions;
   }
 
-  /** Returns the throttled partitions on {@code brokerId}. The controller validates the format; any malformed entry is ignored. */
+  /**
+   * Returns the throttled partitions on {@code brokerId}. The controller validates the format; any
+   * malformed entry is ignored.
+   */
   public static ThrottledReplicas parse(String list, int brokerId) {
     BitSet partitions = new BitSet();
     for (String element : list.split(",", -1)) {

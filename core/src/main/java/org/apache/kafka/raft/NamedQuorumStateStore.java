@@ -3,7 +3,10 @@ package org.apache.kafka.raft;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
-/** A quorum state store whose path is only a name for messages. Kafka's interface requires a file path, but only the environment has the real one. */
+/**
+ * A quorum state store whose path is only a name for messages. Kafka's interface requires a file
+ * path, but only the environment has the real one.
+ */
 @NullMarked
 public abstract class NamedQuorumStateStore implements QuorumStateStore {
   private final String name;

@@ -14,7 +14,10 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.server.common.serialization.RecordSerde;
 import org.jspecify.annotations.NullMarked;
 
-/** Creates a Raft client with a custom message queue, memory pool and random number generator. This class is in Kafka's package because the constructor that accepts them is package-private. */
+/**
+ * Creates a Raft client with a custom message queue, memory pool and random number generator. This
+ * class is in Kafka's package because the constructor that accepts them is package-private.
+ */
 @NullMarked
 public final class SeededRaftClient {
   private SeededRaftClient() {}

@@ -162,20 +162,20 @@ class AclRequestsTest {
   private <T> T call(ApiMessage data, Class<T> response) {
     SimExchange sent = send(data, ApiKeys.forId(data.apiKey()).latestVersion(false));
     node.advanceMs(100);
-    return response.cast(sent.answer().data());
+    return response.cast(sent.response().data());
   }
 
   @Test
   void aRevokedPermissionEndsAFetchSessionsReadsUntilItIsGrantedAgain() {
     FetchRequestData first =
         SimFetch.of("secret", 0).and("open", 0, 0).request().data().setSessionEpoch(0);
-    int session = ((FetchResponse) send(first, 12).answer()).sessionId();
+    int session = ((FetchResponse) send(first, 12).response()).sessionId();
     IntFunction<List<PartitionData>> next =
         epoch ->
             SimFetch.parts(
                 (FetchResponse)
                     send(new FetchRequestData().setSessionId(session).setSessionEpoch(epoch), 12)
-                        .answer());
+                        .response());
 
     create(denial(READ));
     List<PartitionData> denied = next.apply(1);
@@ -250,8 +250,8 @@ class AclRequestsTest {
   }
 
   private String lostTails(ApiMessage request, String question) {
-    LostTailField.ask(request, question);
-    return LostTailField.answerIn(call(request, ApiMessage.class)).text();
+    LostTailField.putCommand(request, question);
+    return LostTailField.resultIn(call(request, ApiMessage.class)).text();
   }
 
   @Test

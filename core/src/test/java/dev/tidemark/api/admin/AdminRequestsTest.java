@@ -76,7 +76,7 @@ class AdminRequestsTest {
   }
 
   @Test
-  void a_topic_is_created_on_first_use_and_known_in_the_same_answer() {
+  void a_topic_is_auto_created_and_listed_in_the_same_response() {
     MetadataResponseTopic created =
         metadata((short) 12, named(true, "fresh")).topics().iterator().next();
     assertThat(error(created)).isEqualTo(Errors.NONE);
@@ -84,7 +84,7 @@ class AdminRequestsTest {
   }
 
   @Test
-  void a_topic_is_not_created_when_client_or_broker_forbid_it_or_its_name_is_bad() {
+  void a_topic_is_not_auto_created_if_client_or_broker_forbid_it_or_its_name_is_invalid() {
     assertThat(error(metadata((short) 12, named(false, "no")).topics().iterator().next()))
         .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(error(metadata((short) 12, named(true, "not good")).topics().iterator().next()))
@@ -185,7 +185,7 @@ class AdminRequestsTest {
   }
 
   @Test
-  void the_cluster_is_described_to_clients_but_controllers_are_elsewhere() {
+  void describe_cluster_lists_brokers_but_not_controllers() {
     DescribeClusterResponse answer =
         node.call(
             new DescribeClusterRequest.Builder(new DescribeClusterRequestData()).build(),

@@ -19,7 +19,7 @@ class DeletedRecordsTest {
   private static final long IDLE_MS = 40_000;
 
   /** Retention runs every five minutes, and obsolete files are deleted after a delay. */
-  private static final long ONE_LOOK_MS = 310_000;
+  private static final long RETENTION_CHECK_MS = 310_000;
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_700_000_000_000L);
@@ -54,7 +54,7 @@ class DeletedRecordsTest {
     }
   }
 
-  private void assertFilesAreGone() throws IOException {
+  private void assertFilesAreDeleted() throws IOException {
     for (String topic : TOPICS) {
       assertThat(logFiles(topic)).as(topic).containsExactly("00000000000000000020.log");
       assertThat(client().earliest(topic)).isEqualTo(RECORDS);
@@ -63,28 +63,28 @@ class DeletedRecordsTest {
   }
 
   @Test
-  void atTheNextLookOfRetention() throws IOException {
+  void filesAreDeletedAtTheNextRetentionCheck() throws IOException {
     broker.advanceMs(IDLE_MS);
     deleteAllRecords();
-    broker.advanceMs(ONE_LOOK_MS);
-    assertFilesAreGone();
+    broker.advanceMs(RETENTION_CHECK_MS);
+    assertFilesAreDeleted();
   }
 
   @Test
-  void alsoAfterARestartInBetween() throws IOException {
+  void filesAreDeletedAfterARestartBeforeTheCheck() throws IOException {
     broker.advanceMs(IDLE_MS);
     deleteAllRecords();
     broker = broker.stoppedAndStarted();
-    broker.advanceMs(ONE_LOOK_MS);
-    assertFilesAreGone();
+    broker.advanceMs(RETENTION_CHECK_MS);
+    assertFilesAreDeleted();
   }
 
   @Test
-  void andPeriodicWorkRestsAgainAfterwards() throws IOException {
+  void periodicWorkIsIdleAgainAfterTheDeletion() throws IOException {
     deleteAllRecords();
-    broker.advanceMs(2 * ONE_LOOK_MS);
+    broker.advanceMs(2 * RETENTION_CHECK_MS);
     long visits = broker.visits();
-    broker.advanceMs(ONE_LOOK_MS);
+    broker.advanceMs(RETENTION_CHECK_MS);
     assertThat(broker.visits()).isEqualTo(visits);
   }
 }

@@ -75,7 +75,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void a_feature_goes_down_and_up_as_asked_and_stays_so_after_a_restart() {
+  void a_feature_is_downgraded_and_upgraded_and_keeps_its_level_after_a_restart() {
     assertThat(update("transaction.version", 1, UpgradeType.SAFE_DOWNGRADE, false))
         .isEqualTo(Errors.NONE);
     assertThat(level("transaction.version")).isEqualTo((short) 1);
@@ -86,7 +86,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void a_feature_is_not_lowered_by_mistake_nor_set_to_what_is_not_supported() {
+  void accidental_downgrades_and_unsupported_levels_are_rejected() {
     assertThat(update("group.version", 0, UpgradeType.UPGRADE, false))
         .isEqualTo(Errors.INVALID_UPDATE_VERSION);
     assertThat(update("transaction.version", 2, UpgradeType.SAFE_DOWNGRADE, false))
@@ -117,7 +117,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void one_node_leads_all_it_has_so_no_election_is_needed() {
+  void a_standalone_node_needs_no_election() {
     List<TopicPartition> asked =
         List.of(new TopicPartition("t", 1), new TopicPartition("t", 2), new TopicPartition("u", 0));
     for (ElectionType type : ElectionType.values()) {
@@ -160,7 +160,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void a_partition_can_be_assigned_to_where_it_is_and_nowhere_else() {
+  void a_partition_can_only_be_reassigned_to_its_current_replica() {
     assertThat(reassign(0, List.of(1))).isEqualTo(Errors.NONE);
     assertThat(reassign(0, null)).isEqualTo(Errors.NO_REASSIGNMENT_IN_PROGRESS);
     assertThat(reassign(0, List.of())).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
@@ -170,7 +170,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void the_quorum_is_this_node_and_has_all_of_the_log() {
+  void the_quorum_consists_of_this_node_and_has_no_lag() {
     DescribeQuorumResponseData answer = quorum("__cluster_metadata", 0);
     var partition = answer.topics().get(0).partitions().get(0);
     assertThat(partition.leaderId()).isEqualTo(1);

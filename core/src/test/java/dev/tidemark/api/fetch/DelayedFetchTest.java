@@ -41,12 +41,12 @@ class DelayedFetchTest {
 
   private SimExchange parked(SimFetch fetch) {
     SimExchange exchange = broker.send(fetch.request());
-    assertThat(exchange.isAnswered()).as("it has to wait").isFalse();
+    assertThat(exchange.hasResponse()).as("it has to wait").isFalse();
     return exchange;
   }
 
   private static List<PartitionData> parts(SimExchange exchange) {
-    return SimFetch.parts(exchange.answer(FetchResponse.class));
+    return SimFetch.parts(exchange.response(FetchResponse.class));
   }
 
   private static List<Long> offsets(SimExchange exchange) {
@@ -56,20 +56,20 @@ class DelayedFetchTest {
   }
 
   @Test
-  void itIsAnsweredAtOnceWhenItsBytesAreThereAndNotBefore() {
+  void aFetchCompletesAsSoonAsMinBytesAreAvailable() {
     SimExchange fetch = parked(SimFetch.of(TOPIC, 0).waitFor(2 * batchBytes, LONG_MS));
     SimExchange larger = parked(SimFetch.of(TOPIC, 0).waitFor(2 * batchBytes + 1, LONG_MS));
     client().produce(TOPIC, 1);
-    assertThat(fetch.isAnswered()).isFalse();
+    assertThat(fetch.hasResponse()).isFalse();
     client().produce(TOPIC, 1);
     assertThat(offsets(fetch)).containsExactly(0L, 1L);
-    assertThat(larger.isAnswered()).isFalse();
+    assertThat(larger.hasResponse()).isFalse();
     client().produce(TOPIC, 1);
     assertThat(offsets(larger)).containsExactly(0L, 1L, 2L);
   }
 
   @Test
-  void whatWasThereBeforeCounts() {
+  void existingRecordsCountTowardsMinBytes() {
     client().produce(TOPIC, 1);
     SimExchange fetch = parked(SimFetch.of(TOPIC, 0).waitFor(2 * batchBytes, LONG_MS));
     client().produce(TOPIC, 1);
@@ -80,10 +80,10 @@ class DelayedFetchTest {
   }
 
   @Test
-  void whenItsTimeIsOverItGetsWhatIsThere() {
+  void aFetchReturnsTheAvailableRecordsAfterMaxWait() {
     SimExchange empty = parked(SimFetch.of(TOPIC, 0).waitFor(1, 500));
     broker.advanceMs(499);
-    assertThat(empty.isAnswered()).isFalse();
+    assertThat(empty.hasResponse()).isFalse();
     broker.advanceMs(1);
     PartitionData part = parts(empty).get(0);
     assertThat(part.errorCode()).isEqualTo(Errors.NONE.code());
@@ -97,7 +97,7 @@ class DelayedFetchTest {
   }
 
   @Test
-  void whatRetentionDeletesMeanwhileDoesNotCount() {
+  void recordsThatRetentionDeletesDuringTheWaitDoNotCount() {
     client().create("short", "retention.ms", "1000", "internal.segment.bytes", "500");
     client().produce("short", 30);
     int waitMs = 1_000_000;
@@ -105,13 +105,13 @@ class DelayedFetchTest {
     broker.advanceMs(waitMs / 2);
     assertThat(client().earliest("short")).isEqualTo(30);
     client().produce("short", 1);
-    assertThat(fetch.isAnswered()).isFalse();
+    assertThat(fetch.hasResponse()).isFalse();
     client().produce("short", 1);
     assertThat(offsets(fetch)).containsExactly(30L, 31L);
   }
 
   @Test
-  void aClientThatIsGoneIsForgotten() {
+  void theFetchOfADisconnectedClientIsRemoved() {
     int timers = broker.timers();
     client().produce(TOPIC, 1);
     SimExchange fetch = parked(SimFetch.of(TOPIC, 0).waitFor(2 * batchBytes, LONG_MS));
@@ -120,13 +120,13 @@ class DelayedFetchTest {
     assertThat(broker.timers()).isEqualTo(timers);
     client().produce(TOPIC, 5);
     broker.advanceMs(2 * LONG_MS);
-    assertThat(fetch.isAnswered()).isFalse();
+    assertThat(fetch.hasResponse()).isFalse();
     broker.stop();
     assertThat(disk.openFiles()).isZero();
   }
 
   @Test
-  void theEndOfItsTopicEndsTheWait() {
+  void deletingTheTopicEndsTheWait() {
     client().create("others");
     SimExchange fetch = parked(SimFetch.of("others", 0).and(TOPIC, 0, 0).waitFor(1, LONG_MS));
     client().delete(TOPIC);
@@ -137,13 +137,13 @@ class DelayedFetchTest {
   }
 
   @Test
-  void theBytesOfAllItsPartitionsCountTogether() {
+  void minBytesCountsOverAllPartitions() {
     client().create("pair", 2);
     SimFetch all = SimFetch.of(TOPIC, 0).and("pair", 0, 0).and("pair", 1, 0);
     SimExchange fetch = parked(all.waitFor(3 * batchBytes, LONG_MS));
     client().produce("pair", 1, Batches.plain(clock.wallMs(), "v0"));
     client().produce(TOPIC, 1);
-    assertThat(fetch.isAnswered()).isFalse();
+    assertThat(fetch.hasResponse()).isFalse();
     client().produce("pair", 1, Batches.plain(clock.wallMs(), "v1"));
     assertThat(parts(fetch))
         .map(SimFetch::offsets)
@@ -151,14 +151,14 @@ class DelayedFetchTest {
   }
 
   @Test
-  void recordsThatAreNotSyncedYetWakeNobodyOnATopicThatSyncsFirst() {
+  void unsyncedRecordsDoNotCompleteAFetchOnASyncingTopic() {
     client().create("synced", "flush.messages", "1");
     SimExchange first = parked(SimFetch.of("synced", 0).waitFor(1, LONG_MS));
     broker.hold(PartitionLeader.SYNCS);
     SimExchange sent = client().send("synced", Batches.plain(clock.wallMs(), "v0"));
     SimExchange late = parked(SimFetch.of("synced", 0).waitFor(batchBytes, LONG_MS));
-    assertThat(first.isAnswered()).isFalse();
-    assertThat(sent.isAnswered()).isFalse();
+    assertThat(first.hasResponse()).isFalse();
+    assertThat(sent.hasResponse()).isFalse();
     assertThat(SimFetch.offsets(client().fetch(SimFetch.of("synced", 0)))).isEmpty();
     broker.release();
     assertThat(SimClient.acknowledged(sent).errorCode()).isEqualTo(Errors.NONE.code());
@@ -167,7 +167,7 @@ class DelayedFetchTest {
   }
 
   @Test
-  void noAnswerIsLargerThanTheBrokerAllows() {
+  void aResponseDoesNotExceedTheBrokersLimit() {
     int batches = 2 * 1024 / batchBytes;
     client().produce(TOPIC, batches);
     PartitionData part = client().fetch(SimFetch.of(TOPIC, 0).waitFor(1 << 20, LONG_MS));
@@ -183,7 +183,7 @@ class DelayedFetchTest {
   }
 
   @Test
-  void recordsThatAreDeletedDuringTheWaitAreNotInTheAnswer() {
+  void recordsThatAreDeletedDuringTheWaitAreNotInTheResponse() {
     // KAFKA-7104
     client().produce(TOPIC, 4);
     SimExchange fetch = parked(SimFetch.of(TOPIC, 1).waitFor(LONG_MS, 500));

@@ -88,7 +88,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void aFetchWithTheWrongEpochOrAnUnknownSessionIsRefused() {
+  void aFetchWithTheWrongEpochOrAnUnknownSessionIsRejected() {
     int id = sessions.lookUp(request(0, 0, 0), VERSION).session().id();
     assertThat(sessions.lookUp(request(id, 5), VERSION).error())
         .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
@@ -108,7 +108,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void whenAllSlotsAreTakenOnlyALongIdleSessionMakesRoom() {
+  void aFullCacheEvictsOnlyASessionThatHasLongBeenIdle() {
     int oldest = sessions.lookUp(request(0, 0, 0), VERSION).session().id();
     nowMs = 1_000;
     sessions.lookUp(request(0, 0, 0), VERSION);
@@ -121,7 +121,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void aServedPartitionGoesBehindTheOthers() {
+  void aServedPartitionMovesToTheEndOfTheOrder() {
     FetchSessions.Lookup lookup = sessions.lookUp(request(0, 0, 0, 1, 2), VERSION);
     lookup.session().moveToEnd(lookup.session().inOrder().get(0));
     assertThat(partitionsOf(lookup)).containsExactly(1, 2, 0);

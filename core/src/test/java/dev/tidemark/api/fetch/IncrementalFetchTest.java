@@ -73,7 +73,7 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void eachFetchOfASessionIsFencedAlsoOneThatNamesNothing() throws Exception {
+  void anIncrementalFetchIsFencedEvenIfItNamesNoPartition() throws Exception {
     // KAFKA-9338
     FetchSession session = newSession();
     assertThat(fetch(session, "", 0).get(0).partitions().get(0).errorCode())
@@ -88,7 +88,7 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void aHintIsInEachAnswerOfASessionAndNeverWaitsThoughThereIsNoNews() {
+  void everyResponseOfASessionReturnsThePreferredReadReplicaAtOnce() {
     // KAFKA-8443, KAFKA-13767
     FetchSession session = newSession();
     for (int fetch = 0; fetch < 3; fetch++) {

@@ -63,13 +63,13 @@ class LargeFetchTest {
   /** Returns the offsets in the response for the first and the last partition. */
   private List<List<Long>> offsets(SimExchange fetch) {
     runEvents(Integer.MAX_VALUE);
-    List<PartitionData> parts = SimFetch.parts(fetch.answer(FetchResponse.class));
+    List<PartitionData> parts = SimFetch.parts(fetch.response(FetchResponse.class));
     assertThat(parts).hasSize(FILLERS + 2);
     return List.of(SimFetch.offsets(parts.get(0)), SimFetch.offsets(parts.get(FILLERS + 1)));
   }
 
   @Test
-  void itsPartitionsAreReadInSeveralEvents() {
+  void partitionsAreReadInSeveralEvents() {
     client.produce("first", 1);
     client.produce("last", 1);
     SimExchange fetch = post(0, 1, 1 << 20);
@@ -82,7 +82,7 @@ class LargeFetchTest {
   }
 
   @Test
-  void itsStepsShareTheByteLimitAndOnlyTheFirstBatchMayExceedIt() {
+  void allStepsShareTheByteLimitAndOnlyTheFirstBatchMayExceedIt() {
     client.produce("last", 2);
     assertThat(offsets(post(0, 1, 1))).containsExactly(List.of(), List.of(0L));
 
@@ -92,7 +92,7 @@ class LargeFetchTest {
   }
 
   @Test
-  void aRecordThatArrivesAfterAnyOfItsEventsEndsTheWait() {
+  void aRecordThatArrivesAfterAnyStepEndsTheWait() {
     boolean more = true;
     for (int events = 0; more; events++) {
       SimExchange fetch = post(events, 1, 1 << 20);
@@ -105,7 +105,7 @@ class LargeFetchTest {
   }
 
   @Test
-  void aClientThatLeavesAfterAnyOfItsEventsLeavesNothingBehind() {
+  void aClientThatDisconnectsAfterAnyStepLeaksNothing() {
     client.produce("first", 1);
     int timers = node.timers();
     for (int minBytes : List.of(1, 1 << 20)) {
@@ -114,8 +114,8 @@ class LargeFetchTest {
         SimExchange fetch = post(0, minBytes, 1 << 20);
         more = runEvents(events);
 
-        if (fetch.isAnswered()) {
-          var unused = fetch.answer(); // reading it releases the records
+        if (fetch.hasResponse()) {
+          var unused = fetch.response(); // reading it releases the records
         }
         fetch.abandon();
         runEvents(Integer.MAX_VALUE);

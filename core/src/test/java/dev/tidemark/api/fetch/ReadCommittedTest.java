@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How read_committed consumers see transactions. The tests write the markers as a coordinator would. */
+/**
+ * How read_committed consumers see transactions. The tests write the markers as a coordinator
+ * would.
+ */
 class ReadCommittedTest {
   private static final String TOPIC = "events";
   private static final long FIRST = 7;
@@ -60,7 +63,7 @@ class ReadCommittedTest {
   }
 
   @Test
-  void theRecordAtTheStableOffsetIsNotReadWhileItsTransactionIsOpen() throws Exception {
+  void theRecordAtTheLastStableOffsetIsNotReadWhileItsTransactionIsOpen() throws Exception {
     client().produce(TOPIC, 1);
     clock.advanceMs(100);
     long laterMs = clock.wallMs();
@@ -92,8 +95,7 @@ class ReadCommittedTest {
   }
 
   @Test
-  void aReaderThatWaitsAtAnOpenTransactionIsAnsweredWhenItEndsWithTheAbortedOnesInOrder()
-      throws Exception {
+  void aWaitingFetchCompletesWhenTheTransactionEndsAndListsAbortsInOrder() throws Exception {
     // KAFKA-5376
     inTransaction(FIRST, 0);
     SimFetch fromStart = SimFetch.of(TOPIC, 0).readCommitted().waitFor(1, LONG_MS);
@@ -101,9 +103,9 @@ class ReadCommittedTest {
     inTransaction(SECOND, 0);
     client().produce(TOPIC, 1);
     end(SECOND, false);
-    assertThat(fetch.isAnswered()).as("nothing of that may be read yet").isFalse();
+    assertThat(fetch.hasResponse()).as("nothing of that may be read yet").isFalse();
     end(FIRST, false);
-    PartitionData part = SimFetch.parts(fetch.answer(FetchResponse.class)).get(0);
+    PartitionData part = SimFetch.parts(fetch.response(FetchResponse.class)).get(0);
     assertThat(SimFetch.offsets(part)).containsExactly(0L, 1L, 2L, 3L, 4L);
     assertThat(part.abortedTransactions()).containsExactly(aborted(FIRST, 0), aborted(SECOND, 1));
     assertThat(part.lastStableOffset()).isEqualTo(5);
@@ -114,7 +116,7 @@ class ReadCommittedTest {
   }
 
   @Test
-  void anOpenTransactionHoldsTheStableOffsetFromTheFirstAnswerAfterAnyRestartOn() throws Exception {
+  void anOpenTransactionHoldsTheLastStableOffsetRightAfterAnyRestart() throws Exception {
     client().produce(TOPIC, 2);
     inTransaction(FIRST, 0);
     client().produce(TOPIC, 2);

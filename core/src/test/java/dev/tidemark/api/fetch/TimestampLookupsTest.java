@@ -50,9 +50,9 @@ class TimestampLookupsTest {
   }
 
   private List<ListOffsetsPartitionResponse> resultsAfterRelease() {
-    assertThat(lookup.isAnswered()).isFalse();
+    assertThat(lookup.hasResponse()).isFalse();
     broker.release();
-    return lookup.answer(ListOffsetsResponse.class).data().topics().get(0).partitions();
+    return lookup.response(ListOffsetsResponse.class).data().topics().get(0).partitions();
   }
 
   @Test

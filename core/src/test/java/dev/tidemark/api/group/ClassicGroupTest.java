@@ -17,19 +17,19 @@ import org.junit.jupiter.api.Test;
 /** The classic group protocol, in which the group's leader assigns the partitions. */
 class ClassicGroupTest {
   private static final short BEFORE_MEMBER_IDS = 3;
-  private static final short NOW = 9;
+  private static final short CURRENT_VERSION = 9;
 
   private final GroupClient groups = new GroupClient();
 
   /** Two members that have joined, the leader first. */
   private List<JoinGroupResponseData> pair() {
-    SimExchange one = groups.joinAnew();
-    SimExchange other = groups.joinAnew();
+    SimExchange one = groups.joinAsNewMember();
+    SimExchange other = groups.joinAsNewMember();
     return complete(one, other);
   }
 
   private List<JoinGroupResponseData> complete(SimExchange one, SimExchange other) {
-    for (int i = 0; i < 5 && !(one.isAnswered() && other.isAnswered()); i++) {
+    for (int i = 0; i < 5 && !(one.hasResponse() && other.hasResponse()); i++) {
       groups.advance(INITIAL_DELAY_MS);
     }
     JoinGroupResponseData first = joined(one);
@@ -43,7 +43,7 @@ class ClassicGroupTest {
 
   private void syncPair(JoinGroupResponseData leader, JoinGroupResponseData other) {
     SimExchange waiting = groups.sync(other);
-    assertThat(waiting.isAnswered()).as("before the leader has decided").isFalse();
+    assertThat(waiting.hasResponse()).as("before the leader has decided").isFalse();
     SimExchange decided = groups.sync(leader, leader.memberId(), "0", other.memberId(), "1");
     assertThat(assigned(decided)).isEqualTo("0");
     assertThat(assigned(waiting)).isEqualTo("1");
@@ -51,7 +51,7 @@ class ClassicGroupTest {
   }
 
   /** Asserts that the remaining member rejoins at once and leads the next generation alone. */
-  private void takesOver(JoinGroupResponseData left) {
+  private void assertTakesOver(JoinGroupResponseData left) {
     assertThat(groups.heartbeat(left)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     JoinGroupResponseData alone = joined(groups.join(left.memberId()));
     assertThat(alone.generationId()).isEqualTo(left.generationId() + 1);
@@ -62,7 +62,7 @@ class ClassicGroupTest {
   }
 
   @Test
-  void a_group_forms_after_the_initial_delay_and_lives_by_heartbeats() {
+  void a_group_forms_after_the_initial_delay_and_heartbeats_keep_it_alive() {
     JoinGroupResponseData joined = groups.joinAlone();
     assertThat(joined.leader()).isEqualTo(joined.memberId());
     assertThat(joined.generationId()).isEqualTo(1);
@@ -90,7 +90,7 @@ class ClassicGroupTest {
   }
 
   @Test
-  void two_members_get_what_the_leader_gives_each_and_the_one_left_takes_over() {
+  void two_members_get_the_leaders_assignments_and_the_remaining_one_takes_over() {
     List<JoinGroupResponseData> members = pair();
     assertThat(members.get(0).members())
         .extracting(JoinGroupResponseMember::memberId)
@@ -104,26 +104,26 @@ class ClassicGroupTest {
     }
     assertThat(assigned(groups.sync(members.get(1)))).as("told again").isEqualTo("1");
     assertThat(groups.leave(members.get(0))).isEqualTo(Errors.NONE);
-    takesOver(members.get(1));
+    assertTakesOver(members.get(1));
   }
 
   @Test
-  void the_place_of_a_silent_member_is_free_after_its_session() {
+  void a_silent_member_is_removed_after_its_session_timeout() {
     List<JoinGroupResponseData> members = pair();
     syncPair(members.get(0), members.get(1));
     groups.advance(SESSION_MS / 2);
     assertThat(groups.heartbeat(members.get(1))).isEqualTo(Errors.NONE);
     groups.advance(SESSION_MS / 2 + 1);
-    takesOver(members.get(1));
+    assertTakesOver(members.get(1));
     assertThat(groups.heartbeat(members.get(0))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
   }
 
   @Test
-  void a_member_that_joins_later_makes_the_others_join_again() {
+  void a_new_member_triggers_a_rebalance() {
     JoinGroupResponseData first = groups.joinAlone();
     groups.sync(first, first.memberId(), "0 1");
-    SimExchange second = groups.joinAnew();
-    assertThat(second.isAnswered()).isFalse();
+    SimExchange second = groups.joinAsNewMember();
+    assertThat(second.hasResponse()).isFalse();
     assertThat(groups.heartbeat(first)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     List<JoinGroupResponseData> members = complete(groups.join(first.memberId()), second);
     assertThat(members.get(0).generationId()).isEqualTo(2);
@@ -144,11 +144,11 @@ class ClassicGroupTest {
       groups.advance(5_000);
     }
     groups.advance(1);
-    takesOver(leader);
+    assertTakesOver(leader);
   }
 
   @Test
-  void a_leader_that_never_decides_does_not_hold_up_the_group() {
+  void a_leader_that_never_syncs_does_not_hold_up_the_group() {
     List<JoinGroupResponseData> members = pair();
     SimExchange waiting = groups.sync(members.get(1));
     for (long passedMs = 0; passedMs < REBALANCE_MS; passedMs += 5_000) {
@@ -157,17 +157,17 @@ class ClassicGroupTest {
     }
     groups.advance(1);
     assertThat(assigned(waiting)).isEqualTo(Errors.REBALANCE_IN_PROGRESS.name());
-    takesOver(members.get(1));
+    assertTakesOver(members.get(1));
   }
 
   @Test
-  void a_static_member_that_comes_back_fences_the_one_before_and_disturbs_nobody() {
-    SimExchange one = groups.join(NOW, "", "static");
-    SimExchange other = groups.joinAnew();
+  void a_returning_static_member_fences_its_predecessor_without_a_rebalance() {
+    SimExchange one = groups.join(CURRENT_VERSION, "", "static");
+    SimExchange other = groups.joinAsNewMember();
     List<JoinGroupResponseData> members = complete(one, other);
     syncPair(members.get(0), members.get(1));
     JoinGroupResponseData before = joined(one);
-    JoinGroupResponseData back = joined(groups.join(NOW, "", "static"));
+    JoinGroupResponseData back = joined(groups.join(CURRENT_VERSION, "", "static"));
     assertThat(Errors.forCode(back.errorCode())).isEqualTo(Errors.NONE);
     assertThat(back.memberId()).isNotEqualTo(before.memberId());
     assertThat(back.generationId()).isEqualTo(before.generationId());
@@ -183,7 +183,7 @@ class ClassicGroupTest {
   void an_old_client_leads_a_group_with_a_static_member() {
     // KAFKA-14422
     SimExchange old = groups.join(BEFORE_MEMBER_IDS, "", null);
-    SimExchange fixed = groups.join(NOW, "", "static");
+    SimExchange fixed = groups.join(CURRENT_VERSION, "", "static");
     List<JoinGroupResponseData> members = complete(old, fixed);
     JoinGroupResponseData leader = members.get(0);
     assertThat(leader.leader()).isEqualTo(joined(old).memberId());

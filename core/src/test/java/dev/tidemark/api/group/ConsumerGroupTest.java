@@ -54,7 +54,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void a_member_alone_gets_all_partitions() {
+  void a_single_member_gets_all_partitions() {
     ConsumerMember member = member();
     settle(member);
     assertThat(member.partitions()).containsExactly(0, 1);
@@ -69,7 +69,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void two_members_share_and_nobody_has_a_partition_before_the_other_gave_it_up() {
+  void a_partition_is_assigned_only_after_its_previous_owner_has_revoked_it() {
     ConsumerMember first = member();
     settle(first);
     ConsumerMember second = member();
@@ -119,7 +119,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void what_a_silent_member_had_goes_to_the_other() {
+  void the_partitions_of_a_silent_member_are_reassigned() {
     ConsumerMember first = member();
     ConsumerMember second = member();
     settle(first, second);
@@ -135,7 +135,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void members_go_on_after_a_restart_of_the_broker() {
+  void members_continue_after_a_broker_restart() {
     ConsumerMember first = member();
     ConsumerMember second = member();
     settle(first, second);

@@ -10,9 +10,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 
-/** A KIP-848 group member that subscribes to "orders". It accepts each assignment and acknowledges it in its next heartbeat. */
+/**
+ * A KIP-848 group member that subscribes to "orders". It accepts each assignment and acknowledges
+ * it in its next heartbeat.
+ */
 final class ConsumerMember {
-  private static final int LEAVES = -1;
+  private static final int LEAVE_EPOCH = -1;
   private static int count;
 
   private final GroupClient groups;
@@ -43,9 +46,12 @@ final class ConsumerMember {
     return List.copyOf(partitions);
   }
 
-  /** Sends a heartbeat and adopts the epoch and assignment of the response. The first heartbeat joins. */
+  /**
+   * Sends a heartbeat and adopts the epoch and assignment of the response. The first heartbeat
+   * joins.
+   */
   Errors heartbeat() {
-    ConsumerGroupHeartbeatResponseData answer = beat(epoch);
+    ConsumerGroupHeartbeatResponseData answer = sendHeartbeat(epoch);
     Errors error = Errors.forCode(answer.errorCode());
     if (error == Errors.NONE) {
       epoch = answer.memberEpoch();
@@ -58,10 +64,10 @@ final class ConsumerMember {
   }
 
   Errors leave() {
-    return Errors.forCode(beat(LEAVES).errorCode());
+    return Errors.forCode(sendHeartbeat(LEAVE_EPOCH).errorCode());
   }
 
-  private ConsumerGroupHeartbeatResponseData beat(int withEpoch) {
+  private ConsumerGroupHeartbeatResponseData sendHeartbeat(int withEpoch) {
     if (withEpoch == 0) {
       partitions.clear();
     }

@@ -197,11 +197,14 @@ final class GroupClient {
   }
 
   static JoinGroupResponseData joined(SimExchange join) {
-    return ((JoinGroupResponse) join.answer()).data();
+    return ((JoinGroupResponse) join.response()).data();
   }
 
-  /** Joins as a new member, which first requests a member id. The response comes when the rebalance completes. */
-  SimExchange joinAnew() {
+  /**
+   * Joins as a new member, which first requests a member id. The response comes when the rebalance
+   * completes.
+   */
+  SimExchange joinAsNewMember() {
     JoinGroupResponseData first = joined(join(""));
     assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.MEMBER_ID_REQUIRED);
     return join(first.memberId());
@@ -209,13 +212,16 @@ final class GroupClient {
 
   /** Joins an empty group. */
   JoinGroupResponseData joinAlone() {
-    SimExchange join = joinAnew();
-    assertThat(join.isAnswered()).isFalse();
+    SimExchange join = joinAsNewMember();
+    assertThat(join.hasResponse()).isFalse();
     advance(INITIAL_DELAY_MS);
     return joined(join);
   }
 
-  /** Sends SyncGroup. The leader passes alternating member ids and assignments; other members pass none. */
+  /**
+   * Sends SyncGroup. The leader passes alternating member ids and assignments; other members pass
+   * none.
+   */
   SimExchange sync(JoinGroupResponseData member, String... assignments) {
     SyncGroupRequestData data =
         new SyncGroupRequestData()
@@ -236,7 +242,7 @@ final class GroupClient {
 
   /** Returns the assignment in a SyncGroup response, or its error. */
   static String assigned(SimExchange sync) {
-    SyncGroupResponse answer = (SyncGroupResponse) sync.answer();
+    SyncGroupResponse answer = (SyncGroupResponse) sync.response();
     Errors error = Errors.forCode(answer.data().errorCode());
     return error == Errors.NONE
         ? new String(answer.data().assignment(), StandardCharsets.UTF_8)

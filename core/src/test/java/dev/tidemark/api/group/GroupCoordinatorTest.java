@@ -31,7 +31,7 @@ class GroupCoordinatorTest {
   }
 
   @Test
-  void offsets_and_groups_are_there_again_after_a_restart() {
+  void offsets_and_groups_survive_a_restart() {
     groups.commit("orders", 42);
     JoinGroupResponseData joined = groups.joinAlone();
     groups.sync(joined, joined.memberId(), "mine");
@@ -44,7 +44,7 @@ class GroupCoordinatorTest {
   }
 
   @Test
-  void a_group_is_told_to_wait_until_its_partition_is_open() {
+  void a_group_has_to_wait_until_its_offsets_partition_is_open() {
     groups.commit("orders", 42);
     groups.restartWithoutOffsets();
     groups.findCoordinator("g");
@@ -57,12 +57,12 @@ class GroupCoordinatorTest {
   }
 
   @Test
-  void a_stopped_coordinator_ends_what_waits_for_it() {
-    SimExchange waiting = groups.joinAnew();
-    assertThat(waiting.isAnswered()).isFalse();
+  void a_stopped_coordinator_fails_pending_requests() {
+    SimExchange waiting = groups.joinAsNewMember();
+    assertThat(waiting.hasResponse()).isFalse();
 
     groups.node().stop();
-    assertThat(waiting.isAnswered()).isTrue();
+    assertThat(waiting.hasResponse()).isTrue();
   }
 
   @Test

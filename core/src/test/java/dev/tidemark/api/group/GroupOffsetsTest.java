@@ -47,7 +47,7 @@ class GroupOffsetsTest {
   }
 
   @Test
-  void a_group_that_refuses_leaves_the_others_of_the_request_alone() {
+  void an_error_for_one_group_does_not_affect_the_others_in_the_request() {
     assertThat(groups.commit("orders", 5)).isEqualTo(Errors.NONE);
     assertThat(new ConsumerMember(groups, "c").heartbeat()).isEqualTo(Errors.NONE);
     OffsetFetchRequestData data =
@@ -75,7 +75,7 @@ class GroupOffsetsTest {
   }
 
   @Test
-  void offsets_of_what_does_not_exist_are_refused() {
+  void offsets_of_unknown_partitions_are_rejected() {
     assertThat(groups.commit("nothing", 5)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(error(groups.commit((short) 9, "orders", Uuid.ZERO_UUID, 7, 5)))
         .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -88,7 +88,7 @@ class GroupOffsetsTest {
   }
 
   @Test
-  void the_offsets_of_a_deleted_topic_go_with_it() {
+  void deleting_a_topic_deletes_its_offsets() {
     groups.commit("orders", 42);
     groups.deleteTopic();
     assertThat(groups.node().image().topics().getTopic("orders")).isNull();

@@ -63,7 +63,7 @@ class ManyOffsetsTest {
   private long largestAppend(SimExchange exchange) {
     var log = node.leader("__consumer_offsets").log();
     long largest = 0;
-    while (!exchange.isAnswered()) {
+    while (!exchange.hasResponse()) {
       long before = log.logEndOffset();
       assertThat(node.runNext()).isTrue();
       largest = Math.max(largest, log.logEndOffset() - before);
@@ -72,16 +72,16 @@ class ManyOffsetsTest {
   }
 
   @Test
-  void theyAreCommittedInSlices() {
+  void offsetsAreCommittedInSlices() {
     SimExchange commit = postCommit("g", PARTITIONS);
 
     assertThat(largestAppend(commit)).isBetween(3_900L, 4_000L);
-    assertThat(commit.answer().errorCounts()).isEqualTo(Map.of(Errors.NONE, PARTITIONS));
+    assertThat(commit.response().errorCounts()).isEqualTo(Map.of(Errors.NONE, PARTITIONS));
     assertThat(storedOffsets("g")).isEqualTo(PARTITIONS);
   }
 
   @Test
-  void theyAreDeletedInStepsButOnlyIfTheGroupIsEmpty() {
+  void offsetsAreDeletedInStepsAndOnlyIfTheGroupIsEmpty() {
     List<String> groups = List.of("a", "b", "large", "used");
     groups.forEach(id -> largestAppend(postCommit(id, id.length() == 1 ? 1_200 : PARTITIONS)));
     var join =
@@ -96,7 +96,7 @@ class ManyOffsetsTest {
     SimExchange deletion = postDelete("a", "b", "large", "used", "unknown");
 
     assertThat(largestAppend(deletion)).isEqualTo(2_000);
-    assertThat(deletion.answer().errorCounts())
+    assertThat(deletion.response().errorCounts())
         .isEqualTo(Map.of(Errors.NONE, 3, Errors.NON_EMPTY_GROUP, 1, Errors.GROUP_ID_NOT_FOUND, 1));
     assertThat(groups).map(this::storedOffsets).containsExactly(0, 0, 0, PARTITIONS);
   }

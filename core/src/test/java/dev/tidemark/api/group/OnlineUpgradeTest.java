@@ -51,18 +51,18 @@ class OnlineUpgradeTest {
   }
 
   @Test
-  void itRetriesUntilTheFirstRebalanceHasSelectedAProtocol() {
+  void theConsumerRetriesUntilTheFirstRebalanceHasSelectedAProtocol() {
     SimExchange classic = groups.node().send(classicJoin("", "range"));
 
     assertThat(consumer.heartbeat()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
-    assertThat(classic.isAnswered()).as("the classic member is not disturbed").isFalse();
+    assertThat(classic.hasResponse()).as("the classic member is not disturbed").isFalse();
     groups.advance(GroupClient.INITIAL_DELAY_MS);
     assertConverts();
   }
 
   @Test
-  void itRetriesWhileAMemberLacksTheSelectedProtocol() {
+  void theConsumerRetriesWhileAMemberLacksTheSelectedProtocol() {
     String first = firstMember("range", "roundrobin");
     groups.node().send(classicJoin("", "roundrobin"));
 
@@ -73,7 +73,7 @@ class OnlineUpgradeTest {
   }
 
   @Test
-  void itDoesNotWaitForOtherRebalances() {
+  void theConsumerDoesNotWaitForOtherRebalances() {
     firstMember("range");
     groups.node().send(classicJoin("", "range"));
     assertThat(groups.state()).isEqualTo("PreparingRebalance");
@@ -99,6 +99,6 @@ class OnlineUpgradeTest {
 
     groups.node().send(classicJoin("", "range"));
 
-    assertThat(heartbeat.answer().errorCounts()).containsOnlyKeys(Errors.NONE);
+    assertThat(heartbeat.response().errorCounts()).containsOnlyKeys(Errors.NONE);
   }
 }

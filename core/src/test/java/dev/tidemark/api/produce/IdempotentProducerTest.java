@@ -56,7 +56,7 @@ class IdempotentProducerTest {
     assertThat(answer.baseOffset()).isEqualTo(baseOffset);
   }
 
-  private void assertRefused(SimExchange sent, Errors error) {
+  private void assertRejected(SimExchange sent, Errors error) {
     assertThat(Errors.forCode(SimClient.acknowledged(sent).errorCode())).isEqualTo(error);
   }
 
@@ -71,8 +71,8 @@ class IdempotentProducerTest {
     SimExchange first = client().send(TOPIC, batch(0));
     SimExchange retry = client().send(TOPIC, batch(0));
     SimExchange next = client().send(TOPIC, batch(1));
-    assertThat(retry.isAnswered()).isFalse();
-    assertThat(first.isAnswered()).isFalse();
+    assertThat(retry.hasResponse()).isFalse();
+    assertThat(first.hasResponse()).isFalse();
     assertThat(stored()).isEmpty();
     broker.release();
     assertAcknowledged(first, 0);
@@ -94,8 +94,8 @@ class IdempotentProducerTest {
       SimExchange retry = client().send(TOPIC, batch(0));
       disk.faults().failNext(Change.SYNC, 0);
       broker.release();
-      assertRefused(first, Errors.KAFKA_STORAGE_ERROR);
-      assertRefused(retry, Errors.KAFKA_STORAGE_ERROR);
+      assertRejected(first, Errors.KAFKA_STORAGE_ERROR);
+      assertRejected(retry, Errors.KAFKA_STORAGE_ERROR);
 
       broker.advanceMs(SOON_MS);
       broker.hold(PartitionLeader.SYNCS); // the following acknowledgments need no further sync
@@ -107,7 +107,7 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void whatAKillLeftUnsyncedIsSyncedBeforeItCountsAsThere() throws Exception {
+  void aBatchLeftUnsyncedByAKillIsSyncedBeforeItsRetryIsAcknowledged() throws Exception {
     for (int seed = 0; seed < 20; seed++) {
       disk = new VirtualDisk(seed);
       start();
@@ -117,7 +117,7 @@ class IdempotentProducerTest {
         broker.advanceMs(61_000); // a checkpoint that lists the log
       }
       broker.hold(PartitionLeader.SYNCS);
-      assertThat(client().send(TOPIC, batch(1)).isAnswered()).isFalse();
+      assertThat(client().send(TOPIC, batch(1)).hasResponse()).isFalse();
       if (seed % 4 == 0) {
         broker.advanceMs(61_000);
       }
@@ -138,7 +138,7 @@ class IdempotentProducerTest {
       client().create(TOPIC);
       assertAcknowledged(client().send(TOPIC, batch(0)), 0);
       disk.faults().failNext(Change.WRITE, 0);
-      assertRefused(client().send(TOPIC, batch(1)), Errors.KAFKA_STORAGE_ERROR);
+      assertRejected(client().send(TOPIC, batch(1)), Errors.KAFKA_STORAGE_ERROR);
       broker.advanceMs(SOON_MS);
       assertAcknowledged(client().send(TOPIC, batch(1)), 1);
       assertAcknowledged(client().send(TOPIC, batch(2)), 2);
@@ -147,7 +147,7 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void appendsOfOneSyncAreReadAtTheirOwnOffsets() {
+  void appendsThatShareASyncAreReadAtTheirOwnOffsets() {
     client().create(TOPIC, SYNCS_FIRST);
     broker.hold(PartitionLeader.SYNCS);
     SimExchange[] sent = new SimExchange[10];
@@ -166,7 +166,7 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void deletionUpToTheHighWatermarkSparesWhatIsNotSyncedYet() {
+  void deletionUpToTheHighWatermarkKeepsUnsyncedRecords() {
     client().create(TOPIC, SYNCS_FIRST);
     assertAcknowledged(client().send(TOPIC, batch(0)), 0);
     assertAcknowledged(client().send(TOPIC, batch(1)), 1);
@@ -181,7 +181,7 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void afterAnyRestartTheLastBatchIsADuplicateAndANextOneIsTaken() {
+  void afterAnyRestartTheLastBatchIsADuplicateAndTheNextIsAccepted() {
     client().create(TOPIC);
     int sequence = 0;
     for (int run = 0; run < 6; run++) {
@@ -194,13 +194,14 @@ class IdempotentProducerTest {
       }
       broker = run % 2 == 0 ? broker.stoppedAndStarted() : broker.killedAndStarted();
       assertAcknowledged(client().send(TOPIC, batch(sequence - 1)), sequence - 1);
-      assertRefused(client().send(TOPIC, batch(sequence + 1)), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+      assertRejected(
+          client().send(TOPIC, batch(sequence + 1)), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
     assertThat(client().latest(TOPIC)).isEqualTo(sequence);
   }
 
   @Test
-  void anIdleProducerIsForgottenAfterADayAndOneThatWritesIsNot() {
+  void anIdleProducerExpiresAfterADayAndAnActiveOneDoesNot() {
     client().create(TOPIC);
     client().create("idle");
     long busy = 10;
@@ -219,18 +220,18 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void aFirstBatchThatWasRefusedIsNotOvertakenByTheNext() {
-    assertRefused(client().send(TOPIC, batch(0)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+  void aRejectedFirstBatchIsNotOvertakenByTheNext() {
+    assertRejected(client().send(TOPIC, batch(0)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
     client().create(TOPIC);
-    assertRefused(client().send(TOPIC, batch(1)), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertRejected(client().send(TOPIC, batch(1)), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
     assertAcknowledged(client().send(TOPIC, batch(0)), 0);
     assertAcknowledged(client().send(TOPIC, batch(1)), 1);
     assertThat(stored()).containsExactly(0L, 1L);
   }
 
   @Test
-  void aProducerOfWhichNothingWasRefusedBeginsWithAnySequence() {
-    assertRefused(client().send(TOPIC, batch(5)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+  void aNewProducerWithoutRejectedBatchesMayStartAtAnySequence() {
+    assertRejected(client().send(TOPIC, batch(5)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
     client().create(TOPIC);
     assertAcknowledged(client().send(TOPIC, batch(10L, 7)), 0);
     assertAcknowledged(client().send(TOPIC, batch(5)), 1);

@@ -40,23 +40,23 @@ class SyncingTopicTest {
   private SimExchange sendUnsynced() {
     broker.hold(PartitionLeader.SYNCS);
     SimExchange sent = client().send(TOPIC, Batches.plain(clock.wallMs(), "v"));
-    assertThat(sent.isAnswered()).isFalse();
+    assertThat(sent.hasResponse()).isFalse();
     return sent;
   }
 
   @Test
-  void aTopicThatCeasesToSyncAnswersWhoWaits() {
+  void disablingSyncsCompletesWaitingProduceRequests() {
     client().create(TOPIC, "flush.messages", "1");
     SimExchange waiting = sendUnsynced();
     assertThat(client().alter(TOPIC, "flush.messages", null)).isEqualTo(Errors.NONE);
-    assertThat(waiting.isAnswered()).isTrue();
+    assertThat(waiting.hasResponse()).isTrue();
     assertThat(SimClient.acknowledged(waiting).errorCode()).isEqualTo(Errors.NONE.code());
     assertThat(client().latest(TOPIC)).isEqualTo(1);
     broker.release();
   }
 
   @Test
-  void whatAKillLeftUnsyncedIsSyncedBeforeItIsServed() throws IOException {
+  void recordsLeftUnsyncedByAKillAreSyncedBeforeTheyAreServed() throws IOException {
     for (long powerLoss = 0; powerLoss < POWER_LOSSES; powerLoss++) {
       disk = new VirtualDisk(1);
       start();
@@ -70,7 +70,7 @@ class SyncingTopicTest {
   }
 
   @Test
-  void aTopicThatBeginsToSyncSyncsWhatItHasWithinAMinute() throws IOException {
+  void enablingSyncsFlushesExistingRecordsWithinAMinute() throws IOException {
     for (long powerLoss = 0; powerLoss < POWER_LOSSES; powerLoss++) {
       disk = new VirtualDisk(1);
       start();
@@ -84,7 +84,7 @@ class SyncingTopicTest {
   }
 
   @Test
-  void whatAKillLeftUnsyncedIsSyncedAtTheStartAndNoFileStaysOpenForIt() throws IOException {
+  void recordsLeftUnsyncedByAKillAreSyncedAtStartupAndTheirFilesClosed() throws IOException {
     broker = broker.killedAndStarted();
     broker.advanceMs(30_000);
     int idle = disk.openFiles();

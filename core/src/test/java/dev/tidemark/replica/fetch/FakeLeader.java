@@ -4,9 +4,9 @@ import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.DirectFetch;
-import dev.tidemark.replica.FollowerAnswer;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaFetchResponse;
 import dev.tidemark.replica.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,12 +29,12 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 final class FakeLeader implements LeaderConnection {
   private record Fetch(FetchRequestData request, FetchReply reply) {}
 
-  private record Question(OffsetsQuestion question, OffsetsReply reply) {}
+  private record PendingQuery(ListOffsetsQuery query, OffsetsReply reply) {}
 
   private final Map<Integer, PartitionLeader> leaders;
   final List<FetchRequestData> requests = new ArrayList<>();
   final ArrayDeque<Fetch> fetches = new ArrayDeque<>();
-  final ArrayDeque<Question> questions = new ArrayDeque<>();
+  final ArrayDeque<PendingQuery> questions = new ArrayDeque<>();
   private final Uuid topicId;
   private final Map<Integer, FetchPartition> session = new TreeMap<>();
   private final Map<Integer, Long> toldHighWatermarks = new TreeMap<>();
@@ -55,8 +55,8 @@ final class FakeLeader implements LeaderConnection {
   }
 
   @Override
-  public void askOffsets(OffsetsQuestion question, OffsetsReply reply) {
-    questions.add(new Question(question, reply));
+  public void fetchOffsetRange(ListOffsetsQuery query, OffsetsReply reply) {
+    questions.add(new PendingQuery(query, reply));
   }
 
   @Override
@@ -88,7 +88,7 @@ final class FakeLeader implements LeaderConnection {
   }
 
   /** Responds to the oldest fetch as a broker does. */
-  void answer() throws Exception {
+  void respondToFetch() throws Exception {
     Fetch next = fetches.remove();
     next.reply().onReply(Errors.NONE, respond(next.request()));
   }
@@ -97,9 +97,9 @@ final class FakeLeader implements LeaderConnection {
     fetches.remove().reply().onReply(transport, null);
   }
 
-  void answerOffsets() {
-    Question next = questions.remove();
-    PartitionLeader leader = leaders.get(next.question().id().partition());
+  void respondToListOffsets() {
+    PendingQuery next = questions.remove();
+    PartitionLeader leader = leaders.get(next.query().id().partition());
     next.reply().onReply(Errors.NONE, leader.log().logStartOffset(), leader.log().logEndOffset());
   }
 
@@ -144,7 +144,7 @@ final class FakeLeader implements LeaderConnection {
   }
 
   private PartitionData read(FetchRequestData request, FetchPartition wanted) throws Exception {
-    FollowerAnswer answer =
+    ReplicaFetchResponse answer =
         DirectFetch.from(
             leaders.get(wanted.partition()),
             new FollowerFetch(

@@ -14,13 +14,13 @@ class ThrottledFollowerTest {
   private static final long BACKOFF_MS = 10_000;
 
   /** Each fetch gets one test batch per partition. */
-  private static final FetcherSettings SETTINGS =
-      new FetcherSettings(500, 1, 10 << 20, 2_000, BACKOFF_MS, 30_000);
+  private static final ReplicaFetcherConfig CONFIG =
+      new ReplicaFetcherConfig(500, 1, 10 << 20, 2_000, BACKOFF_MS, 30_000);
 
   private final TwoBrokers brokers = new TwoBrokers();
   private final FakeLeader leader = new FakeLeader(TwoBrokers.TOPIC_ID, brokers.leaders);
   private final VirtualTimers timers = brokers.timers;
-  private FollowerFetcher fetcher;
+  private ReplicaFetcher fetcher;
 
   private void start(int partitions) throws Exception {
     fetcher = newFetcher(leader);
@@ -28,13 +28,13 @@ class ThrottledFollowerTest {
       add();
     }
     for (int i = 0; i < 3; i++) {
-      leader.answer();
+      leader.respondToFetch();
     }
     brokers.fetchThrottle.bytesPerSecond(1_000);
   }
 
-  private FollowerFetcher newFetcher(FakeLeader from) {
-    return new FollowerFetcher(1, SETTINGS, from, brokers.followerThrottle(), brokers.context(2));
+  private ReplicaFetcher newFetcher(FakeLeader from) {
+    return new ReplicaFetcher(1, CONFIG, from, brokers.followerThrottle(), brokers.context(2));
   }
 
   private void add() throws IOException {
@@ -48,69 +48,69 @@ class ThrottledFollowerTest {
   }
 
   /** Fetches the first of two batches, which exceeds the follower's quota for 3 s. */
-  private void useUp(int partition) throws Exception {
+  private void exceedQuota(int partition) throws Exception {
     brokers.produce(partition, "x".repeat(3_000));
     brokers.produce(partition, "rest");
-    leader.answer();
+    leader.respondToFetch();
     assertThat(brokers.end(partition)).isEqualTo(1);
   }
 
   @Test
-  void whoIsBehindIsLeftOutAndTheOthersAreFetchedFor() throws Exception {
+  void aLaggingPartitionIsOmittedAndTheOthersAreFetched() throws Exception {
     start(2);
     throttle("0:2");
-    useUp(0);
+    exceedQuota(0);
     assertThat(leader.forgotten()).containsExactly(0);
     brokers.produce(1, "a");
-    leader.answer();
+    leader.respondToFetch();
     assertThat(brokers.end(1)).isEqualTo(1);
     assertThat(leader.named()).containsExactly(1);
   }
 
   @Test
-  void theFetchesGoOnWhenTheQuotaIsFree() throws Exception {
+  void fetchingResumesWhenTheQuotaIsFree() throws Exception {
     start(1);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     assertThat(leader.fetches).isEmpty();
     long takesMs = brokers.followers.get(0).log().sizeInBytes();
     timers.advanceMs(takesMs - 1);
     assertThat(leader.fetches).isEmpty();
     timers.advanceMs(1);
     assertThat(leader.named()).containsExactly(0);
-    leader.answer();
+    leader.respondToFetch();
     assertThat(brokers.end(0)).isEqualTo(2);
   }
 
   @Test
-  void whoIsInTheIsrIsNeverLeftOut() throws Exception {
+  void anInSyncPartitionIsNeverOmitted() throws Exception {
     start(1);
     throttle("*");
     brokers.commitIsr(0, TwoBrokers.REPLICAS);
-    useUp(0);
-    leader.answer();
+    exceedQuota(0);
+    leader.respondToFetch();
     assertThat(brokers.end(0)).isEqualTo(2);
   }
 
   @Test
-  void whoHasAllThatTheLeaderHadTellsSo() throws Exception {
+  void aCaughtUpPartitionStillReportsItsOffset() throws Exception {
     start(1);
     throttle("*");
     brokers.produce(0, "x".repeat(3_000));
-    leader.answer();
+    leader.respondToFetch();
     assertThat(leader.named()).containsExactly(0);
-    leader.answer();
+    leader.respondToFetch();
     assertThat(brokers.leaders.get(0).followerEndOffset(2)).isEqualTo(1);
   }
 
   @Test
-  void whoIsNotListedNeitherWaitsNorCounts() throws Exception {
+  void anUnlistedPartitionNeitherWaitsNorCounts() throws Exception {
     start(2);
     throttle("0:1,1:2");
-    useUp(0);
-    leader.answer();
+    exceedQuota(0);
+    leader.respondToFetch();
     assertThat(brokers.end(0)).isEqualTo(2);
-    useUp(1);
+    exceedQuota(1);
     assertThat(leader.forgotten()).containsExactly(1);
   }
 
@@ -118,17 +118,17 @@ class ThrottledFollowerTest {
   void aNewFollowerWaitsUntilTheQuotaIsFree() throws Exception {
     start(2);
     throttle("0:2,2:2");
-    useUp(0);
+    exceedQuota(0);
     add();
-    leader.answer();
+    leader.respondToFetch();
     assertThat(leader.named()).isEmpty();
     timers.advanceMs(BACKOFF_MS);
-    leader.answer();
+    leader.respondToFetch();
     assertThat(leader.named()).containsExactlyInAnyOrder(0, 2);
   }
 
   @Test
-  void theQuotaIsOneForAllLeaders() throws Exception {
+  void allLeadersShareOneQuota() throws Exception {
     start(1);
     throttle("*");
     FakeLeader other = new FakeLeader(TwoBrokers.TOPIC_ID, brokers.leaders);
@@ -137,18 +137,18 @@ class ThrottledFollowerTest {
     newFetcher(other).add(second);
     brokers.produce(1, "x".repeat(3_000));
     brokers.produce(1, "y".repeat(3_000));
-    useUp(0);
-    other.answer(); // this fetch was sent earlier
+    exceedQuota(0);
+    other.respondToFetch(); // this fetch was sent earlier
     assertThat(brokers.end(1)).isEqualTo(1);
     assertThat(other.fetches).isEmpty();
   }
 
   @Test
-  void aBoundThatIsLiftedIsNoticedAfterThePause() throws Exception {
+  void aRemovedLimitTakesEffectAfterTheBackoff() throws Exception {
     start(1);
     throttle("*");
     brokers.fetchThrottle.bytesPerSecond(1);
-    useUp(0);
+    exceedQuota(0);
     brokers.fetchThrottle.bytesPerSecond(Long.MAX_VALUE);
     timers.advanceMs(BACKOFF_MS - 1);
     assertThat(leader.fetches).isEmpty();
@@ -157,10 +157,10 @@ class ThrottledFollowerTest {
   }
 
   @Test
-  void aNewEpochBringsNobodyBackBeforeTime() throws Exception {
+  void aNewEpochDoesNotEndTheThrottlingEarly() throws Exception {
     start(1);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     brokers
         .leaders
         .get(0)
@@ -172,20 +172,20 @@ class ThrottledFollowerTest {
   }
 
   @Test
-  void whoIsTakenAwayMeanwhileDoesNotComeBack() throws Exception {
+  void aPartitionRemovedWhileThrottledDoesNotReturn() throws Exception {
     start(1);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     fetcher.remove(brokers.followers.get(0));
     timers.advanceMs(20_000);
     assertThat(leader.fetches).isEmpty();
   }
 
   @Test
-  void afterTheStopNothingIsFetched() throws Exception {
+  void nothingIsFetchedAfterShutdown() throws Exception {
     start(1);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     fetcher.stop();
     timers.advanceMs(20_000);
     assertThat(leader.fetches).isEmpty();

@@ -22,7 +22,7 @@ class ThrottledLeaderTest {
 
   private final TwoBrokers brokers = new TwoBrokers();
   private final VirtualTimers timers = brokers.timers;
-  private ServedSession session;
+  private ReplicaFetchSession session;
   private Wire wire;
 
   private void start(int partitions, int maxWaitMs) throws IOException {
@@ -39,13 +39,13 @@ class ThrottledLeaderTest {
           }
         };
     session =
-        new ServedSession(
-            source, ServingSettings.defaults(), brokers.leaderThrottle, brokers.context(1));
+        new ReplicaFetchSession(
+            source, ReplicaSessionConfig.defaults(), brokers.leaderThrottle, brokers.context(1));
     wire = new Wire(brokers, session);
-    FollowerFetcher fetcher =
-        new FollowerFetcher(
+    ReplicaFetcher fetcher =
+        new ReplicaFetcher(
             1,
-            new FetcherSettings(maxWaitMs, 1, 10 << 20, 1 << 20, 1000, 30_000),
+            new ReplicaFetcherConfig(maxWaitMs, 1, 10 << 20, 1 << 20, 1000, 30_000),
             wire,
             brokers.followerThrottle(),
             brokers.context(2));
@@ -58,7 +58,7 @@ class ThrottledLeaderTest {
   }
 
   /** Sends enough of a partition to exceed the quota for at least the next 2 s. */
-  private int useUp(int partition) throws Exception {
+  private int exceedQuota(int partition) throws Exception {
     brokers.leaderThrottle.bytesPerSecond(1_000);
     brokers.produce(partition, "x".repeat(3_000));
     timers.advanceMs(Wire.LATENCY_MS);
@@ -79,10 +79,10 @@ class ThrottledLeaderTest {
   }
 
   @Test
-  void recordsWaitUntilTheQuotaIsFreeAndLeaveThen() throws Exception {
+  void recordsAreSentOnceTheQuotaIsFree() throws Exception {
     start(1, LONG_MS);
     throttle("*");
-    int bytes = useUp(0);
+    int bytes = exceedQuota(0);
     brokers.produce(0, "b");
     long reads = session.reads();
     timers.advanceMs(bytes - 110L);
@@ -97,28 +97,28 @@ class ThrottledLeaderTest {
     start(1, LONG_MS);
     throttle("*");
     brokers.commitIsr(0, TwoBrokers.REPLICAS);
-    useUp(0);
+    exceedQuota(0);
     brokers.produce(0, "b");
     timers.advanceMs(Wire.LATENCY_MS);
     assertThat(brokers.end(0)).isEqualTo(2);
   }
 
   @Test
-  void whatAFollowerInTheIsrIsSentCountsAsWell() throws Exception {
+  void bytesSentToAnInSyncFollowerCountToo() throws Exception {
     start(2, LONG_MS);
     throttle("*");
     brokers.commitIsr(0, TwoBrokers.REPLICAS);
-    useUp(0);
+    exceedQuota(0);
     brokers.produce(1, "b");
     timers.advanceMs(1_000);
     assertThat(brokers.end(1)).isZero();
   }
 
   @Test
-  void aFollowerThatJoinsTheIsrIsSentWhatWaited() throws Exception {
+  void aFollowerThatJoinsTheIsrGetsTheWithheldRecords() throws Exception {
     start(1, LONG_MS);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     brokers.produce(0, "b");
     timers.advanceMs(100);
     assertThat(brokers.end(0)).isEqualTo(1);
@@ -131,7 +131,7 @@ class ThrottledLeaderTest {
   void partitionsThatAreNotListedNeitherWaitNorCount() throws Exception {
     start(2, LONG_MS);
     throttle("0:1,1:2");
-    useUp(1);
+    exceedQuota(1);
     brokers.produce(0, "x".repeat(3_000));
     timers.advanceMs(Wire.LATENCY_MS);
     assertThat(brokers.end(0)).isEqualTo(1);
@@ -143,10 +143,10 @@ class ThrottledLeaderTest {
   }
 
   @Test
-  void errorsAreToldWhileRecordsWait() throws Exception {
+  void errorsAreSentWhileRecordsWait() throws Exception {
     start(1, LONG_MS);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     brokers.produce(0, "b");
     timers.advanceMs(100);
     brokers
@@ -160,10 +160,10 @@ class ThrottledLeaderTest {
   }
 
   @Test
-  void aBoundThatIsLiftedHoldsWithTheNextFetch() throws Exception {
+  void aRemovedLimitTakesEffectWithTheNextFetch() throws Exception {
     start(1, 500);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     brokers.produce(0, "b");
     timers.advanceMs(500);
     assertThat(brokers.end(0)).isEqualTo(1);
@@ -173,10 +173,10 @@ class ThrottledLeaderTest {
   }
 
   @Test
-  void aPartitionThatIsListedNoMoreGoesOnWithTheNextFetch() throws Exception {
+  void aPartitionRemovedFromTheListResumesWithTheNextFetch() throws Exception {
     start(1, 500);
     throttle("*");
-    useUp(0);
+    exceedQuota(0);
     brokers.produce(0, "b");
     timers.advanceMs(500);
     assertThat(brokers.end(0)).isEqualTo(1);
@@ -186,10 +186,10 @@ class ThrottledLeaderTest {
   }
 
   @Test
-  void nobodyLooksAtWhatWaitsWhileOthersAreServed() throws Exception {
+  void throttledPartitionsAreNotReadWhileOthersAreServed() throws Exception {
     start(101, LONG_MS);
     brokers.leaderThrottle.replicas("events", ThrottledReplicas.parse(allBut100(), 1));
-    useUp(0);
+    exceedQuota(0);
     for (int i = 0; i < 100; i++) {
       brokers.produce(i, "waits");
     }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ThrottledReplicasTest {
   @Test
-  void a_star_stands_for_all_partitions() {
+  void a_wildcard_matches_all_partitions() {
     ThrottledReplicas all = ThrottledReplicas.parse("*", 1);
     assertThat(all.isEmpty()).isFalse();
     assertThat(all.contains(0)).isTrue();
@@ -25,7 +25,7 @@ class ThrottledReplicasTest {
   }
 
   @Test
-  void what_is_no_list_stands_for_no_partition() {
+  void a_malformed_list_matches_no_partition() {
     assertThat(ThrottledReplicas.parse("", 1).isEmpty()).isTrue();
     assertThat(ThrottledReplicas.parse("0,:,x:1,99999999999:1,2000000000:1", 1).isEmpty()).isTrue();
   }

@@ -3,9 +3,9 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PageCache;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.BrokerRegistry;
@@ -50,7 +50,7 @@ final class TwoBrokers {
   /** The ISR by partition. An unlisted partition has all of {@link #REPLICAS}. */
   private final Map<Integer, List<Integer>> inSync = new TreeMap<>();
 
-  LogSettings followerSettings = LogSettings.defaults();
+  LogConfig followerSettings = LogConfig.defaults();
 
   ReplicaContext context(int brokerId) {
     BrokerRegistry brokers =
@@ -97,15 +97,15 @@ final class TwoBrokers {
     leader.onCommitted(new CommittedPartition(1, leader.leaderEpoch(), epoch, REPLICAS, isr));
   }
 
-  private PartitionLog open(VirtualDisk disk, int partition, LogSettings settings)
+  private PartitionLog open(VirtualDisk disk, int partition, LogConfig settings)
       throws IOException {
     LogId id = new LogId("events", partition, TOPIC_ID);
-    Directory folder = disk.root().directory(id.folderName());
+    Directory folder = disk.root().directory(id.dirName());
     return PartitionLog.open(
         id,
         disk == leaderDisk ? leaderCache.over(folder) : folder,
         settings,
-        LogOpening.unknown(),
+        LogOpenOptions.unknown(),
         clock);
   }
 
@@ -113,7 +113,7 @@ final class TwoBrokers {
   PartitionFollower addPartition() throws IOException {
     int partition = followers.size();
     CommittedPartition committed = new CommittedPartition(1, 0, 0, REPLICAS, REPLICAS);
-    PartitionLog log = open(leaderDisk, partition, LogSettings.defaults());
+    PartitionLog log = open(leaderDisk, partition, LogConfig.defaults());
     leaders.put(
         partition, new PartitionLeader(new ReplicaMarks(log), committed, 0, 1, null, context(1)));
     PartitionFollower follower =

@@ -22,7 +22,7 @@ final class Wire implements LeaderConnection {
   private static final short VERSION = ApiKeys.FETCH.latestVersion();
 
   private final TwoBrokers brokers;
-  private final ServedSession session;
+  private final ReplicaFetchSession session;
   private final VirtualTimers timers;
   final List<FetchRequestData> requests = new ArrayList<>();
   final List<FetchResponseData> responses = new ArrayList<>();
@@ -31,7 +31,7 @@ final class Wire implements LeaderConnection {
   /** Additional latency in each direction. */
   long delayMs;
 
-  Wire(TwoBrokers brokers, ServedSession session) {
+  Wire(TwoBrokers brokers, ReplicaFetchSession session) {
     this.brokers = brokers;
     this.session = session;
     this.timers = brokers.timers;
@@ -61,7 +61,7 @@ final class Wire implements LeaderConnection {
   }
 
   @Override
-  public void askOffsets(OffsetsQuestion question, OffsetsReply reply) {
+  public void fetchOffsetRange(ListOffsetsQuery question, OffsetsReply reply) {
     PartitionLeader leader = brokers.leaders.get(question.id().partition());
     PartitionLog log = leader.log();
     timers.schedule(

@@ -4,7 +4,7 @@ import dev.tidemark.replica.FetchHold;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.dashboard.DevControls;
 import dev.tidemark.server.http.HttpCall;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.Parameters;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -20,7 +20,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
-/** Runs the dashboard's actions, one at a time. Reads and writes are relayed asynchronously, since a write may wait for a later action. */
+/**
+ * Runs the dashboard's actions, one at a time. Reads and writes are relayed asynchronously, since a
+ * write may wait for a later action.
+ */
 public final class DevActions implements DevControls {
   private final DevBrokers brokers;
   private final Map<String, String> adminConfigs;
@@ -57,12 +60,12 @@ public final class DevActions implements DevControls {
       String result = dispatch(action, parameters);
       return HttpReply.json(HttpResponseStatus.OK, json -> json.writeStringField("result", result));
     } catch (IOException e) {
-      throw refused(String.valueOf(e.getMessage()));
+      throw rejected(String.valueOf(e.getMessage()));
     } catch (ExecutionException e) {
-      throw refused(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+      throw rejected(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw refused("The cluster is stopping.");
+      throw rejected("The cluster is stopping.");
     }
   }
 
@@ -89,14 +92,14 @@ public final class DevActions implements DevControls {
             .probe((int) parameters.number("epoch", 0, Integer.MAX_VALUE))
             .name();
       }
-      default -> throw HttpError.notFound();
+      default -> throw HttpException.notFound();
     }
     return "done";
   }
 
   private void kill(int id) throws IOException, InterruptedException {
     if (id == 1) {
-      throw refused(
+      throw rejected(
           "Broker 1 serves these controls. Move its leaderships with Elect, and kill another broker.");
     }
     long votersLeft =
@@ -104,7 +107,7 @@ public final class DevActions implements DevControls {
             .filter(voter -> voter != id && brokers.running(voter).isPresent())
             .count();
     if (votersLeft <= brokers.voters() / 2) {
-      throw refused(
+      throw rejected(
           "Without broker "
               + id
               + " the controllers have no majority. Restart another voter first.");
@@ -123,14 +126,14 @@ public final class DevActions implements DevControls {
   private BrokerProcess running(int id) {
     return brokers
         .running(id)
-        .orElseThrow(() -> refused("Broker " + id + " is down. Restart it first."));
+        .orElseThrow(() -> rejected("Broker " + id + " is down. Restart it first."));
   }
 
   private DevReplica replica(Parameters parameters) {
     return new DevReplica(broker(parameters), parameters.partition());
   }
 
-  static HttpError refused(String message) {
-    return new HttpError(HttpResponseStatus.CONFLICT, "ACTION_FAILED", message);
+  static HttpException rejected(String message) {
+    return new HttpException(HttpResponseStatus.CONFLICT, "ACTION_FAILED", message);
   }
 }

@@ -35,7 +35,7 @@ record DevAdmin(int port, Map<String, String> security) {
               .findAny()
               .orElseThrow(
                   () ->
-                      DevActions.refused(
+                      DevActions.rejected(
                           "Broker "
                               + broker
                               + " is not in the ISR of "

@@ -17,7 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Controls one replica of a development broker. Calls block. */
 record DevReplica(BrokerProcess broker, TopicPartition partition) {
-  /** A leader without new data holds the Fetch, and the step must not stay open for a later record. */
+  /**
+   * A leader without new data holds the Fetch, and the step must not stay open for a later record.
+   */
   private static final long STEP_TIMEOUT_MS = 2_000;
 
   private static final long POLL_MS = 20;
@@ -36,7 +38,7 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
   }
 
   private boolean isStepping() throws IOException, InterruptedException {
-    return broker.ask(
+    return broker.query(
         node ->
             node.replica(partition.topic(), partition.partition())
                     instanceof PartitionFollower follower
@@ -49,7 +51,7 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
         "the leader",
         leader -> {
           leader.keepLaggards(keep);
-          leader.checkInSync();
+          leader.checkIsr();
         });
   }
 
@@ -80,7 +82,7 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
   private <T> void change(Class<T> role, String roleName, Consumer<T> action)
       throws IOException, InterruptedException {
     boolean found =
-        broker.ask(
+        broker.query(
             node -> {
               Optional<T> replica =
                   Optional.ofNullable(node.replica(partition.topic(), partition.partition()))
@@ -90,7 +92,7 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
               return replica.isPresent();
             });
     if (!found) {
-      throw DevActions.refused(
+      throw DevActions.rejected(
           "That broker is not " + roleName + " of " + partition + " now. Choose another one.");
     }
   }

@@ -2,7 +2,7 @@ package dev.tidemark.cli.dev;
 
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.http.HttpCall;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.Parameters;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -13,7 +13,10 @@ import java.net.http.HttpResponse;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/** Relays a dashboard request to the HTTP API of a broker in this process. The Origin check prevents the page from sending it directly. */
+/**
+ * Relays a dashboard request to the HTTP API of a broker in this process. The Origin check prevents
+ * the page from sending it directly.
+ */
 final class RecordRelay {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -25,7 +28,8 @@ final class RecordRelay {
     TopicPartition partition = parameters.partition();
     String query = parameters.text("query", "");
     if (!query.matches("[\\w=&-]*")) {
-      throw HttpError.invalid("The relayed query may contain only letters, digits and _ - = &.");
+      throw HttpException.invalid(
+          "The relayed query may contain only letters, digits and _ - = &.");
     }
     URI uri =
         URI.create(
@@ -49,7 +53,7 @@ final class RecordRelay {
         .handle(
             (response, failure) -> {
               if (failure != null) {
-                throw DevActions.refused("The broker went down before it responded.");
+                throw DevActions.rejected("The broker went down before it responded.");
               }
               return HttpReply.json(
                   HttpResponseStatus.OK,

@@ -72,7 +72,7 @@ final class CanaryLoad implements AutoCloseable {
     reader.getNow(false);
   }
 
-  void beginMeasuring() {
+  void startMeasuring() {
     acknowledged.resetGap();
     read.resetGap();
   }

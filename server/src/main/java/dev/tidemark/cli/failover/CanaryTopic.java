@@ -25,7 +25,7 @@ record CanaryTopic(ClusterCalls calls, String name) {
     return List.of(new TopicPartition(name, 0), new TopicPartition(name, 1));
   }
 
-  void create(List<Integer> replicas, Map<String, String> given) throws IOException {
+  void create(List<Integer> replicas, Map<String, String> overrides) throws IOException {
     var topic =
         new CreateTopicsRequestData.CreatableTopic()
             .setName(name)
@@ -40,7 +40,7 @@ record CanaryTopic(ClusterCalls calls, String name) {
                         new CreateTopicsRequestData.CreatableReplicaAssignment()
                             .setPartitionIndex(one.partition())
                             .setBrokerIds(replicas)));
-    Map<String, String> configs = new HashMap<>(given);
+    Map<String, String> configs = new HashMap<>(overrides);
     // Loss is counted by what was read, so nothing may remove a record before or after that.
     configs.putAll(
         Map.of(

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A running replica of a partition without a leader. The losses are lower bounds, because the brokers that are down may have more records than any running broker has seen.
+ * A running replica of a partition without a leader. The losses are lower bounds, because the
+ * brokers that are down may have more records than any running broker has seen.
  *
  * @param lostOffsetsAtLeast how many offsets its election would lose
  * @param lostCommittedAtLeast how many of those are known to be committed

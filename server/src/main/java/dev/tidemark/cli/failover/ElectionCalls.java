@@ -62,7 +62,10 @@ final class ElectionCalls {
     }
   }
 
-  /** Requests the elections, and returns the errors of the rejected ones. An election continues after a timeout. */
+  /**
+   * Requests the elections, and returns the errors of the rejected ones. An election continues
+   * after a timeout.
+   */
   Map<TopicPartition, String> elect(List<Move> moves) throws IOException {
     var request = new ElectLeadersRequestData().setTimeoutMs(TIMEOUT_MS);
     if (moves.get(0).isUnclean()) {

@@ -22,12 +22,12 @@ import org.apache.kafka.common.TopicPartition;
 /** Runs one failover of a canary topic under load. It never stops a broker itself. */
 public final class Rehearsal {
   /**
- * The parameters of a rehearsal.
- *
- * @param replicas the canary's brokers, its leader first
- * @param steady how long the load runs before the failover, and after the recovery
- * @param timeout the timeout of each wait
- */
+   * The parameters of a rehearsal.
+   *
+   * @param replicas the canary's brokers, its leader first
+   * @param steady how long the load runs before the failover, and after the recovery
+   * @param timeout the timeout of each wait
+   */
   public record Options(
       List<Integer> replicas,
       boolean waitForKill,
@@ -95,7 +95,7 @@ public final class Rehearsal {
   private RehearsalReport measure() throws IOException, InterruptedException {
     awaitRoundTrip("the first records");
     awaitRoundTrip("the records that queued up during startup");
-    loads.forEach(CanaryLoad::beginMeasuring);
+    loads.forEach(CanaryLoad::startMeasuring);
     long warmMs = nowMs();
     Thread.sleep(options.steady().toMillis());
     long electedMs = options.waitForKill() ? awaitKill() : move();

@@ -20,13 +20,13 @@ public record RehearsalReport(
     int bucketMs,
     List<Result> results) {
   /**
- * The result for one acks value.
- *
- * @param failed writes that ended in an error
- * @param lost acknowledged records that are not in the log
- * @param writerGapMs the longest time between two acknowledgments
- * @param readerGapMs the longest time between two records read
- */
+   * The result for one acks value.
+   *
+   * @param failed writes that ended in an error
+   * @param lost acknowledged records that are not in the log
+   * @param writerGapMs the longest time between two acknowledgments
+   * @param readerGapMs the longest time between two records read
+   */
   public record Result(
       String acks,
       int acknowledged,

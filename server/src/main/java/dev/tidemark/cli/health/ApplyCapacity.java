@@ -17,7 +17,10 @@ import java.util.Map;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
-/** Estimates how fast a follower could replicate. An in-sync follower's measured rate is only the write rate. */
+/**
+ * Estimates how fast a follower could replicate. An in-sync follower's measured rate is only the
+ * write rate.
+ */
 public final class ApplyCapacity {
   private static final int MAX_FETCHES = 64;
   private static final long MAX_PROBE_NS = 1_000_000_000;
@@ -66,7 +69,10 @@ public final class ApplyCapacity {
     return covered && rate != null ? Double.parseDouble(rate) : Double.POSITIVE_INFINITY;
   }
 
-  /** Measures bytes per second by reading the start of the largest log one Fetch at a time, as a follower does. */
+  /**
+   * Measures bytes per second by reading the start of the largest log one Fetch at a time, as a
+   * follower does.
+   */
   double fetchRate(List<ReplicaStatus> leaders) throws IOException {
     ReplicaStatus largest =
         Collections.max(leaders, Comparator.comparingLong(ReplicaStatus::sizeBytes));

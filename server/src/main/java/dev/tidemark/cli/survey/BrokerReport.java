@@ -23,7 +23,10 @@ public record BrokerReport(
     Map<String, String> configs,
     List<DescribeLogDirsResult> logDirs,
     @Nullable ReplicationSnapshot snapshot) {
-  /** Longer than usual: the broker has just responded, but its first snapshot loads the JSON library. */
+  /**
+   * Longer than usual: the broker has just responded, but its first snapshot loads the JSON
+   * library.
+   */
   private static final int SNAPSHOT_TIMEOUT_MS = 15_000;
 
   private static final String LEASE = "tidemark.leader.lease";
@@ -54,7 +57,10 @@ public record BrokerReport(
             : null);
   }
 
-  /** Returns whether the broker reports that its leaders serve without a lease. Tidemark 0.1.0 does not report that. */
+  /**
+   * Returns whether the broker reports that its leaders serve without a lease. Tidemark 0.1.0 does
+   * not report that.
+   */
   public boolean isLeaseOff() {
     return "off".equalsIgnoreCase(configs.get(LEASE));
   }

@@ -105,7 +105,9 @@ public final class ClusterCalls {
     return preferred;
   }
 
-  /** Sends an idempotent request to the broker that responded last, and falls back to the others. */
+  /**
+   * Sends an idempotent request to the broker that responded last, and falls back to the others.
+   */
   public ApiMessage any(ApiMessage request, int timeoutMs) throws IOException {
     Node first = preferred;
     List<Node> candidates = new ArrayList<>(List.of(first));
@@ -170,7 +172,10 @@ public final class ClusterCalls {
     return brokers;
   }
 
-  /** Returns the partitions of the given topics that exist, or of all topics for null, without reassignments. */
+  /**
+   * Returns the partitions of the given topics that exist, or of all topics for null, without
+   * reassignments.
+   */
   public SortedMap<TopicPartition, PartitionFacts> partitions(@Nullable Collection<String> topics)
       throws IOException {
     MetadataRequestData request = metadataRequest(topics);

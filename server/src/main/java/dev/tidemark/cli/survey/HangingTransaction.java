@@ -24,7 +24,10 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/** A transaction that is open in a partition although no coordinator will end it. It holds the last stable offset at {@code startOffset} indefinitely. */
+/**
+ * A transaction that is open in a partition although no coordinator will end it. It holds the last
+ * stable offset at {@code startOffset} indefinitely.
+ */
 public record HangingTransaction(
     String topic,
     int partition,
@@ -40,10 +43,13 @@ public record HangingTransaction(
   }
 
   /**
- * Finds hanging transactions without waiting for a timeout. A coordinator tracks a partition from before the transaction's first record until after its marker. So a transaction is hanging if it is open both before and after a moment at which no coordinator tracks it.
- *
- * @throws IOException if a leader or coordinator does not respond, or ACLs hide topics or transactions
- */
+   * Finds hanging transactions without waiting for a timeout. A coordinator tracks a partition from
+   * before the transaction's first record until after its marker. So a transaction is hanging if it
+   * is open both before and after a moment at which no coordinator tracks it.
+   *
+   * @throws IOException if a leader or coordinator does not respond, or ACLs hide topics or
+   *     transactions
+   */
   public static List<HangingTransaction> findAll(ClusterCalls calls, Survey survey)
       throws IOException {
     List<HangingTransaction> suspects = open(calls, survey);
@@ -156,7 +162,7 @@ public record HangingTransaction(
             .setProducerIdFilters(suspects.stream().map(HangingTransaction::producerId).toList());
     var listed =
         (ListTransactionsResponseData)
-            calls.call(coordinator, FilteredField.ask(list), ClusterCalls.TIMEOUT_MS);
+            calls.call(coordinator, FilteredField.request(list), ClusterCalls.TIMEOUT_MS);
     ClusterCalls.check("ListTransactions", listed.errorCode(), null);
     Optional<Boolean> isFiltered = FilteredField.isFiltered(listed);
     if (isFiltered.orElse(false)) {

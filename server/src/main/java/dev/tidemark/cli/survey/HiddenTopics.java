@@ -21,11 +21,15 @@ public final class HiddenTopics {
 
   private HiddenTopics() {}
 
-  /** Returns whether any topic is hidden. Apache Kafka and earlier releases do not report that, so this falls back to describing the topics that {@code brokers} host. The fallback misses topics whose brokers are all down. */
+  /**
+   * Returns whether any topic is hidden. Apache Kafka and earlier releases do not report that, so
+   * this falls back to describing the topics that {@code brokers} host. The fallback misses topics
+   * whose brokers are all down.
+   */
   public static boolean exist(ClusterCalls calls, List<Node> brokers) throws IOException {
-    Optional<Boolean> said = ask(calls);
-    if (said.isPresent() || !calls.hasAuthorizer(calls.preferred())) {
-      return said.orElse(false);
+    Optional<Boolean> reported = fetchFilteredFlag(calls);
+    if (reported.isPresent() || !calls.hasAuthorizer(calls.preferred())) {
+      return reported.orElse(false);
     }
     List<String> hosted =
         brokers.stream()
@@ -38,14 +42,16 @@ public final class HiddenTopics {
         .anyMatch(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code());
   }
 
-  /** Returns whether the broker reports hidden topics. Sends one request, which needs no permission. */
+  /**
+   * Returns whether the broker reports hidden topics. Sends one request, which needs no permission.
+   */
   public static boolean areReported(ClusterCalls calls) throws IOException {
-    return ask(calls).orElse(false);
+    return fetchFilteredFlag(calls).orElse(false);
   }
 
-  private static Optional<Boolean> ask(ClusterCalls calls) throws IOException {
+  private static Optional<Boolean> fetchFilteredFlag(ClusterCalls calls) throws IOException {
     return FilteredField.isFiltered(
-        metadata(calls, FilteredField.ask(ClusterCalls.metadataRequest(List.of()))));
+        metadata(calls, FilteredField.request(ClusterCalls.metadataRequest(List.of()))));
   }
 
   private static MetadataResponseData metadata(ClusterCalls calls, MetadataRequestData request)

@@ -19,7 +19,11 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Compares the replicas of one partition, window by window.
  *
- * <p>A window is an offset range that each of its replicas has committed and not deleted. One scan of the first replica determines its end, and the other replicas scan up to there. Appends do not matter, as the comparison ends at the initial high watermarks. If retention deletes part of a window, the window is computed again. In a compacted topic, only the offsets after the last compacted one must be equal.
+ * <p>A window is an offset range that each of its replicas has committed and not deleted. One scan
+ * of the first replica determines its end, and the other replicas scan up to there. Appends do not
+ * matter, as the comparison ends at the initial high watermarks. If retention deletes part of a
+ * window, the window is computed again. In a compacted topic, only the offsets after the last
+ * compacted one must be equal.
  */
 public final class ReplicaComparison {
   /** Further problems of a partition are left out. */
@@ -67,7 +71,10 @@ public final class ReplicaComparison {
     report(new Problem(Status.INCOMPLETE, List.of(brokerId), startOffset, endOffset, reason));
   }
 
-  /** Records a difference that the leader has found. The leader's comparison also covers compacted ranges and aborted transactions. */
+  /**
+   * Records a difference that the leader has found. The leader's comparison also covers compacted
+   * ranges and aborted transactions.
+   */
   public void add(ReplicaDifference difference) {
     if (difference.state() != ReplicaDifference.State.REPAIRED) {
       Status status =

@@ -39,10 +39,10 @@ public final class ApacheVariables {
   private final List<String> warnings;
 
   /**
- * Takes these variables out of {@code variables}; throws {@link InvalidConfigException}.
- *
- * @param root the file system's root
- */
+   * Takes these variables out of {@code variables}; throws {@link InvalidConfigException}.
+   *
+   * @param root the file system's root
+   */
   public ApacheVariables(Variables variables, Path root, List<String> warnings) {
     this.warnings = warnings;
     Path secrets = root.resolve(SECRETS);
@@ -120,7 +120,11 @@ public final class ApacheVariables {
     return Collections.unmodifiableMap(systemProperties);
   }
 
-  /** Listens on all addresses at the advertised ports, as the images do whenever {@code KAFKA_LISTENERS} is unset. Unlike there, this never widens the listeners of a config file, nor moves the default listener, which may be behind a port mapping. */
+  /**
+   * Listens on all addresses at the advertised ports, as the images do whenever {@code
+   * KAFKA_LISTENERS} is unset. Unlike there, this never widens the listeners of a config file, nor
+   * moves the default listener, which may be behind a port mapping.
+   */
   public static void deriveListeners(Map<String, ConfigEntry> all) {
     ConfigEntry advertised = all.get("advertised.listeners");
     ConfigEntry listeners = all.get("listeners");

@@ -70,10 +70,10 @@ public final class BitnamiVariables {
   }
 
   /**
- * Takes these variables out of {@code variables}.
- *
- * @param root the file system's root
- */
+   * Takes these variables out of {@code variables}.
+   *
+   * @param root the file system's root
+   */
   public BitnamiVariables(Variables variables, Path root) {
     this.root = root;
     this.clients = new Users(variables, "KAFKA_CLIENT_USERS", "KAFKA_CLIENT_PASSWORDS");
@@ -186,9 +186,9 @@ public final class BitnamiVariables {
     String prefix = SecurityConfigs.prefixOf(name);
     boolean forClients = listeners.clients().stream().anyMatch(one -> one.name().equals(name));
     Users node = forClients ? brokers : controllers;
-    boolean isCalled = !forClients || name.equals(listeners.interBrokerName());
-    node.used |= isCalled;
-    Map<String, String> own = isCalled ? node.passwords : Map.of();
+    boolean isInterNode = !forClients || name.equals(listeners.interBrokerName());
+    node.used |= isInterNode;
+    Map<String, String> own = isInterNode ? node.passwords : Map.of();
     Map<String, String> users = new LinkedHashMap<>(forClients ? clients.passwords : Map.of());
     users.putAll(own);
     if (users.isEmpty()) {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class ConfigOrigins {
   private final Map<String, ConfigEntry> entries;
   private final Map<String, Map<String, String>> placeholders = new HashMap<>();
-  private final Map<String, String> notes = new HashMap<>();
+  private final Map<String, String> unresolved = new HashMap<>();
 
   /** Keeps {@code entries} as a live view. */
   public ConfigOrigins(Map<String, ConfigEntry> entries) {
@@ -27,13 +27,13 @@ public final class ConfigOrigins {
   }
 
   /** Records why the placeholder of {@code key} is unresolved. */
-  public void note(String key, String problem) {
-    notes.put(key, problem);
+  public void recordUnresolved(String key, String problem) {
+    unresolved.put(key, problem);
   }
 
   /** Copies the records of a key to its corrected spelling. */
   public void respell(String key, String spelled) {
-    notes.computeIfAbsent(spelled, same -> notes.get(key));
+    unresolved.computeIfAbsent(spelled, same -> unresolved.get(key));
     placeholders.computeIfAbsent(spelled, same -> placeholders.get(key));
   }
 
@@ -43,8 +43,8 @@ public final class ConfigOrigins {
     for (Map.Entry<String, ConfigEntry> config : entries.entrySet()) {
       String key = config.getKey();
       if (mentions(message, key)) {
-        if (message.startsWith(key + " has a placeholder") && notes.containsKey(key)) {
-          return "%s (from %s)".formatted(notes.get(key), config.getValue());
+        if (message.startsWith(key + " has a placeholder") && unresolved.containsKey(key)) {
+          return "%s (from %s)".formatted(unresolved.get(key), config.getValue());
         }
         for (Map.Entry<String, String> hidden :
             placeholders.getOrDefault(key, Map.of()).entrySet()) {

@@ -10,7 +10,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code KAFKA_*} variables. Those that an image's scripts interpret are taken out; the rest are config keys. */
+/**
+ * The {@code KAFKA_*} variables. Those that an image's scripts interpret are taken out; the rest
+ * are config keys.
+ */
 public final class Variables {
   private final SortedMap<String, String> rest = new TreeMap<>();
 
@@ -30,7 +33,10 @@ public final class Variables {
     return value == null || value.isBlank() ? null : new ConfigEntry(value.strip(), name);
   }
 
-  /** Like {@link #take}, but reads the value from the file that {@code NAME_FILE} names, if that is set. */
+  /**
+   * Like {@link #take}, but reads the value from the file that {@code NAME_FILE} names, if that is
+   * set.
+   */
   @Nullable ConfigEntry takeOrRead(String name) {
     ConfigEntry direct = take(name);
     ConfigEntry file = take(name + "_FILE");

@@ -78,13 +78,13 @@ final class WeakLinks {
   private void checkCopies(PartitionFacts smallest) {
     int replicas = smallest.replicationFactor();
     int clusterSize = brokers.racks().size();
-    int wanted = Math.max(3, replicas + 1);
+    int target = Math.max(3, replicas + 1);
     // A cluster that is too small for more replicas is usually a development cluster.
     Severity severity = clusterSize > replicas ? Severity.WARNING : Severity.INFO;
     String remedy = clusterSize > replicas ? "Add replicas." : "Add brokers, then replicas.";
     String grow =
         clusterSize > replicas
-            ? reassign() + " --replication-factor " + Math.min(wanted, clusterSize)
+            ? reassign() + " --replication-factor " + Math.min(target, clusterSize)
             : "tidemark broker list";
     if (replicas == 1) {
       add(

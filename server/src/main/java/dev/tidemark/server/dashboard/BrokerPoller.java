@@ -17,7 +17,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Takes snapshots of all brokers in parallel: of this one on its shard, of the others over their Kafka ports. */
+/**
+ * Takes snapshots of all brokers in parallel: of this one on its shard, of the others over their
+ * Kafka ports.
+ */
 final class BrokerPoller {
   static final int TIMEOUT_MS = 2_000;
 
@@ -26,7 +29,7 @@ final class BrokerPoller {
 
   private final LocalBroker local;
   private final Executor callers;
-  private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> unresponsive = ConcurrentHashMap.newKeySet();
 
   enum State {
     SERVING,
@@ -76,7 +79,7 @@ final class BrokerPoller {
                   .snapshotAllPages(query, snapshot -> result.complete(Polled.of(snapshot))));
     }
     if (broker.fenced() || address == null) {
-      silent.remove(broker.id());
+      unresponsive.remove(broker.id());
       return CompletableFuture.completedFuture(
           new Polled(broker.fenced() ? State.FENCED : State.NOT_RESPONDING, null));
     }
@@ -89,11 +92,11 @@ final class BrokerPoller {
               local.callers().brokers(),
               broker,
               query,
-              silent.remove(broker.id()) ? RETRY_TIMEOUT_MS : TIMEOUT_MS)
+              unresponsive.remove(broker.id()) ? RETRY_TIMEOUT_MS : TIMEOUT_MS)
           .map(Polled::of)
           .orElse(new Polled(State.OLDER_RELEASE, null));
     } catch (IOException e) {
-      silent.add(broker.id());
+      unresponsive.add(broker.id());
       return new Polled(State.NOT_RESPONDING, null);
     }
   }

@@ -7,7 +7,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.server.http.HttpCall;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
@@ -92,7 +92,7 @@ public final class DashboardRoutes {
     String name = requested.isEmpty() ? "index.html" : requested;
     Matcher file = FILE.matcher(name);
     if (!file.matches()) {
-      throw HttpError.notFound();
+      throw HttpException.notFound();
     }
     String type =
         switch (file.group(1)) {
@@ -145,9 +145,9 @@ public final class DashboardRoutes {
   }
 
   private CompletableFuture<HttpReply> control(HttpCall call, Parameters parameters) {
-    DevControls dev = controls.get().orElseThrow(HttpError::notFound);
+    DevControls dev = controls.get().orElseThrow(HttpException::notFound);
     if (!hasToken(call, dev)) {
-      throw HttpError.forbidden(
+      throw HttpException.forbidden(
           "The controls need this run's token. Open the address that 'tidemark dev' printed.");
     }
     return dev.run(call, parameters);

@@ -3,7 +3,10 @@ package dev.tidemark.server.http;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
-/** Denies other machines access to records unless they authenticate. Other web sites are always denied, because a browser adds its user's credentials to their requests. */
+/**
+ * Denies other machines access to records unless they authenticate. Other web sites are always
+ * denied, because a browser adds its user's credentials to their requests.
+ */
 final class AccessCheck {
   private static final Pattern LOOPBACK_NAME =
       Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)]");
@@ -27,7 +30,7 @@ final class AccessCheck {
     // The bound address decides, not the peer's: a sidecar proxy makes every peer look local.
     boolean loopback = listener.getAddress().isLoopbackAddress();
     if (access == Route.Access.LOOPBACK && !loopback && !authenticates) {
-      throw HttpError.forbidden(
+      throw HttpException.forbidden(
           "Records are served only on a loopback listener, because this node authenticates nobody. Bind tidemark.http.listener to 127.0.0.1, enable SASL (docs/security.md), or use a Kafka client.");
     }
     String host = call.header("Host");
@@ -35,14 +38,14 @@ final class AccessCheck {
       return;
     }
     if (loopback && !isLocal(host)) {
-      throw HttpError.forbidden(
+      throw HttpException.forbidden(
           "Host '" + host + "' is not a loopback name. Use localhost or 127.0.0.1 in the URL.");
     }
     String origin = call.header("Origin");
     if (!origin.isEmpty()
         && !origin.equalsIgnoreCase("http://" + host)
         && !origin.equalsIgnoreCase("https://" + host)) {
-      throw HttpError.forbidden(
+      throw HttpException.forbidden(
           "Pages from '"
               + origin
               + "' may not call this broker. Call it from your server instead.");

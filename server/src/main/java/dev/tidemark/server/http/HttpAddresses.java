@@ -11,9 +11,15 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP addresses of brokers. A broker whose HTTP listener serves records registers it as an additional endpoint. Kafka clients see only endpoints of the listener that they use. */
+/**
+ * The HTTP addresses of brokers. A broker whose HTTP listener serves records registers it as an
+ * additional endpoint. Kafka clients see only endpoints of the listener that they use.
+ */
 public final class HttpAddresses {
-  /** Lower case, so that it cannot clash with a Kafka listener and sorts after them: a 0.1.0 controller may probe the first endpoint. */
+  /**
+   * Lower case, so that it cannot clash with a Kafka listener and sorts after them: a 0.1.0
+   * controller may probe the first endpoint.
+   */
   private static final String ENDPOINT = "tidemark.http";
 
   private HttpAddresses() {}

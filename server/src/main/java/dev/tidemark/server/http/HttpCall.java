@@ -50,14 +50,14 @@ public final class HttpCall {
     checkSize(HttpUtil.getContentLength(head, 0L));
     if (!head.headers().get("Content-Encoding", "identity").equalsIgnoreCase("identity")
         || !head.headers().get("Transfer-Encoding", "chunked").equalsIgnoreCase("chunked")) {
-      throw new HttpError(
+      throw new HttpException(
           UNSUPPORTED_MEDIA_TYPE,
           "UNSUPPORTED_COMPRESSION_TYPE",
           "Compressed request bodies are not supported. Send the body uncompressed.");
     }
     int hosts = head.headers().getAll("Host").size();
     if (hosts > 1 || (hosts == 0 && head.protocolVersion().equals(HttpVersion.HTTP_1_1))) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "An HTTP/1.1 request has exactly one Host header; this one has " + hosts + ".");
     }
     // Such a body would be stored whole as one record, which its sender cannot intend.
@@ -66,7 +66,7 @@ public final class HttpCall {
         .strip()
         .toLowerCase(Locale.ROOT)
         .startsWith("application/vnd.kafka.")) {
-      throw new HttpError(
+      throw new HttpException(
           UNSUPPORTED_MEDIA_TYPE,
           "UNSUPPORTED_MEDIA_TYPE",
           "This is not Confluent's REST proxy. Send application/json with string values; see /v1/openapi.json.");
@@ -81,14 +81,14 @@ public final class HttpCall {
       }
       return uri;
     } catch (URISyntaxException e) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "Invalid URL: " + e.getReason() + ". Percent-encode special characters.");
     }
   }
 
   private static void checkSize(long bytes) {
     if (bytes > MAX_BODY_BYTES) {
-      throw HttpError.tooLarge(
+      throw HttpException.tooLarge(
           "The request body exceeds "
               + MAX_BODY_BYTES
               + " bytes. Split it, or use a Kafka client.");
@@ -137,7 +137,10 @@ public final class HttpCall {
     return ((InetSocketAddress) peer).getAddress();
   }
 
-  /** Returns the caller's permissions; null without an authorizer. Call on the shard of {@link Broker#permissions}. */
+  /**
+   * Returns the caller's permissions; null without an authorizer. Call on the shard of {@link
+   * Broker#permissions}.
+   */
   public @Nullable Permissions permissionsAt(Broker broker) {
     return broker.permissions(
         Objects.requireNonNullElse(principal, KafkaPrincipal.ANONYMOUS),

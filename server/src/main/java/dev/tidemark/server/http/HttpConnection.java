@@ -46,7 +46,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     RECEIVING(10),
     HANDLING(120),
     SENDING(30),
-    /** Discards input, because closing with unread bytes sends a reset, which could drop the response. */
+    /**
+     * Discards input, because closing with unread bytes sends a reset, which could drop the
+     * response.
+     */
     CLOSING(2),
     CLOSED(0);
     private final int limitSeconds;
@@ -82,7 +85,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     ticker = channel.eventLoop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
   }
 
-  /** Whether closing the connection abandons no work. A login does not count, since anybody can attempt one. */
+  /**
+   * Whether closing the connection abandons no work. A login does not count, since anybody can
+   * attempt one.
+   */
   boolean isDispensable() {
     return state != State.HANDLING || (call != null && call.isAuthenticating());
   }
@@ -102,7 +108,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     if (state == State.RECEIVING && call != null) {
       send(
-          new HttpError(
+          new HttpException(
                   REQUEST_TIMEOUT,
                   "REQUEST_TIMED_OUT",
                   "The request body did not arrive within "
@@ -163,7 +169,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       waitingBytes -= bytesOf(part);
       try {
         accept(part);
-      } catch (HttpError e) {
+      } catch (HttpException e) {
         send(e.reply(), false);
       } finally {
         ReferenceCountUtil.release(part);
@@ -178,7 +184,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private void accept(HttpObject part) {
     if (part.decoderResult().isFailure()) {
-      throw HttpError.malformed(part.decoderResult().cause());
+      throw HttpException.malformed(part.decoderResult().cause());
     }
     if (part instanceof HttpRequest head) {
       transitionTo(State.RECEIVING);
@@ -187,7 +193,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         authenticate(call, head);
         return;
       }
-      inviteBody(head);
+      sendContinueIfExpected(head);
     }
     HttpCall current = Objects.requireNonNull(call);
     if (part instanceof HttpContent content) {
@@ -218,19 +224,22 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     close();
                   } else {
                     transitionTo(State.RECEIVING);
-                    inviteBody(head);
+                    sendContinueIfExpected(head);
                     drain();
                   }
                 },
                 channel.eventLoop());
   }
 
-  /** A failed login closes the connection, or pipelined attempts would hold it for one failure delay each. */
+  /**
+   * A failed login closes the connection, or pipelined attempts would hold it for one failure delay
+   * each.
+   */
   private static boolean isRejectedLogin(HttpReply reply) {
     return reply.status().equals(HttpResponseStatus.UNAUTHORIZED);
   }
 
-  private void inviteBody(HttpRequest head) {
+  private void sendContinueIfExpected(HttpRequest head) {
     if (HttpUtil.is100ContinueExpected(head)) {
       var unused =
           channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, CONTINUE));
@@ -274,7 +283,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** A connection keeps its slot while its request is handled, so that reconnecting cannot pile up work. */
+  /**
+   * A connection keeps its slot while its request is handled, so that reconnecting cannot pile up
+   * work.
+   */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (isDispensable()) {

@@ -57,7 +57,7 @@ public record HttpReply(
   public static HttpReply resource(String contentType, Class<?> base, String name) {
     try (InputStream in = base.getResourceAsStream(name)) {
       if (in == null) {
-        throw HttpError.notFound();
+        throw HttpException.notFound();
       }
       return ok(contentType, in.readAllBytes());
     } catch (IOException e) {

@@ -45,7 +45,10 @@ public final class HttpSecurity {
     this.authorizing = authorizing;
   }
 
-  /** Whether HTTP requires authentication. One authenticating listener is enough: a PLAINTEXT listener beside it may be on a private network, with {@code User:ANONYMOUS} as a super user. */
+  /**
+   * Whether HTTP requires authentication. One authenticating listener is enough: a PLAINTEXT
+   * listener beside it may be on a private network, with {@code User:ANONYMOUS} as a super user.
+   */
   private static boolean anyListenerAuthenticates(BrokerConfig config) {
     ListenerConfig all = config.allListeners();
     return (config.usesHttps() && requiresCertificate(config, SecurityConfigs.HTTP_LISTENER))
@@ -94,19 +97,19 @@ public final class HttpSecurity {
   private static RuntimeException overloaded(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof RejectedExecutionException
-        ? HttpError.unavailable(
+        ? HttpException.unavailable(
             Errors.REQUEST_TIMED_OUT, "Too many authentications are waiting. Retry.")
         : new CompletionException(cause);
   }
 
-  private HttpError wrongCredentials(HttpCall call) {
-    if (errors.mayTell(ClientErrorLogLimiter.Kind.AUTHENTICATION_FAILED)) {
+  private HttpException wrongCredentials(HttpCall call) {
+    if (errors.shouldLog(ClientErrorLogLimiter.Kind.AUTHENTICATION_FAILED)) {
       LOG.info("Failed authentication of an HTTP request from {}", call.address().getHostAddress());
     }
     return unauthenticated("The credentials are wrong or have expired.");
   }
 
-  private HttpError unauthenticated(String cause) {
+  private HttpException unauthenticated(String cause) {
     List<String> challenges = credentials.challenges();
     String remedy;
     if (challenges.isEmpty()) {
@@ -119,7 +122,7 @@ public final class HttpSecurity {
       remedy = " Send a SASL user's name and password (curl -u), or a bearer token.";
     }
     // RFC 9110 requires a challenge in every 401, and has no scheme for certificates.
-    return new HttpError(HttpResponseStatus.UNAUTHORIZED, "UNAUTHENTICATED", cause + remedy)
+    return new HttpException(HttpResponseStatus.UNAUTHORIZED, "UNAUTHENTICATED", cause + remedy)
         .withHeader(
             "WWW-Authenticate",
             challenges.isEmpty()
@@ -149,7 +152,7 @@ public final class HttpSecurity {
           try {
             rule.check(Objects.requireNonNull(call.permissionsAt(broker)), parameters);
           } catch (AuthorizerNotReadyException e) {
-            throw HttpError.unavailable(
+            throw HttpException.unavailable(
                 Errors.BROKER_NOT_AVAILABLE, "The ACLs are not loaded yet; see /readyz.");
           }
           done.complete(null);

@@ -29,12 +29,12 @@ public final class Https implements Consumer<Channel> {
     tls.accept(
         channel,
         channel.attr(PRINCIPAL)::set,
-        why -> {
-          if (errors.mayTell(ClientErrorLogLimiter.Kind.TLS_FAILED)) {
+        reason -> {
+          if (errors.shouldLog(ClientErrorLogLimiter.Kind.TLS_FAILED)) {
             LOG.warn(
                 "Closing the HTTP connection from {}: TLS failed: {}",
                 channel.remoteAddress(),
-                why);
+                reason);
           }
         });
   }

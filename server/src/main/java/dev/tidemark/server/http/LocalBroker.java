@@ -46,11 +46,16 @@ public final class LocalBroker {
     broker = serving;
   }
 
-  /** Runs {@code operation} on the data shard. The operation completes the given future, immediately or later. */
+  /**
+   * Runs {@code operation} on the data shard. The operation completes the given future, immediately
+   * or later.
+   */
   public <T> CompletableFuture<T> call(
       long timeoutMs, BiConsumer<Broker, CompletableFuture<T>> operation) {
     return call(
-        timeoutMs, operation, message -> HttpError.unavailable(Errors.REQUEST_TIMED_OUT, message));
+        timeoutMs,
+        operation,
+        message -> HttpException.unavailable(Errors.REQUEST_TIMED_OUT, message));
   }
 
   /** Like {@code call}, for an operation that must not be retried blindly after a timeout. */
@@ -60,14 +65,14 @@ public final class LocalBroker {
         timeoutMs,
         operation,
         message ->
-            HttpError.unknownOutcome(
+            HttpException.unknownOutcome(
                 Errors.REQUEST_TIMED_OUT, message + " The write may still take effect."));
   }
 
   private <T> CompletableFuture<T> call(
       long timeoutMs,
       BiConsumer<Broker, CompletableFuture<T>> operation,
-      Function<String, HttpError> timeoutError) {
+      Function<String, HttpException> timeoutError) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<?> timeout =
         timers.schedule(
@@ -93,7 +98,7 @@ public final class LocalBroker {
   private Broker serving() {
     Broker serving = broker;
     if (serving == null) {
-      throw HttpError.unavailable(
+      throw HttpException.unavailable(
           Errors.BROKER_NOT_AVAILABLE,
           config.cluster().isBroker()
               ? "The broker is starting or stopping; see /readyz. Retry, or use another broker."

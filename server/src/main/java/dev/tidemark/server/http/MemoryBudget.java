@@ -21,10 +21,13 @@ final class MemoryBudget {
     private long bytes;
     private boolean closed;
 
-    /** Counts only other requests' memory against the limit, so that a single request always succeeds. */
+    /**
+     * Counts only other requests' memory against the limit, so that a single request always
+     * succeeds.
+     */
     synchronized void reserve(int more) {
       if (closed || (bytes + more > FREE_BYTES && usedBytes.get() - bytes > limitBytes)) {
-        throw new HttpError(
+        throw new HttpException(
             SERVICE_UNAVAILABLE,
             "OVERLOADED",
             "Other requests hold all memory of the HTTP listener. Retry shortly.");

@@ -34,14 +34,14 @@ public final class Parameters {
         .forEach(
             (name, given) -> {
               if (!route.query().contains(name)) {
-                throw HttpError.invalid(
+                throw HttpException.invalid(
                     "Unknown parameter '%s'. This route takes %s."
                         .formatted(
                             name,
                             route.query().isEmpty() ? "none" : String.join(", ", route.query())));
               }
               if (given.size() > 1) {
-                throw HttpError.invalid("Parameter '" + name + "' is repeated. Give it once.");
+                throw HttpException.invalid("Parameter '" + name + "' is repeated. Give it once.");
               }
               put(name, given.get(0));
             });
@@ -49,7 +49,7 @@ public final class Parameters {
 
   private void put(String name, String value) {
     if (value.contains("\uFFFD")) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "Parameter '" + name + "' is not UTF-8. Percent-encode its UTF-8 bytes.");
     }
     values.put(name, value);
@@ -63,7 +63,7 @@ public final class Parameters {
   public String text(String name) {
     String value = values.get(name);
     if (value == null) {
-      throw HttpError.invalid("Parameter '" + name + "' is missing. Add it to the URL.");
+      throw HttpException.invalid("Parameter '" + name + "' is missing. Add it to the URL.");
     }
     return value;
   }
@@ -107,7 +107,7 @@ public final class Parameters {
     return new TopicPartition(topic, (int) number("partition", 0, Integer.MAX_VALUE));
   }
 
-  private HttpError invalid(String name, String expected) {
-    return HttpError.invalid("Invalid %s '%s'. Use %s.".formatted(name, text(name), expected));
+  private HttpException invalid(String name, String expected) {
+    return HttpException.invalid("Invalid %s '%s'. Use %s.".formatted(name, text(name), expected));
   }
 }

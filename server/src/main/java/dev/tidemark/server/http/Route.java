@@ -24,13 +24,16 @@ public record Route(
     PRIVATE_NAME,
     /** Requests that pass the Host and Origin checks. */
     SAME_ORIGIN,
-    /** Like {@link #SAME_ORIGIN}, and only if the listener authenticates or is bound to a loopback address. */
+    /**
+     * Like {@link #SAME_ORIGIN}, and only if the listener authenticates or is bound to a loopback
+     * address.
+     */
     LOOPBACK
   }
 
   /**
    * Starts on the event loop and must not block it. It may throw or complete with an {@link
-   * HttpError}.
+   * HttpException}.
    */
   @FunctionalInterface
   public interface Handler {

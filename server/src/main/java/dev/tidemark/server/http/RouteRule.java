@@ -46,7 +46,7 @@ public final class RouteRule {
       Permissions caller, AclOperation operation, ResourceType type, String name) {
     Errors error = caller.check(operation, type, name);
     if (error != Errors.NONE) {
-      throw new HttpError(
+      throw new HttpException(
           HttpResponseStatus.FORBIDDEN,
           error.name(),
           "This needs %s permission on %s. See 'tidemark acl add'."

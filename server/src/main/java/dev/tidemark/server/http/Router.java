@@ -55,8 +55,7 @@ public final class Router {
         .thenCompose(this::dispatch)
         .thenApply(
             reply -> {
-              if (call.method()
-                  .equals("GET")) { // after a write, the small response must be sent
+              if (call.method().equals("GET")) { // after a write, the small response must be sent
                 call.reserve(reply.body().length);
               }
               return reply;
@@ -80,11 +79,11 @@ public final class Router {
       }
     }
     if (methods.isEmpty()) {
-      throw HttpError.notFound();
+      throw HttpException.notFound();
     }
     String allowed = String.join(", ", methods);
     return CompletableFuture.completedFuture(
-        new HttpError(
+        new HttpException(
                 METHOD_NOT_ALLOWED,
                 "METHOD_NOT_ALLOWED",
                 "This route does not take %s. Use %s.".formatted(call.method(), allowed))
@@ -97,7 +96,7 @@ public final class Router {
       return route.handler().handle(call, parameters);
     }
     if (!running.tryAcquire()) {
-      throw new HttpError(
+      throw new HttpException(
           SERVICE_UNAVAILABLE,
           "OVERLOADED",
           MAX_RUNNING + " requests are running or waiting for records. Retry shortly.");
@@ -107,17 +106,17 @@ public final class Router {
         .whenComplete((reply, failure) -> running.release());
   }
 
-  private static HttpError toError(HttpCall call, Throwable failure) {
+  private static HttpException toError(HttpCall call, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof HttpError error) {
+    if (cause instanceof HttpException error) {
       return error;
     }
     if (cause instanceof RejectedExecutionException) {
-      return HttpError.unavailable(
+      return HttpException.unavailable(
           Errors.BROKER_NOT_AVAILABLE, "The broker is stopping. Use another broker.");
     }
     LOG.error("{} {} failed", call.method(), call.uri().getRawPath(), cause);
-    return new HttpError(
+    return new HttpException(
         INTERNAL_SERVER_ERROR,
         Errors.UNKNOWN_SERVER_ERROR.name(),
         "The request failed. The broker's log has the cause.");

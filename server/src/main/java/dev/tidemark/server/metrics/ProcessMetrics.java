@@ -8,7 +8,10 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 
-/** Metrics for the version, CPU, memory and threads. The Prometheus client's JVM collector is not used, because its names differ from the released ones. */
+/**
+ * Metrics for the version, CPU, memory and threads. The Prometheus client's JVM collector is not
+ * used, because its names differ from the released ones.
+ */
 final class ProcessMetrics {
   private ProcessMetrics() {}
 

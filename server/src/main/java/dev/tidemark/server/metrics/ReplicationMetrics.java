@@ -69,7 +69,10 @@ public final class ReplicationMetrics {
     }
   }
 
-  /** A scrape calls no other broker, so the coordinator reports lag only for partitions that it hosts. */
+  /**
+   * A scrape calls no other broker, so the coordinator reports lag only for partitions that it
+   * hosts.
+   */
   private static void addGroups(Scrape scrape, ReplicationSnapshot snapshot) {
     Map<TopicPartition, Long> highWatermarks = new HashMap<>();
     snapshot
@@ -88,7 +91,9 @@ public final class ReplicationMetrics {
     }
   }
 
-  /** Adds each node's lag behind the end of the metadata log, which only the active controller has. */
+  /**
+   * Adds each node's lag behind the end of the metadata log, which only the active controller has.
+   */
   public static void addQuorumLag(Scrape scrape, DescribeQuorumResponseData.PartitionData quorum) {
     long end =
         quorum.currentVoters().stream()
@@ -112,7 +117,10 @@ public final class ReplicationMetrics {
             });
   }
 
-  /** Shortens a long id, because each sample repeats its labels. The digest distinguishes ids with the same prefix. */
+  /**
+   * Shortens a long id, because each sample repeats its labels. The digest distinguishes ids with
+   * the same prefix.
+   */
   static String shorten(String id) {
     // An id that looks like a shortened one is shortened too, since no two labels may be equal.
     if (id.length() <= MAX_LABEL_CHARS && !SHORTENED.matcher(id).find()) {

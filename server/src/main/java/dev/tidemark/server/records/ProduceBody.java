@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -37,7 +37,7 @@ final class ProduceBody {
     try (JsonParser json = FACTORY.createParser(body)) {
       return new ProduceBody(json, nowMs).records();
     } catch (IOException e) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "Invalid JSON: %s. Send %s."
               .formatted(
                   e instanceof JsonProcessingException syntax
@@ -56,7 +56,7 @@ final class ProduceBody {
     List<SimpleRecord> records = new ArrayList<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       if (records.size() == RecordRoutes.MAX_RECORDS) {
-        throw HttpError.tooLarge(
+        throw HttpException.tooLarge(
             "The request has more than " + RecordRoutes.MAX_RECORDS + " records. Split it.");
       }
       records.add(record());
@@ -101,7 +101,7 @@ final class ProduceBody {
   private Header header() throws IOException {
     expect(json.isExpectedStartObjectToken(), "a header object");
     if (++headerCount > RecordRoutes.MAX_HEADERS) {
-      throw HttpError.tooLarge(
+      throw HttpException.tooLarge(
           "The request has more than " + RecordRoutes.MAX_HEADERS + " headers. Split it.");
     }
     Content key = new Content();
@@ -151,8 +151,8 @@ final class ProduceBody {
     }
   }
 
-  private HttpError unexpected(String expected) {
-    return HttpError.invalid(
+  private HttpException unexpected(String expected) {
+    return HttpException.invalid(
         "Invalid body at '%s': expected %s."
             .formatted(json.getParsingContext().pathAsPointer(), expected));
   }

@@ -1,7 +1,7 @@
 package dev.tidemark.server.records;
 
 import dev.tidemark.freshness.ContractRead;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.Parameters;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -72,7 +72,7 @@ record ReadRequest(ContractRead read, String consistency, int maxRecords, boolea
   private static void requireLevel(
       Parameters parameters, String name, String level, List<String> levels) {
     if (parameters.has(name) && !levels.contains(level)) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "Parameter '%s' does not apply to consistency=%s. Remove it, or use consistency=%s."
               .formatted(name, level, levels.get(0)));
     }

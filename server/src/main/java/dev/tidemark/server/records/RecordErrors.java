@@ -3,7 +3,7 @@ package dev.tidemark.server.records;
 import dev.tidemark.freshness.RecordResult.Rejected;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
 import dev.tidemark.freshness.TokenVerdict;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import org.apache.kafka.common.errors.RetriableException;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class RecordErrors {
   private RecordErrors() {}
 
-  static HttpError of(Rejected rejected) {
+  static HttpException of(Rejected rejected) {
     Errors error = rejected.error();
     if (rejected.mayBeWritten()) {
-      return HttpError.unknownOutcome(error, rejected.message());
+      return HttpException.unknownOutcome(error, rejected.message());
     }
     HttpResponseStatus status =
         switch (error) {
@@ -32,10 +32,10 @@ final class RecordErrors {
                   ? HttpResponseStatus.SERVICE_UNAVAILABLE
                   : HttpResponseStatus.BAD_REQUEST;
         };
-    return new HttpError(status, error.name(), rejected.message());
+    return new HttpException(status, error.name(), rejected.message());
   }
 
-  static HttpError of(TokenRejected rejected) {
+  static HttpException of(TokenRejected rejected) {
     TokenVerdict verdict = rejected.verdict();
     HttpResponseStatus status =
         switch (verdict) {
@@ -43,8 +43,9 @@ final class RecordErrors {
           case EXPIRED -> HttpResponseStatus.GONE;
           default -> HttpResponseStatus.CONFLICT;
         };
-    HttpError error =
-        new HttpError(status, verdict.error(), verdict.message()).with("final", verdict.isFinal());
+    HttpException error =
+        new HttpException(status, verdict.error(), verdict.message())
+            .with("final", verdict.isFinal());
     String current = Tokens.text(rejected.current());
     return current == null ? error : error.with("currentToken", current);
   }
@@ -53,7 +54,7 @@ final class RecordErrors {
   static HttpReply redirect(int leaderId, @Nullable String url, String target) {
     String code = Errors.NOT_LEADER_OR_FOLLOWER.name();
     if (url == null) {
-      return new HttpError(
+      return new HttpException(
               HttpResponseStatus.MISDIRECTED_REQUEST,
               code,
               "Broker "
@@ -62,7 +63,7 @@ final class RecordErrors {
           .with("leader", leaderId)
           .reply();
     }
-    return new HttpError(
+    return new HttpException(
             HttpResponseStatus.TEMPORARY_REDIRECT,
             code,
             "Broker "

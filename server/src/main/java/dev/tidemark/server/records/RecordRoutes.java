@@ -15,7 +15,7 @@ import dev.tidemark.freshness.RecordResult.Written;
 import dev.tidemark.node.Broker;
 import dev.tidemark.server.http.HttpAddresses;
 import dev.tidemark.server.http.HttpCall;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
@@ -160,7 +160,7 @@ public final class RecordRoutes {
       return List.of(new SimpleRecord(nowMs, key, body));
     }
     if (key != null) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "Parameter 'key' does not apply to a JSON body. Give each record its key, or send one value as text/plain.");
     }
     return ProduceBody.parse(body, nowMs);
@@ -168,7 +168,7 @@ public final class RecordRoutes {
 
   private CompletableFuture<HttpReply> acquireFence(HttpCall call, Parameters parameters) {
     if (call.body().length > 0) {
-      throw HttpError.invalid(
+      throw HttpException.invalid(
           "A fence claim has no body. Describe the holder with the parameter 'holder'.");
     }
     SimpleRecord claim;
@@ -179,7 +179,7 @@ public final class RecordRoutes {
               FenceTopic.key(parameters.text("name")),
               FenceTopic.value(parameters.text("holder", "")));
     } catch (IllegalArgumentException e) {
-      throw HttpError.invalid(String.valueOf(e.getMessage()));
+      throw HttpException.invalid(String.valueOf(e.getMessage()));
     }
     return write(
         call,
@@ -202,7 +202,7 @@ public final class RecordRoutes {
         call,
         timeoutMs,
         (broker, done) ->
-            FirstUse.ensureTopic(
+            TopicAutoCreation.ensureTopic(
                 broker,
                 local.config(),
                 call.permissionsAt(broker),

@@ -8,7 +8,7 @@ import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -218,7 +218,7 @@ final class RecordsJson {
   /** Ends the response before an unreadable record, or fails it if that is the first. */
   private boolean stopAt(Errors error, String problem, long offset, long nextOffset) {
     if (records == 0) {
-      throw new HttpError(
+      throw new HttpException(
               UNPROCESSABLE_ENTITY, error.name(), "Offset " + offset + " " + problem + ".")
           .with("nextOffset", nextOffset);
     }

@@ -2,7 +2,7 @@ package dev.tidemark.server.records;
 
 import dev.tidemark.client.Token;
 import dev.tidemark.freshness.Position;
-import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpException;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the core's positions and the text of the client library's tokens. */
@@ -22,7 +22,7 @@ final class Tokens {
       Token token = Token.parse(text);
       return new Position(token.topicId(), token.partition(), token.offset(), token.leaderEpoch());
     } catch (IllegalArgumentException e) {
-      throw HttpError.invalid(String.valueOf(e.getMessage()));
+      throw HttpException.invalid(String.valueOf(e.getMessage()));
     }
   }
 }

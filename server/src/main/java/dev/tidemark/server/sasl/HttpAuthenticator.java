@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates an HTTP {@code Authorization} header by running a SASL exchange in memory: Basic with PLAIN or SCRAM, Bearer with OAUTHBEARER. Thread-safe. */
+/**
+ * Authenticates an HTTP {@code Authorization} header by running a SASL exchange in memory: Basic
+ * with PLAIN or SCRAM, Bearer with OAUTHBEARER. Thread-safe.
+ */
 public final class HttpAuthenticator {
   private static final Logger LOG = LoggerFactory.getLogger(HttpAuthenticator.class);
 

@@ -16,7 +16,10 @@ import javax.security.auth.login.Configuration;
 import org.apache.kafka.common.security.JaasContext;
 import org.jspecify.annotations.Nullable;
 
-/** Loads JAAS configs, and reports which source is invalid and why. The parsers' own messages are never passed on, since they quote the offending text, which may be a password. */
+/**
+ * Loads JAAS configs, and reports which source is invalid and why. The parsers' own messages are
+ * never passed on, since they quote the offending text, which may be a password.
+ */
 public final class JaasConfigs {
   static final String FILE_PROPERTY = "java.security.auth.login.config";
 
@@ -47,13 +50,13 @@ public final class JaasConfigs {
       String message = String.valueOf(e.getMessage());
       if (isSet) {
         throw new InvalidConfigException(
-            "%s %s. Its form is: %s".formatted(key, mistakeInKey(message), form));
+            "%s %s. Its form is: %s".formatted(key, problemInKey(message), form));
       }
       throw new InvalidConfigException(
           file == null
               ? "%s is missing: set it to %s".formatted(key, form)
               : "%s %s. Correct it, or set %s."
-                  .formatted(named(file), mistakeInFile(message, entry), key));
+                  .formatted(named(file), problemInFile(message, entry), key));
     }
   }
 
@@ -61,7 +64,10 @@ public final class JaasConfigs {
     return "The JAAS file " + file + " (-D" + FILE_PROPERTY + ")";
   }
 
-  /** Works around a byte order mark, which the JDK treats as part of the first word. The JDK reads only from a URL, hence the copy. */
+  /**
+   * Works around a byte order mark, which the JDK treats as part of the first word. The JDK reads
+   * only from a URL, hence the copy.
+   */
   private static void prepare(String file) {
     if (file.matches("\\w+:.*") || file.contains("${")) {
       return; // the JDK resolves URLs and system properties
@@ -95,7 +101,7 @@ public final class JaasConfigs {
     }
   }
 
-  private static String mistakeInKey(String message) {
+  private static String problemInKey(String message) {
     if (message.startsWith("Value not specified for key")) {
       return "has an option that is not name=\"value\". Put each value in double quotes, and also a name with characters such as @";
     }
@@ -109,7 +115,7 @@ public final class JaasConfigs {
     return module == null ? "does not have exactly one login module" : module;
   }
 
-  private static String mistakeInFile(String message, String entry) {
+  private static String problemInFile(String message, String entry) {
     Matcher line = Pattern.compile("Line (\\d+): (?:expected \\[([\\w ;={}]+)])?").matcher(message);
     if (line.find()) {
       return "has a mistake in or just before line %s%s. Each login module and each entry ends with a semicolon, and an option's name cannot have characters such as @"

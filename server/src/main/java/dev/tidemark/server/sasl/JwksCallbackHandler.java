@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Validates tokens with Kafka's JWT validator (KIP-768). It replaces Kafka's own handler, which logs every rejected token with a stack trace and never stops the thread that refreshes the keys. */
+/**
+ * Validates tokens with Kafka's JWT validator (KIP-768). It replaces Kafka's own handler, which
+ * logs every rejected token with a stack trace and never stops the thread that refreshes the keys.
+ */
 final class JwksCallbackHandler implements AuthenticateCallbackHandler {
   private static final Logger LOG = LoggerFactory.getLogger(JwksCallbackHandler.class);
   private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -60,7 +63,7 @@ final class JwksCallbackHandler implements AuthenticateCallbackHandler {
       try {
         validation.token(requireNonNull(validator).validate(validation.tokenValue()));
       } catch (JwtValidatorException e) {
-        if (mayLog()) {
+        if (shouldLog()) {
           LOG.info("Rejected an OAUTHBEARER token: {}.", reason(e));
         }
         validation.error("invalid_token", null, null);
@@ -68,7 +71,7 @@ final class JwksCallbackHandler implements AuthenticateCallbackHandler {
     }
   }
 
-  private synchronized boolean mayLog() {
+  private synchronized boolean shouldLog() {
     long nowNs = System.nanoTime();
     if (nowNs - nextLogNs < 0) {
       return false;

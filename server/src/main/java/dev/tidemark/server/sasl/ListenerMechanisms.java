@@ -29,7 +29,10 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.ScramImage;
 
-/** Creates kafka-clients' SASL servers for one listener's mechanisms, and owns their callback handlers. */
+/**
+ * Creates kafka-clients' SASL servers for one listener's mechanisms, and owns their callback
+ * handlers.
+ */
 public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
   private final ListenerSaslConfig config;
   private final Map<String, Mechanism> mechanisms = new LinkedHashMap<>();

@@ -43,7 +43,9 @@ public final class SaslLogins {
     return ofNode(listener, mechanism);
   }
 
-  /** For connections to controllers. {@code hasListener} is true if this node is a controller too. */
+  /**
+   * For connections to controllers. {@code hasListener} is true if this node is a controller too.
+   */
   public static SaslLogin controller(ListenerSaslConfig listener, boolean hasListener) {
     String key = "sasl.mechanism.controller.protocol";
     String mechanism = listener.mechanismOf(key);

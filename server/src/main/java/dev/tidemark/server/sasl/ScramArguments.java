@@ -1,6 +1,6 @@
 package dev.tidemark.server.sasl;
 
-import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ScramRecords;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class ScramArguments {
     for (String argument : arguments) {
       try {
         records.add(parse(argument.strip()));
-      } catch (Refusal | IllegalArgumentException | GeneralSecurityException e) {
+      } catch (RejectedException | IllegalArgumentException | GeneralSecurityException e) {
         throw new IllegalArgumentException(
             "--add-scram number %d: %s".formatted(records.size() + 1, e.getMessage()), e);
       }

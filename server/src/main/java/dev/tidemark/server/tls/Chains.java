@@ -25,7 +25,10 @@ final class Chains {
 
   private Chains() {}
 
-  /** Returns the key's certificate, followed by each certificate's issuer. Among duplicates, a valid one is preferred. */
+  /**
+   * Returns the key's certificate, followed by each certificate's issuer. Among duplicates, a valid
+   * one is preferred.
+   */
   static List<X509Certificate> order(PrivateKey key, List<X509Certificate> certificates) {
     List<X509Certificate> rest = new ArrayList<>(certificates);
     X509Certificate next = best(rest.stream().filter(one -> belongs(key, one)));
@@ -50,7 +53,7 @@ final class Chains {
   private static @Nullable X509Certificate best(Stream<X509Certificate> candidates) {
     return candidates
         .max(
-            Comparator.comparing((X509Certificate one) -> whyInvalid(one) == null)
+            Comparator.comparing((X509Certificate one) -> invalidReason(one) == null)
                 .thenComparing(TlsCredentials::expiry))
         .orElse(null);
   }
@@ -64,7 +67,10 @@ final class Chains {
     }
   }
 
-  /** Whether the key matches the certificate. With a mismatch the node would start, and every client would report a bad signature. */
+  /**
+   * Whether the key matches the certificate. With a mismatch the node would start, and every client
+   * would report a bad signature.
+   */
   static boolean belongs(PrivateKey key, X509Certificate certificate) {
     if (key instanceof RSAKey own) {
       return certificate.getPublicKey() instanceof RSAKey other
@@ -108,17 +114,17 @@ final class Chains {
   static void requireValidIssuers(List<X509Certificate> chain, Predicate<X500Principal> isRoot) {
     for (int i = 1; i < chain.size(); i++) {
       X509Certificate issuer = chain.get(i);
-      String why = whyInvalid(issuer);
-      if (why != null
+      String reason = invalidReason(issuer);
+      if (reason != null
           && !signs(issuer, issuer)
           && (i == 1 || !isRoot.test(issuer.getSubjectX500Principal()))) {
-        throw new UnusableStoreException("in the key store's chain, " + why);
+        throw new UnusableStoreException("in the key store's chain, " + reason);
       }
     }
   }
 
   /** Returns why the certificate is not valid at this time, or null if it is valid. */
-  static @Nullable String whyInvalid(X509Certificate certificate) {
+  static @Nullable String invalidReason(X509Certificate certificate) {
     Instant now = Instant.now();
     Instant start = certificate.getNotBefore().toInstant();
     if (now.isAfter(expiry(certificate))) {

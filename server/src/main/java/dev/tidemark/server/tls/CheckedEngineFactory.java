@@ -218,9 +218,9 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     return own == null ? text(SSL_KEYSTORE_PASSWORD_CONFIG) : own;
   }
 
-  private String text(String key, String otherwise) {
+  private String text(String key, String defaultValue) {
     String text = text(key);
-    return text == null ? otherwise : text;
+    return text == null ? defaultValue : text;
   }
 
   private @Nullable String text(String key) {

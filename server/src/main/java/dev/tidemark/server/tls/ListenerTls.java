@@ -37,7 +37,9 @@ public final class ListenerTls {
 
   public static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
-  /** Above this many handshakes the oldest is closed, so that silent peers cannot lock others out. */
+  /**
+   * Above this many handshakes the oldest is closed, so that silent peers cannot lock others out.
+   */
   static final int MAX_HANDSHAKES = 512;
 
   private static final int THREAD_IDLE_SECONDS = 10;
@@ -102,11 +104,12 @@ public final class ListenerTls {
   }
 
   /**
- * Secures a channel that this listener accepted.
- *
- * @param onSecured receives the mapped name in the client's certificate, before any input is passed on
- * @param onFailure receives the reason if TLS fails; the channel is then closed
- */
+   * Secures a channel that this listener accepted.
+   *
+   * @param onSecured receives the mapped name in the client's certificate, before any input is
+   *     passed on
+   * @param onFailure receives the reason if TLS fails; the channel is then closed
+   */
   public void accept(
       Channel channel, Consumer<Optional<String>> onSecured, Consumer<String> onFailure) {
     evictIfFull();
@@ -194,12 +197,12 @@ public final class ListenerTls {
     }
     try {
       TlsCredentials loaded = new TlsCredentials(name, configs, use);
-      String why = Renewal.whyRejected(credentials, loaded, configs, host);
-      if (why == null) {
+      String reason = Renewal.rejectionReason(credentials, loaded, configs, host);
+      if (reason == null) {
         credentials = loaded;
         logCertificate("reloaded its key store and trust store, and uses");
       } else {
-        logRejected("Cannot renew TLS on listener " + name + ": " + why + ".");
+        logRejected("Cannot renew TLS on listener " + name + ": " + reason + ".");
       }
     } catch (InvalidConfigException e) {
       logRejected(e.getMessage());
@@ -212,8 +215,8 @@ public final class ListenerTls {
     return changed;
   }
 
-  private static void logRejected(@Nullable String why) {
-    LOG.error("{} The previous key store and trust store stay in use.", why);
+  private static void logRejected(@Nullable String reason) {
+    LOG.error("{} The previous key store and trust store stay in use.", reason);
   }
 
   private void logCertificate(String verb) {

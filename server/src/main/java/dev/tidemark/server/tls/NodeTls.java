@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The TLS state of all listeners that a node serves or connects to, reloaded when their files change. */
+/**
+ * The TLS state of all listeners that a node serves or connects to, reloaded when their files
+ * change.
+ */
 public final class NodeTls {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
   private static final String CLIENT_AUTH = "ssl.client.auth";
@@ -71,7 +74,7 @@ public final class NodeTls {
 
   private static TlsCredentials.Use use(BrokerConfig config, String name) {
     ListenerConfig all = config.allListeners();
-    if (name.equals(all.interBrokerName()) && !config.cluster().isAlone()) {
+    if (name.equals(all.interBrokerName()) && !config.cluster().isStandalone()) {
       return TlsCredentials.Use.INTER_BROKER;
     }
     return Stream.concat(all.clients().stream(), all.controllers().stream())

@@ -45,7 +45,10 @@ final class OpenSslKeys {
         .build(password.toCharArray());
   }
 
-  /** Creating the provider loads hundreds of classes, so it is done lazily, for encrypted PKCS#8 keys only. */
+  /**
+   * Creating the provider loads hundreds of classes, so it is done lazily, for encrypted PKCS#8
+   * keys only.
+   */
   private static final class Ciphers {
     static final Provider PROVIDER = new BouncyCastleProvider();
   }

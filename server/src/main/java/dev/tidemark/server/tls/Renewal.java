@@ -22,11 +22,11 @@ final class Renewal {
   private Renewal() {}
 
   /**
- * Returns the cause and the remedy, or null if the new stores can be used.
- *
- * @param host the listener's advertised host, or empty
- */
-  static @Nullable String whyRejected(
+   * Returns the cause and the remedy, or null if the new stores can be used.
+   *
+   * @param host the listener's advertised host, or empty
+   */
+  static @Nullable String rejectionReason(
       TlsCredentials before, TlsCredentials after, Map<String, Object> configs, String host) {
     String oldSubject = before.certificate().map(TlsCredentials::subject).orElse("none");
     String newSubject = after.certificate().map(TlsCredentials::subject).orElse("none");
@@ -48,8 +48,8 @@ final class Renewal {
       if (allowsSigning(old) && !allowsSigning(renewed)) {
         return "the new certificate's key usage lacks digitalSignature. Issue it with that usage";
       }
-      if (names(old, host)
-          && !names(renewed, host)
+      if (matchesHost(old, host)
+          && !matchesHost(renewed, host)
           && !Boolean.TRUE.equals(
               configs.get(BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG))) {
         return "the new certificate no longer names the advertised host %s. Add it as a subject alternative name (IP: for an address, else DNS:), or set ssl.allow.san.changes=true"
@@ -75,8 +75,11 @@ final class Renewal {
     return usages == null || usages[0];
   }
 
-  /** Matches the host as Java's clients do: an address needs an IP entry, and the CN counts only without DNS names. */
-  private static boolean names(X509Certificate certificate, String host)
+  /**
+   * Matches the host as Java's clients do: an address needs an IP entry, and the CN counts only
+   * without DNS names.
+   */
+  private static boolean matchesHost(X509Certificate certificate, String host)
       throws CertificateParsingException {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
     if (address != null) {

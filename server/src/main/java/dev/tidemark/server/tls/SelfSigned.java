@@ -29,11 +29,12 @@ public record SelfSigned(String keyPem, String certificatePem) {
   private static final String PASSWORD = "temporary";
 
   /**
- * Creates a key and certificate, valid for ten years unless {@code options} set a validity. Takes about a second.
- *
- * @param subject a distinguished name, such as {@code CN=node}
- * @param options additional options of {@code keytool -genkeypair}
- */
+   * Creates a key and certificate, valid for ten years unless {@code options} set a validity. Takes
+   * about a second.
+   *
+   * @param subject a distinguished name, such as {@code CN=node}
+   * @param options additional options of {@code keytool -genkeypair}
+   */
   public static SelfSigned create(String subject, String... options) throws IOException {
     Path directory = Files.createTempDirectory("tidemark-certificate");
     Path file = directory.resolve("key.p12");

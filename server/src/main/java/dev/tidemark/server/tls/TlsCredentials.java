@@ -68,9 +68,9 @@ final class TlsCredentials {
     this.certificate =
         CheckedEngineFactory.chainOf(engines.keystore()).stream().findFirst().orElse(null);
     this.trustedItself = checked != null && checked.trustsItself();
-    String whyInvalid = certificate == null ? null : Chains.whyInvalid(certificate);
-    if (whyInvalid != null) {
-      throw invalid(whyInvalid);
+    String invalidReason = certificate == null ? null : Chains.invalidReason(certificate);
+    if (invalidReason != null) {
+      throw invalid(invalidReason);
     }
     if (certificate == null && use != Use.CALL && checked != null) {
       throw invalid(
@@ -97,8 +97,9 @@ final class TlsCredentials {
     return loaded;
   }
 
-  private InvalidConfigException invalid(String why) {
-    return new InvalidConfigException("Cannot use TLS on listener " + listener + ": " + why + ".");
+  private InvalidConfigException invalid(String reason) {
+    return new InvalidConfigException(
+        "Cannot use TLS on listener " + listener + ": " + reason + ".");
   }
 
   /** Parses the {@code ssl.*} keys among a listener's configs, and adds Kafka's defaults. */
@@ -115,18 +116,24 @@ final class TlsCredentials {
     return configs.get(key) instanceof String location ? PemText.files(location) : List.of();
   }
 
-  /** Returns a fingerprint that changes with the PEM text, and when a file is rewritten or replaced, even through a link. */
+  /**
+   * Returns a fingerprint that changes with the PEM text, and when a file is rewritten or replaced,
+   * even through a link.
+   */
   static List<Object> fileVersions(Map<String, Object> configs) {
     List<Object> versions = new ArrayList<>();
     Placeholders.PEM_KEYS.forEach(key -> versions.add(configs.getOrDefault(key, "")));
     for (String key : FILE_KEYS) {
       for (Path file : files(configs, key)) {
         try {
-          BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+          BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
           versions.add(
               "%s %d %s %b"
                   .formatted(
-                      now.fileKey(), now.size(), now.lastModifiedTime(), Files.isReadable(file)));
+                      attributes.fileKey(),
+                      attributes.size(),
+                      attributes.lastModifiedTime(),
+                      Files.isReadable(file)));
         } catch (IOException e) {
           versions.add(e.toString()); // loading reports it
         }

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Adds remedies to the JDK's TLS errors. It matches on message text, because the exception types do not distinguish the causes. */
+/**
+ * Adds remedies to the JDK's TLS errors. It matches on message text, because the exception types do
+ * not distinguish the causes.
+ */
 public final class TlsErrors {
   private static final int MAX_MESSAGE_CHARS = 300;
 
@@ -57,7 +60,10 @@ public final class TlsErrors {
 
   private TlsErrors() {}
 
-  /** Returns the cause and remedy of a failed handshake or record, as one line that ends with a period. */
+  /**
+   * Returns the cause and remedy of a failed handshake or record, as one line that ends with a
+   * period.
+   */
   public static String ofConnection(Throwable failure) {
     StringBuilder messages = new StringBuilder();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

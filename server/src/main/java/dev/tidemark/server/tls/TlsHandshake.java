@@ -46,7 +46,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private boolean secured;
   private boolean failed;
 
-  /** @param onFailure called at most once with the reason if TLS fails, even after the handshake; the channel is then closed. A peer that merely disconnects is not a failure. */
+  /**
+   * @param onFailure called at most once with the reason if TLS fails, even after the handshake;
+   *     the channel is then closed. A peer that merely disconnects is not a failure.
+   */
   TlsHandshake(
       Channel channel,
       SSLEngine engine,
@@ -92,7 +95,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     if (secured && !engine.getSession().getProtocol().equals("TLSv1.3")) {
       // Rejected as in Kafka: renegotiation would bypass the handshake limits, and could change the
       // principal.
-      channel.eventLoop().execute(() -> fail("the peer attempted renegotiation, which is not supported."));
+      channel
+          .eventLoop()
+          .execute(() -> fail("the peer attempted renegotiation, which is not supported."));
       return;
     }
     stopWaiting();
@@ -113,10 +118,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
   }
 
-  void fail(String why) {
+  void fail(String reason) {
     if (!failed) {
       failed = true;
-      onFailure.accept(why);
+      onFailure.accept(reason);
       var unused = channel.close();
     }
   }

@@ -79,7 +79,7 @@ class ReplicaComparisonTest {
   }
 
   @Test
-  void retentionAndAppendsAtAnyMomentAreNoDifference() throws Exception {
+  void retentionAndAppendsAtAnyMomentCauseNoDifference() throws Exception {
     for (int moment = 0; moment < 20; moment++) {
       int at = moment;
       scans = 0;

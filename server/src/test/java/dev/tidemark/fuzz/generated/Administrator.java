@@ -42,7 +42,9 @@ import org.apache.kafka.common.resource.ResourceType;
 final class Administrator {
   static final String NAME = "admin";
 
-  /** A user who may do anything with topics that start with t, and with all groups and transactions. */
+  /**
+   * A user who may do anything with topics that start with t, and with all groups and transactions.
+   */
   static final String TENANT = "tenant";
 
   private static final String OWN_TOPIC = "own";

@@ -16,7 +16,10 @@ import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** One node's run under generated requests, determined by its seed. Each episode draws only a few APIs, so that their requests interact. */
+/**
+ * One node's run under generated requests, determined by its seed. Each episode draws only a few
+ * APIs, so that their requests interact.
+ */
 final class Episode {
   static final int REQUESTS = 250;
 
@@ -130,7 +133,7 @@ final class Episode {
 
     latest = "the end";
     node.advanceMs(15_000);
-    checkNothingIsHeld(heapBytes);
+    checkNoLeak(heapBytes);
     checkServes(administrator);
     if (setup.hasAcls() || !setup.hasQuorum()) { // others may have taken over the node's id
       latest = "the restart";
@@ -148,7 +151,7 @@ final class Episode {
     log.check();
   }
 
-  private void checkNothingIsHeld(long heapBytesBefore) {
+  private void checkNoLeak(long heapBytesBefore) {
     if (peers.stream().anyMatch(peer -> peer.framesInUse() > 0)) {
       throw new Finding("a leak", "a request's frame is not released");
     }

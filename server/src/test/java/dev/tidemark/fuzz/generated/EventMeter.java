@@ -8,7 +8,10 @@ import dev.tidemark.env.Timers;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
-/** Finds the longest event of a {@link VirtualNode}, in CPU time of its thread. Background work runs on that thread too, but does not count, because it blocks no shard in a real server. */
+/**
+ * Finds the longest event of a {@link VirtualNode}, in CPU time of its thread. Background work runs
+ * on that thread too, but does not count, because it blocks no shard in a real server.
+ */
 final class EventMeter {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 

@@ -28,11 +28,14 @@ class GeneratedRequestsTest {
     run(directory, SEED, REQUESTS);
   }
 
-  /** Regressions: a consumer that joins a classic group without a protocol, a group id that triples in UTF-8, and DeleteGroups at a broker that is not the coordinator. */
+  /**
+   * Regressions: a consumer that joins a classic group without a protocol, a group id that triples
+   * in UTF-8, and DeleteGroups at a broker that is not the coordinator.
+   */
   @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {810_081, 820_028, 820_080})
-  void norDoesAnEpisodeThatOnceFoundAFault(long seed, @TempDir Path directory) throws Exception {
+  void episodesThatOnceFoundABugPass(long seed, @TempDir Path directory) throws Exception {
     run(directory, seed, 1);
   }
 

@@ -58,7 +58,11 @@ final class HeavyRequests {
   /** {@code user} sends {@code request}. */
   record Heavy(String user, ApiMessage request) {}
 
-  /** Returns the requests by description, in sending order. The node must have the topics t0, t1 and so on. The tenant sends every request that it may, since authorizing a super user searches no ACLs. */
+  /**
+   * Returns the requests by description, in sending order. The node must have the topics t0, t1 and
+   * so on. The tenant sends every request that it may, since authorizing a super user searches no
+   * ACLs.
+   */
   static Map<String, Heavy> all(TopicsImage topics, int run) {
     Map<String, Heavy> all = new LinkedHashMap<>();
     BiConsumer<String, ApiMessage> admin =
@@ -77,7 +81,7 @@ final class HeavyRequests {
     tenant.accept(
         "DeleteGroups: that group", new DeleteGroupsRequestData().setGroupsNames(List.of("heavy")));
     var metadata = new MetadataRequestData().setIncludeTopicAuthorizedOperations(true);
-    tenant.accept("Metadata: all topics", FilteredField.ask(metadata.setTopics(null)));
+    tenant.accept("Metadata: all topics", FilteredField.request(metadata.setTopics(null)));
     tenant.accept("DescribeTopicPartitions: all topics", new DescribeTopicPartitionsRequestData());
     tenant.accept("ListGroups: 20,000", new ListGroupsRequestData());
     tenant.accept("ListTransactions: 20,000", new ListTransactionsRequestData());

@@ -8,7 +8,9 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Replaces the process's log handlers, and checks that no request causes an error or a stack trace. */
+/**
+ * Replaces the process's log handlers, and checks that no request causes an error or a stack trace.
+ */
 final class LogWatch extends Handler {
   private LogRecord first;
   private BooleanSupplier areReplicasRemoved = () -> false;

@@ -13,7 +13,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * @param arrays the twists of arrays, by path
  * @param values the twists of values and of array elements, by path
- * @param seed the seed of all other choices; requests of the same plan differ only in their fresh names
+ * @param seed the seed of all other choices; requests of the same plan differ only in their fresh
+ *     names
  */
 record Plan(
     ApiKeys api, short version, Map<String, Twist> arrays, Map<String, Twist> values, long seed) {

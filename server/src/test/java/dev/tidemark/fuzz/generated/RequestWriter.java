@@ -68,9 +68,9 @@ final class RequestWriter {
 
   /** The frame without its length prefix. */
   ByteBuffer frame(int correlationId) {
-    room(8).putShort(plan.api().id).putShort(plan.version()).putInt(correlationId);
+    ensureCapacity(8).putShort(plan.api().id).putShort(plan.version()).putInt(correlationId);
     byte[] clientId = text(Plan.CLIENT_ID, -1);
-    room(2).putShort((short) (clientId == null ? -1 : clientId.length));
+    ensureCapacity(2).putShort((short) (clientId == null ? -1 : clientId.length));
     put(clientId);
     if (flexible) {
       varint(0);
@@ -177,7 +177,8 @@ final class RequestWriter {
       case "string" -> sized(text(field, index), true);
       case "bytes", "records" ->
           sized(twist == Twist.NULL && field.nullable() ? null : bytes(field, twist), false);
-      case "bool" -> room(1).put((byte) (twist != null || random.nextInt(4) == 0 ? 1 : 0));
+      case "bool" ->
+          ensureCapacity(1).put((byte) (twist != null || random.nextInt(4) == 0 ? 1 : 0));
       case "uuid" -> {
         boolean unknown = twist != null || index > 0;
         Uuid id = unknown ? new Uuid(9, fresh.getAsLong()) : vocabulary.id(field, random);
@@ -187,11 +188,13 @@ final class RequestWriter {
                   bulk.name(index),
                   new Uuid(index + 1, bulk.keys() == Bulk.Keys.COLLIDING ? index + 1 : 9));
         }
-        room(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        ensureCapacity(16)
+            .putLong(id.getMostSignificantBits())
+            .putLong(id.getLeastSignificantBits());
       }
       case "float64" -> {
         List<Double> extremes = List.of(Double.NaN, Double.MIN_VALUE, 1e300, -1.0, 0.0, 1.0);
-        room(8).putDouble(twist == null ? 1e6 : any(extremes, random));
+        ensureCapacity(8).putDouble(twist == null ? 1e6 : any(extremes, random));
       }
       default -> number(field, twist, index);
     }
@@ -201,7 +204,7 @@ final class RequestWriter {
     boolean optional = field.nullable() && !field.isArray();
     boolean present = !optional || random.nextBoolean();
     if (optional) {
-      room(1).put((byte) (present ? 1 : -1));
+      ensureCapacity(1).put((byte) (present ? 1 : -1));
     }
     if (present) {
       struct(field, index);
@@ -211,11 +214,13 @@ final class RequestWriter {
   private void number(Field field, Twist twist, int index) {
     long value = twist == null ? vocabulary.number(field, random) : any(EXTREMES, random);
     switch (field.type()) {
-      case "int8" -> room(1).put((byte) Math.max(Byte.MIN_VALUE, Math.min(Byte.MAX_VALUE, value)));
+      case "int8" ->
+          ensureCapacity(1).put((byte) Math.max(Byte.MIN_VALUE, Math.min(Byte.MAX_VALUE, value)));
       case "int16", "uint16" ->
-          room(2).putShort((short) Math.max(Short.MIN_VALUE, Math.min(Short.MAX_VALUE, value)));
-      case "int64" -> room(8).putLong(index < 0 ? value : index);
-      default -> room(4).putInt(index < 0 ? (int) value : index);
+          ensureCapacity(2)
+              .putShort((short) Math.max(Short.MIN_VALUE, Math.min(Short.MAX_VALUE, value)));
+      case "int64" -> ensureCapacity(8).putLong(index < 0 ? value : index);
+      default -> ensureCapacity(4).putInt(index < 0 ? (int) value : index);
     }
   }
 
@@ -272,19 +277,19 @@ final class RequestWriter {
     if (flexible) {
       varint(length + 1);
     } else if (isText) {
-      room(2).putShort((short) length);
+      ensureCapacity(2).putShort((short) length);
     } else {
-      room(4).putInt(length);
+      ensureCapacity(4).putInt(length);
     }
   }
 
   private void varint(int value) {
-    ByteUtils.writeUnsignedVarint(value, room(5));
+    ByteUtils.writeUnsignedVarint(value, ensureCapacity(5));
   }
 
   private void put(byte[] bytes) {
     if (bytes != null) {
-      room(bytes.length).put(bytes);
+      ensureCapacity(bytes.length).put(bytes);
     }
   }
 
@@ -294,7 +299,7 @@ final class RequestWriter {
     return bytes;
   }
 
-  private ByteBuffer room(int bytes) {
+  private ByteBuffer ensureCapacity(int bytes) {
     if (out.remaining() < bytes) {
       out = ByteBuffer.allocate(2 * out.capacity() + bytes).put(out.flip());
     }

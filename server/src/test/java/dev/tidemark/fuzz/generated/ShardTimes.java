@@ -69,7 +69,9 @@ final class ShardTimes {
           .forEach((what, request) -> times.printSuccessful(what + suffix, request));
     }
     List<ApiKeys> apis = new ArrayList<>(List.of(ApiKeys.values()));
-    apis.sort(Comparator.comparing(api -> api == ApiKeys.DELETE_TOPICS)); // the other APIs need the topics
+    apis.sort(
+        Comparator.comparing(
+            api -> api == ApiKeys.DELETE_TOPICS)); // the other APIs need the topics
     for (ApiKeys api : apis) {
       if (api.hasValidVersion()
           && !Episode.isAbsent(api)

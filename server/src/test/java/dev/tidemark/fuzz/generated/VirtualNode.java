@@ -57,8 +57,8 @@ final class VirtualNode {
     this.setup = setup;
     InitialVoters voters =
         setup.hasQuorum()
-            ? new InitialVoters.Itself("CONTROLLER", new QuorumAddress("localhost", 9093))
-            : new InitialVoters.Alone(properties());
+            ? new InitialVoters.SelfOnly("CONTROLLER", new QuorumAddress("localhost", 9093))
+            : new InitialVoters.Standalone(properties());
     LogDirectories.format(directories(), CLUSTER_ID, 1, voters, new SeededRandomness(1), clock);
     start();
   }

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ReplicationQuotaLincheckTest {
   @Test
-  void aShardMayAskWhileAnotherSetsTheRateToZero() {
+  void aShardMayCheckTheQuotaWhileAnotherSetsTheRateToZero() {
     explore(
         () -> {
           ReplicationQuota quota = new ReplicationQuota(QuotaWindow.defaults());
           quota.bytesPerSecond(1_000);
           quota.record(0, 5_000);
-          inParallel(() -> quota.bytesPerSecond(0), () -> assertTrue(quota.isUsedUp(0)));
+          inParallel(() -> quota.bytesPerSecond(0), () -> assertTrue(quota.isExceeded(0)));
         });
   }
 
@@ -28,7 +28,7 @@ class ReplicationQuotaLincheckTest {
           ReplicationQuota quota = new ReplicationQuota(QuotaWindow.defaults());
           quota.bytesPerSecond(1_000);
           inParallel(() -> quota.record(0, 2_000), () -> quota.record(0, 3_000));
-          assertEquals(5_000, quota.freeInMs(0));
+          assertEquals(5_000, quota.throttleTimeMs(0));
         });
   }
 }

@@ -94,7 +94,7 @@ class HttpEndpointTest {
     return text.toString();
   }
 
-  private static void pass(EmbeddedChannel channel, int seconds) {
+  private static void advance(EmbeddedChannel channel, int seconds) {
     for (int i = 0; i < seconds; i++) {
       channel.advanceTimeBy(1, TimeUnit.SECONDS);
       channel.runPendingTasks();
@@ -192,15 +192,15 @@ class HttpEndpointTest {
     send(channel, POST + "Content-Length: 99\r\n\r\n");
     for (int i = 0; i < 11; i++) {
       assertThat(send(channel, "x")).isEmpty();
-      pass(channel, 1);
+      advance(channel, 1);
     }
     assertThat(received(channel)).startsWith("HTTP/1.1 408");
-    pass(channel, 3);
+    advance(channel, 3);
     assertThat(channel.isOpen()).isFalse();
   }
 
   @Test
-  void aPeerThatDoesNotReadBlocksNobodyAndIsClosed() {
+  void aPeerThatDoesNotReadBlocksNoOtherAndIsClosed() {
     EmbeddedChannel channel = connect();
     channel
         .pipeline()
@@ -210,15 +210,15 @@ class HttpEndpointTest {
               public void flush(ChannelHandlerContext context) {}
             });
     send(channel, "GET /open HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    pass(channel, 30);
+    advance(channel, 30);
     assertThat(channel.isOpen()).isTrue();
     assertThat(send(connect(), "GET /open HTTP/1.1\r\nHost: localhost\r\n\r\n")).contains("fine");
-    pass(channel, 1);
+    advance(channel, 1);
     assertThat(channel.isOpen()).isFalse();
   }
 
   @Test
-  void atTheConnectionLimitOnlyASilentPeerMakesRoom() {
+  void atTheConnectionLimitOnlyASilentPeerIsEvicted() {
     EmbeddedChannel silent = connect();
     for (int i = 0; i < HttpEndpoint.MAX_CONNECTIONS; i++) {
       send(connect(), "GET /slow HTTP/1.1\r\nHost: localhost\r\n\r\n");
@@ -228,7 +228,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void spentMemoryRejectsLargeRequestsUntilItIsReleased() {
+  void exhaustedMemoryRejectsLargeRequestsUntilItIsReleased() {
     MemoryBudget budget = new MemoryBudget(100_000);
     MemoryBudget.Account first = budget.new Account();
     MemoryBudget.Account second = budget.new Account();
@@ -240,7 +240,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void otherPathsAndMethodsAreRefused() {
+  void otherPathsAndMethodsAreRejected() {
     EmbeddedChannel channel = connect();
     assertThat(send(channel, "GET /open/x HTTP/1.1\r\nHost: localhost\r\n\r\n"))
         .contains("404", "/readyz");
@@ -276,7 +276,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void connectionsThatWaitForAuthenticationMakeRoomForAProbe() {
+  void connectionsThatWaitForAuthenticationAreEvictedForAProbe() {
     requirePassword();
     String attempt = "GET /secret HTTP/1.1\r\nHost: localhost\r\n" + login("wrong") + "\r\n";
     List<EmbeddedChannel> waiting = new ArrayList<>();

@@ -26,7 +26,7 @@ class MemoryBudgetLincheckTest {
     try {
       account.reserve(BYTES);
       return true;
-    } catch (HttpError e) {
+    } catch (HttpException e) {
       return false;
     }
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ScrapeTest {
   @Test
-  void samplesOfOneNameStandTogetherAndLabelsStayText() throws IOException {
+  void samplesOfOneNameAreGroupedAndLabelsAreEscaped() throws IOException {
     Scrape scrape = new Scrape();
     scrape.gauge("a_size", List.of(), 7);
     scrape.counter("b_total", List.of("x", "1"), 1);

@@ -94,7 +94,8 @@ class RecordRoutesTest {
   private static String create(String topic, Integer... replicas) throws Exception {
     admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all().get();
     for (BrokerProcess broker : BROKERS) {
-      Await.until(topic, () -> broker.ask(node -> node.applied().topics().getTopic(topic) != null));
+      Await.until(
+          topic, () -> broker.query(node -> node.applied().topics().getTopic(topic) != null));
     }
     return records(1, topic);
   }
@@ -168,7 +169,7 @@ class RecordRoutesTest {
         () -> Http.get(follower + "?consistency=linearizable").statusCode() == 200);
     BROKERS
         .get(1)
-        .ask(
+        .query(
             node -> {
               ((PartitionFollower) node.replica("stale", 0)).hold(FetchHold.HELD);
               return true;
@@ -190,7 +191,7 @@ class RecordRoutesTest {
     post(url, "replicated", 200);
     BROKERS
         .get(1)
-        .ask(
+        .query(
             node -> {
               ((PartitionFollower) node.replica("unknown", 0)).hold(FetchHold.HELD);
               return true;
@@ -209,7 +210,8 @@ class RecordRoutesTest {
     CompletableFuture<Boolean> stalled = new CompletableFuture<>();
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
     FutureTask<Boolean> stall =
-        new FutureTask<>(() -> BROKERS.get(1).ask(node -> stalled.complete(true) && resume.join()));
+        new FutureTask<>(
+            () -> BROKERS.get(1).query(node -> stalled.complete(true) && resume.join()));
     new Thread(stall).start();
     stalled.get();
     try {

@@ -66,7 +66,7 @@ class JaasConfigsTest {
     "KafkaServer, user_a=\"s3cret\";, }, semicolon",
     "Kafka, user_a=\"s3cret\";, };, has no entry KafkaServer"
   })
-  void aMistakeInTheFileIsLocatedAndNotQuoted(
+  void anErrorInTheFileIsLocatedAndNotQuoted(
       String entry, String options, String end, String expected) throws IOException {
     Path file = file(entry + " {\n" + LOGIN + "\n" + options + "\n" + end);
 
@@ -81,7 +81,7 @@ class JaasConfigsTest {
     "user_a=two s3cret;, double quotes",
     "user_a@shop=\"s3cret\";, such as @"
   })
-  void aMistakeInTheKeyIsNamedAndNotQuoted(String options, String expected) {
+  void anErrorInTheKeyIsNamedAndNotQuoted(String options, String expected) {
     String key = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
 
     assertThatThrownBy(() -> load(key, LOGIN + " " + options))

@@ -125,7 +125,8 @@ class OpenSslFilesTest {
     "ec.key ec.crt cut.crt, , cut off",
     "ec.key ec.crt old-ca.crt, , CN=ca expired at"
   })
-  void whatCannotLoadIsNamed(String parts, String password, String expected) throws IOException {
+  void aFileThatCannotBeLoadedIsReported(String parts, String password, String expected)
+      throws IOException {
     Map<String, String> configs = configs(parts);
     configs.compute("ssl.key.password", (key, none) -> password);
 

@@ -29,7 +29,7 @@ class TlsHandshakeTest {
   }
 
   @Test
-  void aPeersTimeStartsAgainAfterEachStepOfTheHandshake() throws Exception {
+  void aPeersTimeoutRestartsAfterEachStepOfTheHandshake() throws Exception {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.freezeTime();
     List<Runnable> tasks = new ArrayList<>();
@@ -74,7 +74,7 @@ class TlsHandshakeTest {
   }
 
   @Test
-  void theOldestHandshakeMakesRoomForANewOne() {
+  void theOldestHandshakeIsEvictedForANewOne() {
     List<EmbeddedChannel> channels = new ArrayList<>();
     for (int i = 0; i < ListenerTls.MAX_HANDSHAKES + 2; i++) {
       channels.add(accept());

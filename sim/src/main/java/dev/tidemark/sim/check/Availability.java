@@ -37,7 +37,10 @@ public final class Availability {
     this.isAfterOutage = isAfterOutage;
   }
 
-  /** Returns the partitions that have no serving leader, or commit nothing although enough replicas remain. */
+  /**
+   * Returns the partitions that have no serving leader, or commit nothing although enough replicas
+   * remain.
+   */
   public List<String> unavailable() {
     List<String> unavailable = new ArrayList<>();
     for (TopicImage topic : new TreeMap<>(checks.image().topics().topicsByName()).values()) {
@@ -60,10 +63,13 @@ public final class Availability {
     return unavailable;
   }
 
-  /** A partition may be offline if all its replicas are suspects, or if after an outage without syncs only a suspect may have the complete log. */
+  /**
+   * A partition may be offline if all its replicas are suspects, or if after an outage without
+   * syncs only a suspect may have the complete log.
+   */
   private boolean isExcused(String topic, PartitionRegistration state) {
     return Arrays.stream(state.replicas).allMatch(suspects::contains)
-        || (topic.equals(ClusterChecks.LOOSE_TOPIC)
+        || (topic.equals(ClusterChecks.UNSAFE_TOPIC)
             && state.isr.length == 0
             && Arrays.stream(state.elr).allMatch(id -> isAfterOutage && suspects.contains(id)));
   }
@@ -81,6 +87,6 @@ public final class Availability {
       return true;
     }
     long target = targets.merge(partition, leader.log().logEndOffset(), Math::min);
-    return !leader.isBelowMinimum() && leader.highWatermark() >= target;
+    return !leader.isUnderMinIsr() && leader.highWatermark() >= target;
   }
 }

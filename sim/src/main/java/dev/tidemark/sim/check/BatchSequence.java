@@ -68,7 +68,8 @@ final class BatchSequence {
       } else if (!records.get(next++).equals(committed) && !model.mayBeForged(committed.offset())) {
         add(
             Invariant.LOG_MATCHING,
-            "has a record at offset %d that differs from the committed one".formatted(committed.offset()));
+            "has a record at offset %d that differs from the committed one"
+                .formatted(committed.offset()));
       }
     }
   }
@@ -81,7 +82,7 @@ final class BatchSequence {
     }
   }
 
-  void add(Invariant invariant, String what) {
-    violations.add(invariant, where.get() + " " + what);
+  void add(Invariant invariant, String problem) {
+    violations.add(invariant, where.get() + " " + problem);
   }
 }

@@ -26,9 +26,12 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the brokers' responses to all clients against the model, for every topic and request version. It taps the wire, so a workload needs no checks of its own. */
+/**
+ * Checks the brokers' responses to all clients against the model, for every topic and request
+ * version. It taps the wire, so a workload needs no checks of its own.
+ */
 public final class ClientResponses implements Consumer<SentFrame> {
-  private static final Set<ApiKeys> JUDGED =
+  private static final Set<ApiKeys> CHECKED =
       EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.DELETE_RECORDS);
 
   /** Looks up the model of a partition. */
@@ -55,7 +58,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
   private final Violations violations;
   private final Predicate<String> isNode;
   private final Map<Key, Request> inFlight = new HashMap<>();
-  private final List<Exchange> unjudged = new ArrayList<>();
+  private final List<Exchange> unchecked = new ArrayList<>();
 
   ClientResponses(Models models, Violations violations, Predicate<String> isNode) {
     this.models = models;
@@ -69,9 +72,9 @@ public final class ClientResponses implements Consumer<SentFrame> {
     if (api == null && !isNode.test(frame.to())) {
       Request request = inFlight.remove(new Key(frame.connection(), frame.payload().getInt()));
       if (request != null) {
-        unjudged.add(new Exchange(frame.from(), request, frame.answerTo(request.header)));
+        unchecked.add(new Exchange(frame.from(), request, frame.parseResponse(request.header)));
       }
-    } else if (api != null && JUDGED.contains(api) && !isNode.test(frame.from())) {
+    } else if (api != null && CHECKED.contains(api) && !isNode.test(frame.from())) {
       ReceivedRequest parsed = ReceivedRequest.parse(frame.payload());
       Request request =
           new Request(parsed.header(), parsed.body().data(), violations.nowMs(), new HashMap<>());
@@ -95,7 +98,8 @@ public final class ClientResponses implements Consumer<SentFrame> {
                       .partitions()
                       .forEach(
                           one ->
-                              noteEnd(request, topic.topic(), topic.topicId(), one.partition())));
+                              recordEndOffset(
+                                  request, topic.topic(), topic.topicId(), one.partition())));
     } else if (request.data instanceof ListOffsetsRequestData list) {
       list.topics()
           .forEach(
@@ -104,7 +108,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
                       .partitions()
                       .forEach(
                           one ->
-                              noteEnd(
+                              recordEndOffset(
                                   request, topic.name(), Uuid.ZERO_UUID, one.partitionIndex())));
     } else if (request.data instanceof DeleteRecordsRequestData deletion) {
       for (var topic : deletion.topics()) {
@@ -120,7 +124,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     return !(request.data instanceof ProduceRequestData produce) || produce.acks() < 0;
   }
 
-  private void noteEnd(Request request, String topic, Uuid topicId, int partition) {
+  private void recordEndOffset(Request request, String topic, Uuid topicId, int partition) {
     CommittedLog model = models.current(topic, topicId, partition);
     if (model != null) {
       request.endOffsets.put(model, model.endOffset());
@@ -128,30 +132,30 @@ public final class ClientResponses implements Consumer<SentFrame> {
   }
 
   /** Call after a broker's event, once the model has the records that the event committed. */
-  void judge(String host) {
-    if (!unjudged.isEmpty()) {
-      unjudged.stream().filter(one -> one.host.equals(host)).forEach(this::judge);
+  void checkResponses(String host) {
+    if (!unchecked.isEmpty()) {
+      unchecked.stream().filter(one -> one.host.equals(host)).forEach(this::checkResponses);
       forget(host);
     }
   }
 
   /** Drops a host's unchecked responses, such as when its process ended within an event. */
   void forget(String host) {
-    unjudged.removeIf(one -> one.host.equals(host));
+    unchecked.removeIf(one -> one.host.equals(host));
   }
 
-  private void judge(Exchange exchange) {
+  private void checkResponses(Exchange exchange) {
     ApiMessage request = exchange.request.data;
     if (request instanceof FetchRequestData fetch) {
-      judgeFetch(exchange, fetch, (FetchResponseData) exchange.response);
+      checkFetch(exchange, fetch, (FetchResponseData) exchange.response);
     } else if (request instanceof ProduceRequestData produce) {
-      judgeProduce(exchange, produce, (ProduceResponseData) exchange.response);
+      checkProduce(exchange, produce, (ProduceResponseData) exchange.response);
     } else if (request instanceof ListOffsetsRequestData list) {
-      judgeOffsets(exchange, list, (ListOffsetsResponseData) exchange.response);
+      checkOffsets(exchange, list, (ListOffsetsResponseData) exchange.response);
     }
   }
 
-  private void judgeFetch(Exchange exchange, FetchRequestData request, FetchResponseData response) {
+  private void checkFetch(Exchange exchange, FetchRequestData request, FetchResponseData response) {
     for (var topic : response.responses()) {
       for (var data : topic.partitions()) {
         request.topics().stream()
@@ -160,19 +164,20 @@ public final class ClientResponses implements Consumer<SentFrame> {
             .flatMap(one -> one.partitions().stream())
             .filter(one -> one.partition() == data.partitionIndex())
             .forEach(
-                asked ->
-                    with(
+                requested ->
+                    withRules(
                         exchange,
                         topic.topic(),
                         topic.topicId(),
-                        asked.partition(),
+                        requested.partition(),
                         rules ->
-                            rules.fetch(asked.fetchOffset(), request.isolationLevel() == 1, data)));
+                            rules.fetch(
+                                requested.fetchOffset(), request.isolationLevel() == 1, data)));
       }
     }
   }
 
-  private void judgeProduce(
+  private void checkProduce(
       Exchange exchange, ProduceRequestData request, ProduceResponseData response) {
     for (var topic : response.responses()) {
       for (var result : topic.partitionResponses()) {
@@ -180,7 +185,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
             .filter(sent -> sent.index() == result.index() && result.errorCode() == 0)
             .forEach(
                 sent ->
-                    with(
+                    withRules(
                         exchange,
                         topic.name(),
                         topic.topicId(),
@@ -193,7 +198,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     }
   }
 
-  private void judgeOffsets(
+  private void checkOffsets(
       Exchange exchange, ListOffsetsRequestData request, ListOffsetsResponseData response) {
     for (var topic : response.topics()) {
       for (var result : topic.partitions()) {
@@ -202,15 +207,15 @@ public final class ClientResponses implements Consumer<SentFrame> {
             .flatMap(one -> one.partitions().stream())
             .filter(one -> one.partitionIndex() == result.partitionIndex())
             .forEach(
-                asked ->
-                    with(
+                requested ->
+                    withRules(
                         exchange,
                         topic.name(),
                         Uuid.ZERO_UUID,
-                        asked.partitionIndex(),
+                        requested.partitionIndex(),
                         rules ->
                             rules.offset(
-                                asked.timestamp(),
+                                requested.timestamp(),
                                 request.isolationLevel() == 1,
                                 result.offset(),
                                 result.timestamp())));
@@ -218,7 +223,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     }
   }
 
-  private void with(
+  private void withRules(
       Exchange exchange, String topic, Uuid topicId, int partition, Consumer<ResponseRules> check) {
     CommittedLog model = models.onHost(exchange.host, topic, topicId, partition);
     if (model != null) {

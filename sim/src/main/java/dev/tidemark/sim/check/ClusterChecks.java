@@ -11,9 +11,9 @@ import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.NodeWatch;
+import dev.tidemark.sim.NodeObserver;
 import dev.tidemark.sim.SimulatedCluster;
-import dev.tidemark.sim.fault.Committed;
+import dev.tidemark.sim.fault.CommittedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -35,10 +35,13 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the invariants on each broker after each of its events. Only changes are compared, so an event costs a few comparisons per replica on its node. */
-public final class ClusterChecks implements NodeWatch, Committed {
+/**
+ * Checks the invariants on each broker after each of its events. Only changes are compared, so an
+ * event costs a few comparisons per replica on its node.
+ */
+public final class ClusterChecks implements NodeObserver, CommittedState {
   /** A topic that the faults can make lose committed records, though never silently. */
-  public static final String LOOSE_TOPIC = "froth";
+  public static final String UNSAFE_TOPIC = "froth";
 
   private static final String METADATA = "__cluster_metadata-0";
 
@@ -47,11 +50,11 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final Completeness completeness;
   private final ReadChecks reads;
   private final TransactionHistory transactions;
-  private final Map<LogId, PartitionTruth> truths = new HashMap<>();
-  private final Map<Integer, NodeTrack> nodes = new TreeMap<>();
+  private final Map<LogId, PartitionModel> partitionModels = new HashMap<>();
+  private final Map<Integer, NodeTracker> nodes = new TreeMap<>();
   private final Map<String, PartitionHistory> histories = new HashMap<>();
   private final RecoveredLogs recovered;
-  private final Map<String, NodeTrack> byHost = new HashMap<>();
+  private final Map<String, NodeTracker> byHost = new HashMap<>();
   private final Models models = new Models();
   private final ClientResponses responses;
   private final MatchingLogs metadataLogs;
@@ -59,7 +62,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final Map<LogId, Long> purgedEndOffsets = new HashMap<>();
   private final Set<String> forgedTopics = new HashSet<>();
   private final Set<LogId> electedByOperator = new HashSet<>();
-  private final List<LostTailEntry> goneTails = new ArrayList<>();
+  private final List<LostTailEntry> deletedTails = new ArrayList<>();
 
   public ClusterChecks(Violations violations, TransactionHistory transactions) {
     this.transactions = transactions;
@@ -74,9 +77,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   /** Tracks a node's replicas, in the node's iteration order. */
-  private final class NodeTrack {
+  private final class NodeTracker {
     private final ClusterNode node;
-    private final List<ReplicaTrack> replicas = new ArrayList<>();
+    private final List<ReplicaTracker> replicas = new ArrayList<>();
 
     /** The partition epoch in the node's metadata when it closed a replica. */
     private final Map<LogId, Integer> closedAtEpochs = new HashMap<>();
@@ -84,24 +87,24 @@ public final class ClusterChecks implements NodeWatch, Committed {
     private int next;
     private boolean mayServe;
 
-    NodeTrack(ClusterNode node) {
+    NodeTracker(ClusterNode node) {
       this.node = node;
     }
 
-    void look(NodeInsight insight) {
+    void check(NodeInsight insight) {
       next = 0;
       mayServe = insight.mayServe();
-      insight.forEachReplica(this::look);
+      insight.forEachReplica(this::check);
       if (next < replicas.size()) {
-        List<ReplicaTrack> closed = replicas.subList(next, replicas.size());
-        for (ReplicaTrack one : closed) {
+        List<ReplicaTracker> closed = replicas.subList(next, replicas.size());
+        for (ReplicaTracker one : closed) {
           recovered.onClosed(node.id(), one);
           TopicImage topic =
-              insight.applied(one.truth.id).topics().getTopic(one.truth.id.topicId());
+              insight.applied(one.model.id).topics().getTopic(one.model.id.topicId());
           if (topic != null) {
             closedAtEpochs.put(
-                one.truth.id,
-                Objects.requireNonNull(topic.partitions().get(one.truth.id.partition()))
+                one.model.id,
+                Objects.requireNonNull(topic.partitions().get(one.model.id.partition()))
                     .partitionEpoch);
           }
         }
@@ -109,23 +112,23 @@ public final class ClusterChecks implements NodeWatch, Committed {
       }
     }
 
-    private void look(HostedReplica replica) {
+    private void check(HostedReplica replica) {
 
       if (next == replicas.size() || replicas.get(next).replica != replica) {
-        ReplicaTrack found = find(replica.log().id());
+        ReplicaTracker found = find(replica.log().id());
         if (found == null || found.replica != replica) {
-          found = new ReplicaTrack(node, replica, truth(replica.log().id()), violations);
-          found.truth.closedEndOffsets.remove(node.id());
-          if (wasUnassignedWhileClosed(found.truth.id)) {
-            recovered.onMovedAway(node.id(), found.truth.id);
+          found = new ReplicaTracker(node, replica, modelOf(replica.log().id()), violations);
+          found.model.closedEndOffsets.remove(node.id());
+          if (wasUnassignedWhileClosed(found.model.id)) {
+            recovered.onMovedAway(node.id(), found.model.id);
           }
-          recovered.onOpened(node, found.log, found.log.settings().compact());
+          recovered.onOpened(node, found.log, found.log.config().compact());
         } else {
           replicas.remove(found);
         }
         replicas.add(next, found);
       }
-      replicas.get(next++).look(ClusterChecks.this, node.id(), mayServe);
+      replicas.get(next++).check(ClusterChecks.this, node.id(), mayServe);
     }
 
     /** A node with stale metadata acts on an unassignment long after it was committed. */
@@ -140,15 +143,15 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
 
     /** Clients address a partition by name, even across a deletion of its topic. */
-    @Nullable ReplicaTrack findByName(LogId id) {
+    @Nullable ReplicaTracker findByName(LogId id) {
       return replicas.stream()
-          .filter(one -> one.log.id().folderName().equals(id.folderName()))
+          .filter(one -> one.log.id().dirName().equals(id.dirName()))
           .findFirst()
           .orElse(null);
     }
 
-    @Nullable ReplicaTrack find(LogId id) {
-      for (ReplicaTrack one : replicas) {
+    @Nullable ReplicaTracker find(LogId id) {
+      for (ReplicaTracker one : replicas) {
         if (one.log.id().equals(id)) {
           return one;
         }
@@ -163,16 +166,18 @@ public final class ClusterChecks implements NodeWatch, Committed {
       TopicsImage topics = image().topics();
       TopicImage found =
           topicId.equals(Uuid.ZERO_UUID) ? topics.getTopic(topic) : topics.getTopic(topicId);
-      return found == null ? null : truth(new LogId(found.name(), partition, found.id())).committed;
+      return found == null
+          ? null
+          : modelOf(new LogId(found.name(), partition, found.id())).committed;
     }
 
     @Override
     public @Nullable CommittedLog onHost(String host, String topic, Uuid topicId, int partition) {
-      for (ReplicaTrack one : Objects.requireNonNull(byHost.get(host)).replicas) {
-        LogId id = one.truth.id;
+      for (ReplicaTracker one : Objects.requireNonNull(byHost.get(host)).replicas) {
+        LogId id = one.model.id;
         if (id.partition() == partition
             && (id.topicId().equals(topicId) || id.topic().equals(topic))) {
-          return one.truth.committed;
+          return one.model.committed;
         }
       }
       return null;
@@ -185,10 +190,10 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   /** Starts observing the nodes and their responses. */
-  public void watch(SimulatedCluster cluster) {
+  public void observe(SimulatedCluster cluster) {
     for (ClusterNode node : cluster.all()) {
-      byHost.put(node.host(), track(node));
-      node.watch(this);
+      byHost.put(node.host(), trackerOf(node));
+      node.setObserver(this);
     }
     cluster.network.tap(responses);
   }
@@ -197,14 +202,14 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return reads;
   }
 
-  private PartitionTruth truth(LogId id) {
-    PartitionTruth truth = truths.get(id);
-    if (truth == null) {
-      truth = new PartitionTruth(id, violations);
-      truths.put(id, truth);
-      transactions.onNewLog(truth.committed);
+  private PartitionModel modelOf(LogId id) {
+    PartitionModel partitionModel = partitionModels.get(id);
+    if (partitionModel == null) {
+      partitionModel = new PartitionModel(id, violations);
+      partitionModels.put(id, partitionModel);
+      transactions.onNewLog(partitionModel.committed);
     }
-    return truth;
+    return partitionModel;
   }
 
   /** Reports the start offset of each leader epoch of the partition to {@code history}. */
@@ -212,22 +217,24 @@ public final class ClusterChecks implements NodeWatch, Committed {
     histories.put(topic + "-" + partition, history);
   }
 
-  void onEpochStart(ReplicaTrack leader, int nodeId, int leaderEpoch, long startOffset) {
+  void onEpochStart(ReplicaTracker leader, int nodeId, int leaderEpoch, long startOffset) {
     LogId id = leader.log.id();
-    requireUnavoidable(id, leader.truth.onLeader(leaderEpoch, leader.log));
+    requireUnavoidable(id, leader.model.onLeader(leaderEpoch, leader.log));
     NodeInsight insight = Objects.requireNonNull(nodes.get(nodeId)).node.insight();
     if (leaderEpoch > 0
         && insight != null
         && CommitConfig.of(insight.applied(id), id.topic()).isQuorum()) {
-      truth(id).markers.add(new EpochStart(leaderEpoch, startOffset));
+      modelOf(id).markers.add(new EpochStart(leaderEpoch, startOffset));
     }
-    PartitionHistory history = histories.get(id.folderName());
+    PartitionHistory history = histories.get(id.dirName());
     if (history != null) {
       history.epochStarts(nodeId, leaderEpoch, startOffset);
     }
   }
 
-  /** Unless unclean elections were allowed, an election may lose only records that no replica has. */
+  /**
+   * Unless unclean elections were allowed, an election may lose only records that no replica has.
+   */
   private void requireUnavoidable(LogId id, List<CommittedBatch> lost) {
     if (lost.isEmpty() || metadata.allowsUncleanElection(id) || electedByOperator.contains(id)) {
       return;
@@ -243,11 +250,14 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  /** Declares that no more faults will hit the running processes of other nodes, so they must not be fenced. */
-  public void expectNoFencingBut(List<Integer> suspects) {
+  /**
+   * Declares that no more faults will hit the running processes of other nodes, so they must not be
+   * fenced.
+   */
+  public void expectNoFencingExcept(List<Integer> suspects) {
     Map<Integer, NodeInsight> running = new HashMap<>();
     nodes.forEach(
-        (id, track) -> running.put(id, suspects.contains(id) ? null : track.node.insight()));
+        (id, tracker) -> running.put(id, suspects.contains(id) ? null : tracker.node.insight()));
     metadata.setHealthy(
         id ->
             running.get(id) != null
@@ -259,16 +269,16 @@ public final class ClusterChecks implements NodeWatch, Committed {
     electedByOperator.add(id);
   }
 
-  private NodeTrack track(ClusterNode node) {
-    return nodes.computeIfAbsent(node.id(), id -> new NodeTrack(node));
+  private NodeTracker trackerOf(ClusterNode node) {
+    return nodes.computeIfAbsent(node.id(), id -> new NodeTracker(node));
   }
 
   @Override
   public void afterData(ClusterNode node) {
     NodeInsight insight = node.insight();
     if (insight != null) {
-      track(node).look(insight);
-      responses.judge(node.host());
+      trackerOf(node).check(insight);
+      responses.checkResponses(node.host());
     }
   }
 
@@ -281,18 +291,18 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   @Override
-  public void beforeEnd(ClusterNode node, boolean losesPower) {
-    NodeTrack track = track(node);
+  public void beforeProcessEnd(ClusterNode node, boolean losesPower) {
+    NodeTracker tracker = trackerOf(node);
     responses.forget(node.host());
     recovered.onEnd(node.id(), losesPower);
-    for (ReplicaTrack one : track.replicas) {
-      one.truth.closedEndOffsets.put(node.id(), one.log.logEndOffset());
+    for (ReplicaTracker one : tracker.replicas) {
+      one.model.closedEndOffsets.put(node.id(), one.log.logEndOffset());
       PartitionRegistration state = metadata.partition(one.log.id());
       if (state != null && CommittedMetadata.contains(state.replicas, node.id())) {
         recovered.onEnd(node, one, losesPower); // otherwise the restart sets the log aside
       }
     }
-    track.replicas.clear();
+    tracker.replicas.clear();
     metadataLogs.forget(node.id());
     if (node.isVoter()) {
       voters.onEnd(node);
@@ -301,14 +311,14 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   @Override
   public void afterStop(ClusterNode node) {
-    beforeEnd(node, false);
+    beforeProcessEnd(node, false);
   }
 
   @Override
-  public void beforeDamage(ClusterNode node, String folderName) {
-    Predicate<LogId> damaged = id -> id.folderName().equals(folderName);
+  public void beforeDamage(ClusterNode node, String dirName) {
+    Predicate<LogId> damaged = id -> id.dirName().equals(dirName);
     recovered.onDiskLost(node.id(), damaged);
-    truths.keySet().stream().filter(damaged).forEach(id -> rememberTails(node, id));
+    partitionModels.keySet().stream().filter(damaged).forEach(id -> rememberTails(node, id));
   }
 
   @Override
@@ -322,17 +332,17 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   @Override
-  public void beforeEmptied(ClusterNode node) {
+  public void beforeDiskLoss(ClusterNode node) {
     recovered.onDiskLost(node.id(), id -> true);
     metadataLogs.forget(node.id());
-    truths.keySet().forEach(id -> rememberTails(node, id));
+    partitionModels.keySet().forEach(id -> rememberTails(node, id));
   }
 
   /** Saves the lost tails of a replica, which are about to be deleted with it. */
   private void rememberTails(ClusterNode node, LogId id) {
     try {
       for (Directory logDir : node.logDirectories()) {
-        goneTails.addAll(LostRecords.listed(id, node.id(), logDir));
+        deletedTails.addAll(LostRecords.listed(id, node.id(), logDir));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -341,7 +351,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   /** Compares the newly committed records across all nodes. Call periodically. */
   public void compareLogs() {
-    for (NodeTrack node : nodes.values()) {
+    for (NodeTracker node : nodes.values()) {
       NodeInsight insight = node.node.insight();
       if (insight != null) {
         try {
@@ -355,12 +365,12 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   /** The highest purge mark that any replica of the partition has had on its disk. */
   long purgedEndOffset(LogId id) {
-    for (NodeTrack node : nodes.values()) {
+    for (NodeTracker node : nodes.values()) {
       try {
-        ReplicaTrack replica = node.find(id);
+        ReplicaTracker replica = node.find(id);
         long logEndOffset = replica == null ? 0 : replica.log.logEndOffset();
         long endOffset =
-            PurgeMark.read(node.node.directoryOf(id.folderName()), logEndOffset).endOffset();
+            PurgeMark.read(node.node.directoryOf(id.dirName()), logEndOffset).endOffset();
         purgedEndOffsets.merge(id, endOffset, Math::max);
       } catch (IOException e) {
         // The disk is failing; an earlier call may have seen the mark.
@@ -369,12 +379,15 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return purgedEndOffsets.getOrDefault(id, 0L);
   }
 
-  /** Checks the whole logs of in-sync replicas: all of them, or only compacted and transactional ones. */
+  /**
+   * Checks the whole logs of in-sync replicas: all of them, or only compacted and transactional
+   * ones.
+   */
   public void checkWholeLogs(boolean ofAll) {
-    for (NodeTrack node : nodes.values()) {
-      for (ReplicaTrack one : node.replicas) {
+    for (NodeTracker node : nodes.values()) {
+      for (ReplicaTracker one : node.replicas) {
         PartitionRegistration state = metadata.partition(one.log.id());
-        CommittedLog model = one.truth.committed;
+        CommittedLog model = one.model.committed;
         if (one.serves()
             && state != null
             && Replicas.contains(state.isr, node.node.id())
@@ -387,11 +400,11 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   /** A fault may change the value of this record in one replica. */
   public void expectForgery(LogId id, long offset) {
-    truth(id).committed.allowForgery(offset);
+    modelOf(id).committed.allowForgery(offset);
     forgedTopics.add(id.topic());
   }
 
-  private void compareLogs(NodeTrack node, NodeInsight insight) throws IOException {
+  private void compareLogs(NodeTracker node, NodeInsight insight) throws IOException {
     for (ReplicaDifference one : insight.differences()) {
       if (one.state() != ReplicaDifference.State.UNREADABLE
           && !forgedTopics.contains(one.topic())) {
@@ -399,12 +412,12 @@ public final class ClusterChecks implements NodeWatch, Committed {
             Invariant.NO_DIFFERENCE, one.topic() + "-" + one.partition() + ": " + one.describe());
       }
     }
-    for (ReplicaTrack one : node.replicas) {
+    for (ReplicaTracker one : node.replicas) {
       one.contents.checkNew(one.replica.highWatermark());
     }
-    Directory folder = node.node.folder();
-    if (folder.exists(METADATA)) {
-      metadataLogs.look(node.node, folder.directory(METADATA), insight.committed().offset() + 1);
+    Directory logDir = node.node.metadataLogDir();
+    if (logDir.exists(METADATA)) {
+      metadataLogs.check(node.node, logDir.directory(METADATA), insight.committed().offset() + 1);
     }
   }
 
@@ -421,46 +434,46 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return new ReplicaSurvey(this::replicas, metadata, violations);
   }
 
-  private Stream<ReplicaTrack> replicas() {
+  private Stream<ReplicaTracker> replicas() {
     return nodes.values().stream().flatMap(node -> node.replicas.stream());
   }
 
   /** Collects the recorded losses of a partition: lost tails, and records that faults destroyed. */
   public LostRecords lost(String topic, int partition) throws IOException {
     LostRecords lost = new LostRecords(topic, partition);
-    for (NodeTrack node : nodes.values()) {
+    for (NodeTracker node : nodes.values()) {
       for (Directory logDir : node.node.logDirectories()) {
         lost.read(node.node.id(), logDir);
       }
     }
-    truths.keySet().stream()
+    partitionModels.keySet().stream()
         .filter(id -> id.topic().equals(topic) && id.partition() == partition)
         .forEach(id -> recovered.lost(id).forEach(lost::add));
-    goneTails.forEach(lost::add);
+    deletedTails.forEach(lost::add);
     return lost;
   }
 
   @Override
-  public boolean isWhole() {
+  public boolean isFullyInSync() {
     return metadata.notInSync().isEmpty()
         && nodes.values().stream().allMatch(node -> node.node.isReady());
   }
 
   @Override
-  public long newest() {
+  public long highestOffset() {
     return metadata.newest().offset();
   }
 
   @Override
-  public long everywhereBut(ClusterNode node) {
-    long least = Long.MAX_VALUE;
-    for (NodeTrack other : nodes.values()) {
+  public long lowestOffsetExcept(ClusterNode node) {
+    long lowest = Long.MAX_VALUE;
+    for (NodeTracker other : nodes.values()) {
       if (other.node != node) {
         NodeInsight insight = other.node.insight();
-        least = Math.min(least, insight == null ? -1 : insight.committed().offset());
+        lowest = Math.min(lowest, insight == null ? -1 : insight.committed().offset());
       }
     }
-    return least;
+    return lowest;
   }
 
   @Override
@@ -482,30 +495,31 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   // --- change notifications ---
 
-  void violation(Invariant invariant, String what) {
-    violations.add(invariant, what);
+  void violation(Invariant invariant, String problem) {
+    violations.add(invariant, problem);
   }
 
   /** Called when a leader's high watermark has moved. */
-  void onHighWatermark(ReplicaTrack leader, int nodeId, long highWatermark) {
-    if (leader.truth.advance(nodeId, leader, highWatermark)) {
-      completeness.check(leader.truth, Invariant.HIGH_WATERMARK_COUNTS_ALL);
+  void onHighWatermark(ReplicaTracker leader, int nodeId, long highWatermark) {
+    if (leader.model.advance(nodeId, leader, highWatermark)) {
+      completeness.check(leader.model, Invariant.HIGH_WATERMARK_COUNTS_ALL);
     }
   }
 
   /** Called when a log was opened or truncated. */
-  void onShorter(ReplicaTrack replica) {
-    completeness.check(replica.truth, null);
+  void onOpenedOrTruncated(ReplicaTracker replica) {
+    completeness.check(replica.model, null);
   }
 
-  private void onPartition(LogId id, PartitionRegistration now) {
-    if (now.hasLeader() && now.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
-      truth(id).onUncleanElection(now.leaderEpoch);
+  private void onPartition(LogId id, PartitionRegistration registration) {
+    if (registration.hasLeader()
+        && registration.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
+      modelOf(id).onUncleanElection(registration.leaderEpoch);
     }
-    completeness.check(truth(id), null);
-    for (NodeTrack node : nodes.values()) {
-      if (!CommittedMetadata.contains(now.replicas, node.node.id())) {
-        ReplicaTrack leaving = node.find(id);
+    completeness.check(modelOf(id), null);
+    for (NodeTracker node : nodes.values()) {
+      if (!CommittedMetadata.contains(registration.replicas, node.node.id())) {
+        ReplicaTracker leaving = node.find(id);
         if (leaving != null) {
           leaving.isMovedAway = true;
           recovered.onMovedAway(node.node.id(), leaving);
@@ -516,15 +530,15 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  private @Nullable ReplicaTrack replicaOn(int nodeId, LogId id) {
-    NodeTrack node = nodes.get(nodeId);
+  private @Nullable ReplicaTracker replicaOn(int nodeId, LogId id) {
+    NodeTracker node = nodes.get(nodeId);
     return node == null ? null : node.find(id);
   }
 
   /** Called when a node becomes able to respond as the leader. */
-  void onServing(ReplicaTrack leader, int nodeId) {
-    for (NodeTrack other : nodes.values()) {
-      ReplicaTrack replica = other.node.id() == nodeId ? null : other.findByName(leader.truth.id);
+  void onServing(ReplicaTracker leader, int nodeId) {
+    for (NodeTracker other : nodes.values()) {
+      ReplicaTracker replica = other.node.id() == nodeId ? null : other.findByName(leader.model.id);
       NodeInsight insight = other.node.insight();
       if (replica != null
           && insight != null
@@ -534,7 +548,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
             Invariant.ONE_LEADER,
             "%s: node %d starts serving in leader epoch %d while node %d serves in epoch %d"
                 .formatted(
-                    leader.truth.id,
+                    leader.model.id,
                     nodeId,
                     leader.leaderEpoch(),
                     other.node.id(),

@@ -16,7 +16,11 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/** The model of a partition: every batch that a leader has committed, even after compaction and retention have removed it from the replicas. Responses and replicas' files are checked against it. */
+/**
+ * The model of a partition: every batch that a leader has committed, even after compaction and
+ * retention have removed it from the replicas. Responses and replicas' files are checked against
+ * it.
+ */
 final class CommittedLog {
   private final LogId id;
   private final Violations violations;
@@ -27,7 +31,9 @@ final class CommittedLog {
   /** For a compacted topic: each key's last record outside open and aborted transactions. */
   private final Map<ByteBuffer, DecodedRecord> newestByKey = new HashMap<>();
 
-  /** The batches lost in unclean elections, by last offset. Replicas serve them until they truncate. */
+  /**
+   * The batches lost in unclean elections, by last offset. Replicas serve them until they truncate.
+   */
   private final Map<Long, List<CommittedBatch>> lost = new HashMap<>();
 
   private final Set<Long> forgedOffsets = new HashSet<>();
@@ -63,7 +69,7 @@ final class CommittedLog {
     if (marker != null) {
       span = openByProducer.remove(batch.producerId());
     } else if (batch.isTransactional() && !batch.isControlBatch()) {
-      span = openByProducer.computeIfAbsent(batch.producerId(), producer -> begin(batch));
+      span = openByProducer.computeIfAbsent(batch.producerId(), producer -> startSpan(batch));
     }
     CommittedBatch committed = new CommittedBatch(batch, span, violations.nowMs());
     batches.add(committed);
@@ -72,11 +78,11 @@ final class CommittedLog {
     } else if (span != null) {
       span.records.addAll(committed.records());
     } else if (isCompacted && !batch.isControlBatch()) {
-      committed.records().forEach(this::noteKey);
+      committed.records().forEach(this::indexByKey);
     }
   }
 
-  private TransactionSpan begin(RecordBatch first) {
+  private TransactionSpan startSpan(RecordBatch first) {
     spans.add(new TransactionSpan(first.producerId(), first.baseOffset()));
     return spans.get(spans.size() - 1);
   }
@@ -90,12 +96,12 @@ final class CommittedLog {
               .formatted(id, span, markerOffset));
     }
     if (commit && isCompacted) {
-      span.records.forEach(this::noteKey);
+      span.records.forEach(this::indexByKey);
     }
     onMarker.accept(span);
   }
 
-  private void noteKey(DecodedRecord record) {
+  private void indexByKey(DecodedRecord record) {
     if (record.key() != null) {
       newestByKey.merge(
           record.key(), record, (one, other) -> one.offset() > other.offset() ? one : other);
@@ -160,11 +166,11 @@ final class CommittedLog {
             firstWhere(one -> one.lastOffset >= start), firstWhere(one -> one.baseOffset >= end));
   }
 
-  private int firstWhere(Predicate<CommittedBatch> holdsFromSomeBatchOn) {
+  private int firstWhere(Predicate<CommittedBatch> monotonicCondition) {
     int low = 0;
     for (int high = batches.size(); low < high; ) {
       int middle = (low + high) >>> 1;
-      if (holdsFromSomeBatchOn.test(batches.get(middle))) {
+      if (monotonicCondition.test(batches.get(middle))) {
         high = middle;
       } else {
         low = middle + 1;
@@ -241,7 +247,9 @@ final class CommittedLog {
     deletableOffset = Math.max(deletableOffset, offset);
   }
 
-  /** Allows a fault to change this record's value in one replica, and thus in that replica's copies. */
+  /**
+   * Allows a fault to change this record's value in one replica, and thus in that replica's copies.
+   */
   void allowForgery(long offset) {
     forgedOffsets.add(offset);
   }

@@ -17,7 +17,9 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** The newest committed metadata image on any node, which is the state that the controller acts on. */
+/**
+ * The newest committed metadata image on any node, which is the state that the controller acts on.
+ */
 @SuppressWarnings("ReferenceEquality") // images share their unchanged parts
 final class CommittedMetadata {
   private static final int MAX_CHANGES_PER_SECOND = 50;
@@ -34,7 +36,7 @@ final class CommittedMetadata {
 
   /** Notified of each new or changed partition. */
   interface Listener {
-    void onPartition(LogId id, PartitionRegistration now);
+    void onPartition(LogId id, PartitionRegistration current);
   }
 
   CommittedMetadata(Violations violations, Listener listener) {
@@ -56,11 +58,11 @@ final class CommittedMetadata {
     return CommitConfig.of(newest, id.topic()).slack();
   }
 
-  String config(LogId id, String key, String otherwise) {
+  String config(LogId id, String key, String defaultValue) {
     return newest
         .configs()
         .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic()))
-        .getOrDefault(key, otherwise);
+        .getOrDefault(key, defaultValue);
   }
 
   boolean allowsUncleanElection(LogId id) {
@@ -84,26 +86,26 @@ final class CommittedMetadata {
           .cluster()
           .brokers()
           .values()
-          .forEach(now -> compare(before.cluster().broker(now.id()), now));
+          .forEach(current -> compare(before.cluster().broker(current.id()), current));
     }
     if (image.topics() != before.topics()) {
       for (TopicImage topic : image.topics().topicsByName().values()) {
         if (topic != before.topics().getTopic(topic.id())) {
-          topic.partitions().forEach((index, now) -> compare(topic, index, now));
+          topic.partitions().forEach((index, current) -> compare(topic, index, current));
         }
       }
     }
   }
 
-  private void compare(@Nullable BrokerRegistration before, BrokerRegistration now) {
+  private void compare(@Nullable BrokerRegistration before, BrokerRegistration current) {
     if (before != null
-        && before.epoch() == now.epoch()
+        && before.epoch() == current.epoch()
         && !before.fenced()
-        && now.fenced()
-        && isHealthy.test(now.id())) {
+        && current.fenced()
+        && isHealthy.test(current.id())) {
       violations.add(
           Invariant.NEEDLESS_FENCING,
-          "broker %d is fenced, although no fault has hit it".formatted(now.id()));
+          "broker %d is fenced, although no fault has hit it".formatted(current.id()));
     }
   }
 
@@ -112,31 +114,32 @@ final class CommittedMetadata {
     isHealthy = brokers;
   }
 
-  private void compare(TopicImage topic, int index, PartitionRegistration now) {
+  private void compare(TopicImage topic, int index, PartitionRegistration current) {
     LogId id = new LogId(topic.name(), index, topic.id());
-    PartitionRegistration before = partitions.put(id, now);
-    if (now.equals(before)) {
+    PartitionRegistration before = partitions.put(id, current);
+    if (current.equals(before)) {
       return;
     }
     if (before != null) {
-      if (now.leaderEpoch < before.leaderEpoch || now.partitionEpoch < before.partitionEpoch) {
-        violations.add(Invariant.MONOTONIC_EPOCHS, id + " was " + before + " and is " + now);
+      if (current.leaderEpoch < before.leaderEpoch
+          || current.partitionEpoch < before.partitionEpoch) {
+        violations.add(Invariant.MONOTONIC_EPOCHS, id + " was " + before + " and is " + current);
       }
       // If the image has several changes at once, the intermediate states are unknown.
-      if (now.partitionEpoch == before.partitionEpoch + 1
-          && now.leader >= 0
-          && now.leader != before.leader
+      if (current.partitionEpoch == before.partitionEpoch + 1
+          && current.leader >= 0
+          && current.leader != before.leader
           && !allowsUncleanElection(id)
-          && !mayLead(before, now, slack(id))) {
-        violations.add(Invariant.CLEAN_ELECTION, id + " was " + before + " and is " + now);
+          && !mayLead(before, current, slack(id))) {
+        violations.add(Invariant.CLEAN_ELECTION, id + " was " + before + " and is " + current);
       }
     }
     if (changes.merge(new Second(id, violations.nowMs() / 1_000), 1, Integer::sum)
         == MAX_CHANGES_PER_SECOND) {
-      violations.add(Invariant.NO_EPOCH_STORM, id + " is " + now);
+      violations.add(Invariant.NO_EPOCH_STORM, id + " is " + current);
     }
-    states.computeIfAbsent(id, key -> new ArrayList<>()).add(now);
-    listener.onPartition(id, now);
+    states.computeIfAbsent(id, key -> new ArrayList<>()).add(current);
+    listener.onPartition(id, current);
   }
 
   List<LogId> withoutEligibleReplica() {
@@ -147,7 +150,9 @@ final class CommittedMetadata {
         .toList();
   }
 
-  /** Describes the partitions that have no leader, are under-replicated, or are being reassigned. */
+  /**
+   * Describes the partitions that have no leader, are under-replicated, or are being reassigned.
+   */
   List<String> notInSync() {
     List<String> lacking = new ArrayList<>();
     for (TopicImage topic : newest.topics().topicsByName().values()) {
@@ -165,14 +170,18 @@ final class CommittedMetadata {
     return lacking;
   }
 
-  /** A replica outside ISR and ELR may lead only once they have shrunk to the slack; the same change may remove their last member. {@code leader-completeness} checks that its log has all committed records. */
+  /**
+   * A replica outside ISR and ELR may lead only once they have shrunk to the slack; the same change
+   * may remove their last member. {@code leader-completeness} checks that its log has all committed
+   * records.
+   */
   private static boolean mayLead(
-      PartitionRegistration before, PartitionRegistration now, int slack) {
-    return contains(before.isr, now.leader)
-        || contains(before.elr, now.leader)
+      PartitionRegistration before, PartitionRegistration current, int slack) {
+    return contains(before.isr, current.leader)
+        || contains(before.elr, current.leader)
         || (before.isr.length + before.elr.length <= slack + 1
-            && now.elr.length == 0
-            && now.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
+            && current.elr.length == 0
+            && current.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
   }
 
   static boolean contains(int[] brokers, int broker) {

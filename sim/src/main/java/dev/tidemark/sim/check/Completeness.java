@@ -17,17 +17,17 @@ record Completeness(
     CommittedMetadata metadata, Violations violations, Completeness.OpenReplicas replicas) {
   /** Finds a node's replica; null unless its log is open. */
   interface OpenReplicas {
-    @Nullable ReplicaTrack on(int nodeId, LogId id);
+    @Nullable ReplicaTracker on(int nodeId, LogId id);
   }
 
   /** {@code duringAdvance} is the invariant to report if a high watermark has just moved. */
-  void check(PartitionTruth truth, @Nullable Invariant duringAdvance) {
-    PartitionRegistration state = metadata.partition(truth.id);
+  void check(PartitionModel model, @Nullable Invariant duringAdvance) {
+    PartitionRegistration state = metadata.partition(model.id);
     if (state == null) {
       return;
     }
-    int slack = metadata.slack(truth.id);
-    Map<Integer, String> lacking = lacking(truth, state);
+    int slack = metadata.slack(model.id);
+    Map<Integer, String> lacking = lacking(model, state);
     if (lacking.size() <= slack && !lacking.containsKey(state.leader)) {
       return;
     }
@@ -37,7 +37,7 @@ record Completeness(
         broken,
         "%s %s; leader %d, ISR %s, ELR %s, slack %d, leader epoch %d, partition epoch %d"
             .formatted(
-                truth.id,
+                model.id,
                 String.join("; ", lacking.values()),
                 state.leader,
                 Arrays.toString(state.isr),
@@ -47,12 +47,12 @@ record Completeness(
                 state.partitionEpoch));
   }
 
-  private Map<Integer, String> lacking(PartitionTruth truth, PartitionRegistration state) {
+  private Map<Integer, String> lacking(PartitionModel model, PartitionRegistration state) {
     Map<Integer, String> lacking = new TreeMap<>();
     for (int broker : state.replicas) {
       if (Replicas.contains(state.isr, broker) || Replicas.contains(state.elr, broker)) {
-        ReplicaTrack replica = replicas.on(broker, truth.id);
-        String missing = replica == null ? truth.missingOn(broker) : truth.missingIn(replica.log);
+        ReplicaTracker replica = replicas.on(broker, model.id);
+        String missing = replica == null ? model.missingOn(broker) : model.missingIn(replica.log);
         if (missing != null) {
           lacking.put(broker, "on node " + broker + " " + missing);
         }

@@ -5,11 +5,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Checks that a consumer group's committed offsets only grow: every later OffsetFetch must see a successful commit. The exception is a commit that got no response. It may take effect after later ones, since the last commit to arrive wins. */
+/**
+ * Checks that a consumer group's committed offsets only grow: every later OffsetFetch must see a
+ * successful commit. The exception is a commit that got no response. It may take effect after later
+ * ones, since the last commit to arrive wins.
+ */
 public final class GroupHistory {
   private final Violations violations;
   private final Map<Integer, Long> committed = new TreeMap<>();
-  private final Set<Commit> unanswered = new HashSet<>();
+  private final Set<Commit> inDoubt = new HashSet<>();
   private int commits;
 
   private record Commit(int partition, long offset) {}
@@ -36,13 +40,13 @@ public final class GroupHistory {
   }
 
   /** Records a commit that got no response. */
-  public void gaveUp(int partition, long offset) {
-    unanswered.add(new Commit(partition, offset));
+  public void onNoResponse(int partition, long offset) {
+    inDoubt.add(new Commit(partition, offset));
   }
 
   /** Checks the offset in an OffsetFetch response. */
-  public void told(String member, int partition, long offset, long knownBefore) {
-    if (offset < knownBefore && unanswered.contains(new Commit(partition, offset))) {
+  public void onOffsetFetched(String member, int partition, long offset, long knownBefore) {
+    if (offset < knownBefore && inDoubt.contains(new Commit(partition, offset))) {
       committed.put(partition, offset);
     } else if (offset < knownBefore) {
       violations.add(

@@ -30,7 +30,9 @@ public enum Invariant {
   CANDIDATE_COMPLETENESS,
   /** Under quorum commit, at most slack members of ISR and ELR lack a committed record. */
   QUORUM_COMPLETENESS,
-  /** The high watermark passes a record only once all members of the committed ISR and ELR have it. */
+  /**
+   * The high watermark passes a record only once all members of the committed ISR and ELR have it.
+   */
   HIGH_WATERMARK_COUNTS_ALL,
   /** Within a leader epoch, the high watermark never decreases. */
   MONOTONIC_HIGH_WATERMARK,
@@ -48,7 +50,9 @@ public enum Invariant {
   ONE_LEADER,
   /** A response that only a leader may give is sent only while the node's lease is valid. */
   ANSWER_UNDER_LEASE,
-  /** On a topic that syncs, a replica's records below its high watermark would survive a power loss. */
+  /**
+   * On a topic that syncs, a replica's records below its high watermark would survive a power loss.
+   */
   COMMITTED_IS_SYNCED,
   /** A follower's list of lost tails has exactly the offsets that it truncated. */
   LOST_TAIL_EXACT,

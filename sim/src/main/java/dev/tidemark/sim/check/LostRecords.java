@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
@@ -19,7 +19,10 @@ public final class LostRecords {
   private final List<LostTailEntry> exact = new ArrayList<>();
   private final List<Range> other = new ArrayList<>();
 
-  /** Records of one epoch that a fault or a reassignment removed from a broker; the end is exclusive. */
+  /**
+   * Records of one epoch that a fault or a reassignment removed from a broker; the end is
+   * exclusive.
+   */
   record Range(int broker, int leaderEpoch, long startOffset, long endOffset) {}
 
   public LostRecords(String topic, int partition) {
@@ -28,17 +31,20 @@ public final class LostRecords {
   }
 
   /** Adds the lost tails that are listed in a node's log directory. */
-  public void read(int nodeId, Directory dataFolder) throws IOException {
-    exact.addAll(listed(new LogId(topic, partition, Uuid.ZERO_UUID), nodeId, dataFolder));
+  public void read(int nodeId, Directory logDir) throws IOException {
+    exact.addAll(listed(new LogId(topic, partition, Uuid.ZERO_UUID), nodeId, logDir));
   }
 
-  /** Returns the exact lost tails of a node's replica, including those that earlier replicas left there. */
-  static List<LostTailEntry> listed(LogId id, int nodeId, Directory dataFolder) throws IOException {
+  /**
+   * Returns the exact lost tails of a node's replica, including those that earlier replicas left
+   * there.
+   */
+  static List<LostTailEntry> listed(LogId id, int nodeId, Directory logDir) throws IOException {
     List<LostTailEntry> listed = new ArrayList<>();
-    for (String name : dataFolder.list()) {
-      boolean isLeft = name.startsWith(id.folderName() + ".") && !name.endsWith("-delete");
-      if (isLeft || name.equals(id.folderName())) {
-        for (LostTail tail : readable(dataFolder.directory(name))) {
+    for (String name : logDir.list()) {
+      boolean isLeftover = name.startsWith(id.dirName() + ".") && !name.endsWith("-delete");
+      if (isLeftover || name.equals(id.dirName())) {
+        for (LostTail tail : readable(logDir.directory(name))) {
           listed.add(tail.entry(id.topic(), id.partition(), nodeId));
         }
       }
@@ -50,7 +56,7 @@ public final class LostRecords {
   private static List<LostTail> readable(Directory partition) throws IOException {
     try {
       return LostTails.listedIn(partition);
-    } catch (CorruptLog e) {
+    } catch (CorruptLogException e) {
       return List.of();
     }
   }

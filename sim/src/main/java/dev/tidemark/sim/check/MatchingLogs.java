@@ -7,16 +7,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Checks that all nodes have the same metadata batches below their high watermarks. Each batch is read once from each node. */
+/**
+ * Checks that all nodes have the same metadata batches below their high watermarks. Each batch is
+ * read once from each node.
+ */
 final class MatchingLogs {
   private final String name;
 
   private final Violations violations;
   private final Map<Long, Seen> committed = new HashMap<>();
-  private final Map<Integer, BatchChain> chains = new TreeMap<>();
+  private final Map<Integer, BatchCursor> cursors = new TreeMap<>();
 
   /** A committed batch, and the first node that had it. */
-  private record Seen(BatchChain.Link batch, int nodeId) {}
+  private record Seen(BatchCursor.BatchId batch, int nodeId) {}
 
   MatchingLogs(String name, Violations violations) {
     this.name = name;
@@ -26,16 +29,16 @@ final class MatchingLogs {
 
   /** Rescans a node's log next time, because its disk may have changed. */
   void forget(int nodeId) {
-    chains.remove(nodeId);
+    cursors.remove(nodeId);
   }
 
   /** Checks a node's newly committed batches. */
-  void look(ClusterNode node, Directory folder, long committedEndOffset) throws IOException {
-    BatchChain chain = chains.computeIfAbsent(node.id(), id -> new BatchChain());
-    chain.readBelow(committedEndOffset, folder, batch -> compare(node.id(), batch));
+  void check(ClusterNode node, Directory dir, long committedEndOffset) throws IOException {
+    BatchCursor cursor = cursors.computeIfAbsent(node.id(), id -> new BatchCursor());
+    cursor.readBelow(committedEndOffset, dir, batch -> compare(node.id(), batch));
   }
 
-  private void compare(int nodeId, BatchChain.Link batch) {
+  private void compare(int nodeId, BatchCursor.BatchId batch) {
     Seen first = committed.putIfAbsent(batch.baseOffset(), new Seen(batch, nodeId));
     if (first != null && !first.batch.equals(batch)) {
       violations.add(

@@ -17,23 +17,24 @@ import java.util.function.Consumer;
  * Records what clients observed of a partition, and checks it against the final log:
  *
  * <ul>
- * <li>every record acknowledged with acks=all is stored exactly once, at the acknowledged offset, in its producer's order;
- * <li>every record that a consumer read is stored at that offset;
- * <li>no end offset decreased, and no two nodes responded as leader in one epoch or at one time.
+ *   <li>every record acknowledged with acks=all is stored exactly once, at the acknowledged offset,
+ *       in its producer's order;
+ *   <li>every record that a consumer read is stored at that offset;
+ *   <li>no end offset decreased, and no two nodes responded as leader in one epoch or at one time.
  * </ul>
  */
 public final class PartitionHistory {
   /** Further anomalies of a kind are only counted. */
-  private static final int MAX_TOLD = 5;
+  private static final int MAX_REPORTED = 5;
 
   private final int partition;
   private final Map<Long, String> acknowledged = new LinkedHashMap<>();
-  private final Set<String> acknowledgedAgain = new LinkedHashSet<>();
-  private final Map<String, Appended> byLeaderAlone = new LinkedHashMap<>();
+  private final Set<String> acknowledgedDuplicate = new LinkedHashSet<>();
+  private final Map<String, Appended> leaderOnlyAcks = new LinkedHashMap<>();
   private final Map<Integer, NavigableMap<Long, Integer>> epochsByLeader = new HashMap<>();
   private final Map<Long, String> seen = new LinkedHashMap<>();
-  private final Set<String> onceWriters = new HashSet<>();
-  private final List<LeaderAnswer> answers = new ArrayList<>();
+  private final Set<String> unorderedWriters = new HashSet<>();
+  private final List<LeaderObservation> leaderResponses = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
   private final Map<Anomaly, Integer> anomalies = new EnumMap<>(Anomaly.class);
   private final Consumer<String> listener;
@@ -55,8 +56,8 @@ public final class PartitionHistory {
   }
 
   /** Exempts a producer without idempotence from the order check: its records may arrive late. */
-  public void sentOnceBy(String writer) {
-    onceWriters.add(writer);
+  public void allowReordering(String writer) {
+    unorderedWriters.add(writer);
   }
 
   /** Records an acks=all acknowledgment. */
@@ -100,7 +101,7 @@ public final class PartitionHistory {
   }
 
   /** Sets and checks the final log start offset. */
-  public void beginsAt(long offset) {
+  public void setFinalStartOffset(long offset) {
     startOffset = offset;
     if (offset > deletableBelow) {
       violation(
@@ -109,18 +110,23 @@ public final class PartitionHistory {
     }
   }
 
-  /** Records an acknowledgment without an offset, for a duplicate of a record appended long before. */
-  public void acknowledgedAgain(String key) {
-    acknowledgedAgain.add(key);
+  /**
+   * Records an acknowledgment without an offset, for a duplicate of a record appended long before.
+   */
+  public void acknowledgedDuplicate(String key) {
+    acknowledgedDuplicate.add(key);
   }
 
   /** Records an acknowledgment that guarantees only that the leader has the record (acks=1). */
   public void acknowledgedByLeader(int broker, long offset, String key) {
     Map.Entry<Long, Integer> epoch = epochsOf(broker).floorEntry(offset);
-    byLeaderAlone.put(key, new Appended(broker, epoch == null ? -1 : epoch.getValue(), offset));
+    leaderOnlyAcks.put(key, new Appended(broker, epoch == null ? -1 : epoch.getValue(), offset));
   }
 
-  /** A Produce response has no leader epoch, so it is derived from the broker's observed epoch starts. */
+  /**
+   * A Produce response has no leader epoch, so it is derived from the broker's observed epoch
+   * starts.
+   */
   void epochStarts(int broker, int leaderEpoch, long startOffset) {
     epochsOf(broker).tailMap(startOffset).clear();
     epochsOf(broker).put(startOffset, leaderEpoch);
@@ -149,20 +155,20 @@ public final class PartitionHistory {
     }
   }
 
-  public void answered(LeaderAnswer answer) {
-    answers.add(answer);
+  public void onLeaderResponse(LeaderObservation response) {
+    leaderResponses.add(response);
   }
 
   /** Reports a response that a client must not get. */
-  public void violation(String what) {
-    String line = "partition %d: %s".formatted(partition, what);
+  public void violation(String problem) {
+    String line = "partition %d: %s".formatted(partition, problem);
     violations.add(line);
     listener.accept(line);
   }
 
-  private void anomaly(Anomaly kind, String what) {
-    if (anomalies.merge(kind, 1, Integer::sum) <= MAX_TOLD) {
-      violation(kind.word() + ": " + what);
+  private void anomaly(Anomaly kind, String problem) {
+    if (anomalies.merge(kind, 1, Integer::sum) <= MAX_REPORTED) {
+      violation(kind.word() + ": " + problem);
     }
   }
 
@@ -172,8 +178,8 @@ public final class PartitionHistory {
   }
 
   /** The number of leader responses. */
-  public int answers() {
-    return answers.size();
+  public int leaderResponseCount() {
+    return leaderResponses.size();
   }
 
   /** The counts of the anomalies found so far. */
@@ -183,12 +189,12 @@ public final class PartitionHistory {
 
   /** Checks the history against the replicas' final records, and returns all violations. */
   public List<String> verify(List<StoredRecord> records) {
-    LeaderAnswer.violations(answers).forEach(this::violation);
+    LeaderObservation.violations(leaderResponses).forEach(this::violation);
     Map<Long, String> stored = stored(records);
-    notThere("acknowledged", acknowledged, stored);
-    notThere("read", seen, stored);
+    requireStored("acknowledged", acknowledged, stored);
+    requireStored("read", seen, stored);
     Set<String> keys = new HashSet<>(stored.values());
-    for (String key : acknowledgedAgain) {
+    for (String key : acknowledgedDuplicate) {
       if (startOffset == 0 && !keys.contains(key)) {
         anomaly(Anomaly.LOST_WRITE, key + " was acknowledged, and no replica has it");
       }
@@ -196,12 +202,14 @@ public final class PartitionHistory {
     return List.copyOf(violations);
   }
 
-  /** Also checks that every record was read, and that {@code lost} accounts for each lost acks=1 record. */
+  /**
+   * Also checks that every record was read, and that {@code lost} accounts for each lost acks=1
+   * record.
+   */
   public List<String> verify(List<StoredRecord> records, LostRecords lost) {
     requireSeen(records);
-    lost.withCommitted()
-        .forEach(tail -> violation("committed records were truncated: " + tail));
-    return verifyBeyondPromise(records, lost);
+    lost.withCommitted().forEach(tail -> violation("committed records were truncated: " + tail));
+    return verifyUnsafe(records, lost);
   }
 
   /** Checks that a consumer that reached the end of the log received every record. */
@@ -212,7 +220,7 @@ public final class PartitionHistory {
   }
 
   /** Checks a partition that may lose even committed records: every loss must be recorded. */
-  public List<String> verifyBeyondPromise(List<StoredRecord> records, LostRecords lost) {
+  public List<String> verifyUnsafe(List<StoredRecord> records, LostRecords lost) {
     long next = startOffset;
     Map<Long, String> stored = new HashMap<>();
     for (StoredRecord record : records) {
@@ -222,7 +230,7 @@ public final class PartitionHistory {
       }
       next = record.offset() + 1;
     }
-    byLeaderAlone.forEach(
+    leaderOnlyAcks.forEach(
         (key, appended) -> {
           long offset = appended.offset;
           if (offset >= startOffset
@@ -236,15 +244,15 @@ public final class PartitionHistory {
     return verify(records);
   }
 
-  private void notThere(String how, Map<Long, String> told, Map<Long, String> stored) {
-    told.forEach(
+  private void requireStored(String how, Map<Long, String> observed, Map<Long, String> stored) {
+    observed.forEach(
         (offset, key) -> {
-          String there = stored.get(offset);
-          if (offset >= startOffset && !key.equals(there)) {
+          String actual = stored.get(offset);
+          if (offset >= startOffset && !key.equals(actual)) {
             anomaly(
-                there == null ? Anomaly.LOST_WRITE : Anomaly.INCONSISTENT_OFFSETS,
+                actual == null ? Anomaly.LOST_WRITE : Anomaly.INCONSISTENT_OFFSETS,
                 "offset %d was %s as %s, and the replicas have %s"
-                    .formatted(offset, how, key, there == null ? "nothing there" : there));
+                    .formatted(offset, how, key, actual == null ? "nothing there" : actual));
           }
         });
   }
@@ -258,19 +266,20 @@ public final class PartitionHistory {
     Map<String, Long> lastOfWriter = new HashMap<>();
     Map<Long, String> keys = new HashMap<>();
     for (StoredRecord record : records) {
-      StoredRecord twice = byKey.put(record.key(), record);
-      if (twice != null) {
-        anomaly(Anomaly.DUPLICATE, "stored twice: " + twice + " and " + record);
+      StoredRecord duplicate = byKey.put(record.key(), record);
+      if (duplicate != null) {
+        anomaly(Anomaly.DUPLICATE, "stored twice: " + duplicate + " and " + record);
       }
       if (keys.put(record.offset(), record.key()) != null) {
         anomaly(Anomaly.INCONSISTENT_OFFSETS, "two records at one offset: " + record);
       }
       String writer = writerOf(record.key());
       long number = Long.parseLong(record.key().substring(writer.length() + 1));
-      Long before = onceWriters.contains(writer) ? null : lastOfWriter.put(writer, number);
+      Long before = unorderedWriters.contains(writer) ? null : lastOfWriter.put(writer, number);
       if (before != null && before >= number) {
         anomaly(
-            Anomaly.NONMONOTONIC_SEND, "key number " + before + " of its writer is followed by " + record);
+            Anomaly.NONMONOTONIC_SEND,
+            "key number " + before + " of its writer is followed by " + record);
       }
     }
     return keys;

@@ -9,7 +9,10 @@ import dev.tidemark.freshness.RecordResult.TokenRejected;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Checks reads and token verdicts against the true commit times. It trusts no lease and no node's clock. */
+/**
+ * Checks reads and token verdicts against the true commit times. It trusts no lease and no node's
+ * clock.
+ */
 public final class ReadChecks {
   /** When a read arrived, and the committed end offset at that instant. */
   public record Arrival(TopicPartition partition, long atMs, long committedEndOffset) {}
@@ -61,18 +64,18 @@ public final class ReadChecks {
   public void onServed(String host, Arrival arrival, ContractRead read, Served served) {
     requireFresh(host, arrival, read.maxStalenessMs(), served.highWatermark());
     requireFresh(host, arrival, served.stalenessMs(), served.highWatermark());
-    CommittedLog truth = of(arrival.partition());
+    CommittedLog model = of(arrival.partition());
     Position token = read.token();
     Position next = served.position();
     long visibleEnd =
         read.readCommitted() ? served.stable().lastStableOffset() : served.highWatermark();
-    new ResponseRules(truth, violations, host, arrival.atMs(), arrival.committedEndOffset(), -1)
+    new ResponseRules(model, violations, host, arrival.atMs(), arrival.committedEndOffset(), -1)
         .served(read.readCommitted(), served);
     boolean holds =
-        served.highWatermark() <= truth.endOffset()
-            && (next == null || isCommitted(truth, next))
+        served.highWatermark() <= model.endOffset()
+            && (next == null || isCommitted(model, next))
             && (token == null
-                || (isCommitted(truth, token)
+                || (isCommitted(model, token)
                     && token.offset() < visibleEnd
                     && next != null
                     && next.offset() >= token.offset()));
@@ -84,17 +87,17 @@ public final class ReadChecks {
 
   /** Checks that a negative verdict is true. */
   public void onRejected(String host, Arrival arrival, Position token, TokenRejected rejected) {
-    CommittedLog truth = of(arrival.partition());
+    CommittedLog model = of(arrival.partition());
     boolean holds =
         switch (rejected.verdict()) {
           case PENDING -> true;
-          case LOST -> canNeverCommit(truth, token);
+          case LOST -> canNeverCommit(model, token);
           case LOST_FOR_NOW ->
-              token.offset() >= arrival.committedEndOffset() || !isCommitted(truth, token);
-          case EXPIRED -> token.offset() < truth.deletableOffset() || truth.isCompacted();
+              token.offset() >= arrival.committedEndOffset() || !isCommitted(model, token);
+          case EXPIRED -> token.offset() < model.deletableOffset() || model.isCompacted();
           case VERIFIED, TOPIC_REPLACED -> false;
         };
-    if (!holds || (rejected.current() != null && !isCommitted(truth, rejected.current()))) {
+    if (!holds || (rejected.current() != null && !isCommitted(model, rejected.current()))) {
       violations.add(
           Invariant.TOKEN_VERDICT, "%s responded to %s with %s".formatted(host, token, rejected));
     }

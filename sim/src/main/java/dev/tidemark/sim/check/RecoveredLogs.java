@@ -14,26 +14,29 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Compares each log that a node opens after a crash with its earlier contents. After a kill, the whole log must remain; after a power loss, a prefix that includes all synced batches. */
+/**
+ * Compares each log that a node opens after a crash with its earlier contents. After a kill, the
+ * whole log must remain; after a power loss, a prefix that includes all synced batches.
+ */
 final class RecoveredLogs {
 
   private final Violations violations;
-  private final Map<Place, Before> ended = new HashMap<>();
+  private final Map<ReplicaId, LogBeforeCrash> ended = new HashMap<>();
   private final Map<LogId, List<LostRecords.Range>> lost = new HashMap<>();
 
   RecoveredLogs(Violations violations) {
     this.violations = violations;
   }
 
-  private record Place(int nodeId, LogId id) {}
+  private record ReplicaId(int nodeId, LogId id) {}
 
   /**
- * A log as the process last saw it.
- *
- * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
- */
-  private record Before(
-      List<BatchChain.Link> batches,
+   * A log as the process last saw it.
+   *
+   * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
+   */
+  private record LogBeforeCrash(
+      List<BatchCursor.BatchId> batches,
       long startOffset,
       long syncedEndOffset,
       long safeEndOffset,
@@ -44,9 +47,9 @@ final class RecoveredLogs {
   void onEnd(int nodeId, boolean losesPower) {
     if (losesPower) {
       ended.replaceAll(
-          (place, before) ->
-              place.nodeId == nodeId
-                  ? new Before(
+          (replicaId, before) ->
+              replicaId.nodeId == nodeId
+                  ? new LogBeforeCrash(
                       before.batches,
                       before.startOffset,
                       before.syncedEndOffset,
@@ -58,17 +61,17 @@ final class RecoveredLogs {
   }
 
   /** Called for each log that is open when the process ends. */
-  void onEnd(ClusterNode node, ReplicaTrack replica, boolean losesPower) {
+  void onEnd(ClusterNode node, ReplicaTracker replica, boolean losesPower) {
     remember(node.id(), replica, losesPower);
   }
 
-  private void remember(int nodeId, ReplicaTrack replica, boolean losesPower) {
+  private void remember(int nodeId, ReplicaTracker replica, boolean losesPower) {
     PartitionLog log = replica.log;
-    List<BatchChain.Link> batches = batches(log);
+    List<BatchCursor.BatchId> batches = batches(log);
     if (batches != null) {
       ended.put(
-          new Place(nodeId, log.id()),
-          new Before(
+          new ReplicaId(nodeId, log.id()),
+          new LogBeforeCrash(
               batches,
               log.logStartOffset(),
               log.syncedEndOffset(),
@@ -79,31 +82,36 @@ final class RecoveredLogs {
   }
 
   /** A truncation is durable only with its sync, and the follower does not fetch before that. */
-  private static boolean mayUndoTruncation(ReplicaTrack replica, boolean losesPower) {
+  private static boolean mayUndoTruncation(ReplicaTracker replica, boolean losesPower) {
     return String.valueOf(replica.log.failure()).startsWith("truncation failed")
         || (losesPower
             && replica.replica.role() instanceof PartitionFollower follower
             && follower.isTruncating());
   }
 
-  /** Called when a replica with a closed log is reassigned away; its unreplicated records are lost. */
+  /**
+   * Called when a replica with a closed log is reassigned away; its unreplicated records are lost.
+   */
   void onMovedAway(int nodeId, LogId id) {
-    Before before = ended.remove(new Place(nodeId, id));
+    LogBeforeCrash before = ended.remove(new ReplicaId(nodeId, id));
     if (before != null) {
-      noteLost(id, before.safeEndOffset, before.batches, nodeId);
+      recordLost(id, before.safeEndOffset, before.batches, nodeId);
     }
   }
 
   /** Called when a replica with an open log is reassigned away. */
-  void onMovedAway(int nodeId, ReplicaTrack open) {
-    List<BatchChain.Link> batches = batches(open.log);
+  void onMovedAway(int nodeId, ReplicaTracker open) {
+    List<BatchCursor.BatchId> batches = batches(open.log);
     if (batches != null) {
-      noteLost(open.log.id(), open.safeEndOffset(), batches, nodeId);
+      recordLost(open.log.id(), open.safeEndOffset(), batches, nodeId);
     }
   }
 
-  /** Called when a running node closes a log, to move it or after a failure. A failed log may reopen without its unsynced pages. */
-  void onClosed(int nodeId, ReplicaTrack replica) {
+  /**
+   * Called when a running node closes a log, to move it or after a failure. A failed log may reopen
+   * without its unsynced pages.
+   */
+  void onClosed(int nodeId, ReplicaTracker replica) {
     if (!replica.isMovedAway) {
       remember(nodeId, replica, replica.log.failure() != null);
     }
@@ -111,17 +119,18 @@ final class RecoveredLogs {
 
   /** Called when a node loses its disk, or the replicas that match {@code which}. */
   void onDiskLost(int nodeId, Predicate<LogId> which) {
-    for (Map.Entry<Place, Before> one : List.copyOf(ended.entrySet())) {
-      Place place = one.getKey();
-      if (place.nodeId == nodeId && which.test(place.id)) {
-        noteLost(place.id, one.getValue().safeEndOffset, one.getValue().batches, nodeId);
-        ended.remove(place);
+    for (Map.Entry<ReplicaId, LogBeforeCrash> one : List.copyOf(ended.entrySet())) {
+      ReplicaId replicaId = one.getKey();
+      if (replicaId.nodeId == nodeId && which.test(replicaId.id)) {
+        recordLost(replicaId.id, one.getValue().safeEndOffset, one.getValue().batches, nodeId);
+        ended.remove(replicaId);
       }
     }
   }
 
-  private void noteLost(LogId id, long startOffset, List<BatchChain.Link> batches, int nodeId) {
-    for (BatchChain.Link batch : from(startOffset, batches)) {
+  private void recordLost(
+      LogId id, long startOffset, List<BatchCursor.BatchId> batches, int nodeId) {
+    for (BatchCursor.BatchId batch : from(startOffset, batches)) {
       lost.computeIfAbsent(id, key -> new ArrayList<>())
           .add(
               new LostRecords.Range(
@@ -130,46 +139,49 @@ final class RecoveredLogs {
   }
 
   /** Returns null if the disk cannot be read. */
-  private static @Nullable List<BatchChain.Link> batches(PartitionLog log) {
-    List<BatchChain.Link> batches = new ArrayList<>();
+  private static @Nullable List<BatchCursor.BatchId> batches(PartitionLog log) {
+    List<BatchCursor.BatchId> batches = new ArrayList<>();
     try {
-      new BatchChain(true).readOn(log.folder(), batches::add);
+      new BatchCursor(true).readMore(log.dir(), batches::add);
       return batches;
     } catch (IOException e) {
       return null;
     }
   }
 
-  /** Called after a node has opened a log; at most an epoch marker was appended since. Recovery may complete a compaction, so only the end of a {@code compacted} log is compared. */
+  /**
+   * Called after a node has opened a log; at most an epoch marker was appended since. Recovery may
+   * complete a compaction, so only the end of a {@code compacted} log is compared.
+   */
   void onOpened(ClusterNode node, PartitionLog log, boolean compacted) {
-    Before before = ended.remove(new Place(node.id(), log.id()));
+    LogBeforeCrash before = ended.remove(new ReplicaId(node.id(), log.id()));
     // A sync that fails during recovery loses unsynced pages that the kill had left.
-    boolean lostPages = node.machine().disk().takeEviction(log.folder().path());
-    List<BatchChain.Link> now = before == null ? null : batches(log);
-    if (before == null || now == null) {
+    boolean lostPages = node.machine().disk().takeEviction(log.dir().path());
+    List<BatchCursor.BatchId> recovered = before == null ? null : batches(log);
+    if (before == null || recovered == null) {
       return;
     }
     long end = log.logEndOffset();
-    if (endsWithOwnMarker(node, log, before.batches, now)) {
+    if (endsWithOwnMarker(node, log, before.batches, recovered)) {
       end--;
-      now = now.subList(0, now.size() - 1);
+      recovered = recovered.subList(0, recovered.size() - 1);
     }
     long start = Math.max(log.logStartOffset(), before.startOffset);
     start = compacted ? Math.max(start, before.safeEndOffset) : start;
-    List<BatchChain.Link> had = from(start, before.batches);
-    now = from(start, now);
+    List<BatchCursor.BatchId> had = from(start, before.batches);
+    recovered = from(start, recovered);
     // An unsynced truncation may be undone, which brings the truncated batches back.
     long hadEnd = had.isEmpty() ? start : had.get(had.size() - 1).lastOffset() + 1;
-    now =
-        now.stream()
+    recovered =
+        recovered.stream()
             .filter(
                 batch -> batch.baseOffset() < hadEnd || batch.lastOffset() >= before.truncatedFrom)
             .toList();
-    int count = now.size();
-    boolean isPrefix = count <= had.size() && now.equals(had.subList(0, count));
+    int count = recovered.size();
+    boolean isPrefix = count <= had.size() && recovered.equals(had.subList(0, count));
     boolean isEnough =
         (before.lostPower || lostPages) ? end >= before.syncedEndOffset : count == had.size();
-    noteLost(log.id(), end, before.batches, node.id());
+    recordLost(log.id(), end, before.batches, node.id());
     if (!isPrefix || !isEnough) {
       violations.add(
           Invariant.WHOLE_PREFIX,
@@ -179,29 +191,35 @@ final class RecoveredLogs {
                   node.id(),
                   summary(before.batches),
                   before.syncedEndOffset,
-                  summary(now),
+                  summary(recovered),
                   before.lostPower ? "power loss" : "kill"));
     }
   }
 
-  /** A leader under quorum commit appends its marker in the same event in which it resumes serving. */
+  /**
+   * A leader under quorum commit appends its marker in the same event in which it resumes serving.
+   */
   private static boolean endsWithOwnMarker(
-      ClusterNode node, PartitionLog log, List<BatchChain.Link> had, List<BatchChain.Link> now) {
+      ClusterNode node,
+      PartitionLog log,
+      List<BatchCursor.BatchId> had,
+      List<BatchCursor.BatchId> recovered) {
     NodeInsight insight = node.insight();
     if (insight == null
-        || now.isEmpty()
+        || recovered.isEmpty()
         || !(insight.replica(log.id().topic(), log.id().partition())
             instanceof PartitionLeader leader)) {
       return false;
     }
-    BatchChain.Link last = now.get(now.size() - 1);
+    BatchCursor.BatchId last = recovered.get(recovered.size() - 1);
     return last.leaderEpoch() == leader.leaderEpoch()
         && last.baseOffset() == last.lastOffset()
         && had.stream().allMatch(batch -> batch.leaderEpoch() < leader.leaderEpoch());
   }
 
   /** Skips the batches below the start offset, which may or may not have been deleted yet. */
-  private static List<BatchChain.Link> from(long startOffset, List<BatchChain.Link> batches) {
+  private static List<BatchCursor.BatchId> from(
+      long startOffset, List<BatchCursor.BatchId> batches) {
     return batches.stream().filter(batch -> batch.lastOffset() >= startOffset).toList();
   }
 
@@ -210,7 +228,7 @@ final class RecoveredLogs {
     return lost.getOrDefault(id, List.of());
   }
 
-  private static String summary(List<BatchChain.Link> batches) {
+  private static String summary(List<BatchCursor.BatchId> batches) {
     return batches.isEmpty()
         ? "nothing"
         : "%d batches up to %s".formatted(batches.size(), batches.get(batches.size() - 1));

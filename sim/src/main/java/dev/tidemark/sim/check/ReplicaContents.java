@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.log.AbortedTxn;
-import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class ReplicaContents {
         batch -> {
           CommittedBatch unused = sequence.accept(batch);
           // The cleaner syncs its output before it replaces any segment.
-          if (log.settings().syncBeforeAck() && !newBatches.isDurable()) {
+          if (log.config().syncBeforeAck() && !newBatches.isDurable()) {
             sequence.add(
                 Invariant.COMMITTED_IS_SYNCED,
                 "would lose %s in a power loss".formatted(CommittedBatch.describe(batch)));
@@ -69,7 +69,10 @@ final class ReplicaContents {
     checkedOffset = sequence.nextOffset();
   }
 
-  /** Checks the whole log of an in-sync replica, including the result of compaction and the aborted transaction index. */
+  /**
+   * Checks the whole log of an in-sync replica, including the result of compaction and the aborted
+   * transaction index.
+   */
   void checkAll(long highWatermark) {
     long start = log.logStartOffset();
     BatchSequence sequence = new BatchSequence(model, violations, this::name, start);
@@ -151,7 +154,9 @@ final class ReplicaContents {
         });
   }
 
-  /** The LSO is the start of the oldest transaction for which the replica has records but no marker. */
+  /**
+   * The LSO is the start of the oldest transaction for which the replica has records but no marker.
+   */
   void checkStableOffset(long highWatermark) {
     long actual = log.lastStableOffset(highWatermark);
     long expected = model.lastStableOffset(highWatermark);
@@ -170,7 +175,10 @@ final class ReplicaContents {
     }
   }
 
-  /** The LSO may pass a transaction if the replica has its marker above the high watermark, as after a restart, or never got its records. */
+  /**
+   * The LSO may pass a transaction if the replica has its marker above the high watermark, as after
+   * a restart, or never got its records.
+   */
   private boolean mayPass(TransactionSpan span, long stableOffset, long highWatermark) {
     List<RecordBatch> own = new ArrayList<>();
     reader()
@@ -192,7 +200,9 @@ final class ReplicaContents {
             .isPresent();
   }
 
-  /** A running replica deletes only records that DeleteRecords or retention covers, on any replica. */
+  /**
+   * A running replica deletes only records that DeleteRecords or retention covers, on any replica.
+   */
   void checkLogStart() {
     long start = log.logStartOffset();
     long allowed = model.deletableOffset();
@@ -210,13 +220,11 @@ final class ReplicaContents {
   }
 
   private boolean isCoveredByRetention(long start, long end) {
-    LogSettings settings = log.settings();
-    boolean isFull =
-        settings.retentionBytes() >= 0 && log.sizeInBytes() >= settings.retentionBytes();
+    LogConfig config = log.config();
+    boolean isFull = config.retentionBytes() >= 0 && log.sizeInBytes() >= config.retentionBytes();
     long nowMs = node.machine().clock().wallMs();
     Predicate<DecodedRecord> isExpired =
-        record ->
-            settings.retentionMs() >= 0 && nowMs - record.timestamp() > settings.retentionMs();
+        record -> config.retentionMs() >= 0 && nowMs - record.timestamp() > config.retentionMs();
     return model.between(start, end).stream()
         .allMatch(
             one ->
@@ -226,6 +234,6 @@ final class ReplicaContents {
                             record.offset() < start
                                 || record.offset() >= end
                                 || model.isRemovable(one, record)
-                                || (settings.delete() && (isFull || isExpired.test(record)))));
+                                || (config.delete() && (isFull || isExpired.test(record)))));
   }
 }

@@ -12,9 +12,9 @@ public final class ReplicaLog {
   private ReplicaLog() {}
 
   /** Reads the log without the batches below {@code startOffset}. */
-  public static ByteBuffer read(Directory dataFolder, String topic, int partition, long startOffset)
+  public static ByteBuffer read(Directory logDir, String topic, int partition, long startOffset)
       throws IOException {
-    ByteBuffer all = readSegments(dataFolder, topic, partition, startOffset);
+    ByteBuffer all = readSegments(logDir, topic, partition, startOffset);
     BatchHeader header = new BatchHeader();
     while (all.remaining() >= BatchHeader.SIZE
         && header.wrap(all, all.position()).lastOffset() < startOffset) {
@@ -24,25 +24,24 @@ public final class ReplicaLog {
   }
 
   /** Reads the whole log; empty if the partition directory does not exist. */
-  public static ByteBuffer read(Directory dataFolder, String topic, int partition)
-      throws IOException {
-    return readSegments(dataFolder, topic, partition, 0);
+  public static ByteBuffer read(Directory logDir, String topic, int partition) throws IOException {
+    return readSegments(logDir, topic, partition, 0);
   }
 
   /** Skips segments that lie wholly below the offset: they await deletion, and may be damaged. */
   private static ByteBuffer readSegments(
-      Directory dataFolder, String topic, int partition, long startOffset) throws IOException {
+      Directory logDir, String topic, int partition, long startOffset) throws IOException {
     String name = topic + "-" + partition;
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    if (dataFolder.list().contains(name)) {
-      Directory folder = dataFolder.directory(name);
+    if (logDir.list().contains(name)) {
+      Directory dir = logDir.directory(name);
       List<String> segments =
-          folder.list().stream().filter(file -> file.endsWith(".log")).sorted().toList();
+          dir.list().stream().filter(file -> file.endsWith(".log")).sorted().toList();
       for (String segment : segments) {
         if (Long.parseLong(segment.substring(0, segment.indexOf('.'))) <= startOffset) {
           all.reset();
         }
-        all.write(folder.readAll(segment));
+        all.write(dir.readAll(segment));
       }
     }
     return ByteBuffer.wrap(all.toByteArray());

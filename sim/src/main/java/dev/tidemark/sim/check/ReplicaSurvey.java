@@ -13,20 +13,20 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Queries the open replicas of all nodes, for the checks at the end of a run. */
 public final class ReplicaSurvey {
-  private final Supplier<Stream<ReplicaTrack>> all;
+  private final Supplier<Stream<ReplicaTracker>> all;
   private final CommittedMetadata metadata;
   private final Violations violations;
 
   ReplicaSurvey(
-      Supplier<Stream<ReplicaTrack>> all, CommittedMetadata metadata, Violations violations) {
+      Supplier<Stream<ReplicaTracker>> all, CommittedMetadata metadata, Violations violations) {
     this.all = all;
     this.metadata = metadata;
     this.violations = violations;
   }
 
-  Stream<ReplicaTrack> replicas(String topic, int partition) {
+  Stream<ReplicaTracker> replicas(String topic, int partition) {
     return all.get()
-        .filter(one -> one.truth.id.topic().equals(topic) && one.truth.id.partition() == partition);
+        .filter(one -> one.model.id.topic().equals(topic) && one.model.id.partition() == partition);
   }
 
   /** Partitions without an in-sync or eligible replica, in which two logs have diverged. */
@@ -74,7 +74,7 @@ public final class ReplicaSurvey {
   }
 
   /** Whether every replica's high watermark has reached its LEO. */
-  public boolean isKnownToBeCommitted() {
+  public boolean isFullyCommitted() {
     return all.get().allMatch(one -> one.replica.highWatermark() == one.log.logEndOffset());
   }
 

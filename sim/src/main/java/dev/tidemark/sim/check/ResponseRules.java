@@ -31,8 +31,8 @@ record ResponseRules(
     return "%s in a response of %s".formatted(model.id(), host);
   }
 
-  private void add(Invariant invariant, String what) {
-    violations.add(invariant, where() + " " + what);
+  private void add(Invariant invariant, String problem) {
+    violations.add(invariant, where() + " " + problem);
   }
 
   void fetch(long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
@@ -59,7 +59,9 @@ record ResponseRules(
     long unused = checkRecords(offset, isReadCommitted, data);
   }
 
-  /** A read at a consistency level follows the rules of a Fetch, and also returns its next offset. */
+  /**
+   * A read at a consistency level follows the rules of a Fetch, and also returns its next offset.
+   */
   void served(boolean isReadCommitted, Served served) {
     var data =
         new FetchResponseData.PartitionData()
@@ -136,12 +138,12 @@ record ResponseRules(
     CommittedBatch committed = model.at(baseOffset);
     List<DecodedRecord> stored = committed == null ? List.of() : committed.records();
     List<DecodedRecord> records = DecodedRecord.of(sent);
-    boolean isThere =
+    boolean isStored =
         stored.size() == records.size()
             && stored.get(0).offset() == baseOffset
             && IntStream.range(0, records.size())
                 .allMatch(i -> records.get(i).hasContentOf(stored.get(i)));
-    if (baseOffset >= 0 && !isThere) {
+    if (baseOffset >= 0 && !isStored) {
       add(
           Invariant.ACKNOWLEDGED_IS_COMMITTED,
           "acknowledges %s at offset %d, where it is not committed"
@@ -184,7 +186,10 @@ record ResponseRules(
             .anyMatch(record -> record.offset() == offset && record.timestamp() == timestamp);
   }
 
-  /** Whether every replica must still have a record with this timestamp or a later one below an offset. */
+  /**
+   * Whether every replica must still have a record with this timestamp or a later one below an
+   * offset.
+   */
   private boolean keepsRecordFrom(long timestamp, long endOffset) {
     long start = model.deletableOffset();
     return model.between(start, endOffset).stream()

@@ -10,7 +10,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
-/** Reads the batches in a replica's files. Continuing from the last offset reads only the new bytes. */
+/**
+ * Reads the batches in a replica's files. Continuing from the last offset reads only the new bytes.
+ */
 final class SegmentReader {
   private static final String SUFFIX = ".log";
   private static final int NAME_DIGITS = 20;
@@ -26,12 +28,15 @@ final class SegmentReader {
     this.log = log;
   }
 
-  /** Passes {@code reader} the batches whose last offsets are in the range. A damaged header ends its segment. */
+  /**
+   * Passes {@code reader} the batches whose last offsets are in the range. A damaged header ends
+   * its segment.
+   */
   void read(long startOffset, long endOffset, Consumer<RecordBatch> reader) {
     if (startOffset >= endOffset) {
       return;
     }
-    StoredFiles files = disk.peek(log.folder().path());
+    StoredFiles files = disk.peek(log.dir().path());
     ByteBuffer next = files.read(segment, position, Long.BYTES);
     boolean continues = next.remaining() == Long.BYTES && next.getLong() == startOffset;
     long offset = continues ? readSegment(files, startOffset, endOffset, reader) : startOffset;
@@ -64,7 +69,7 @@ final class SegmentReader {
 
   /** Whether the current batch would survive a power loss. */
   boolean isDurable() {
-    return disk.isDurable(log.folder().path() + "/" + segment, position, position + size);
+    return disk.isDurable(log.dir().path() + "/" + segment, position, position + size);
   }
 
   /** Returns the next offset to read. */

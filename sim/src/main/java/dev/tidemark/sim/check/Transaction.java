@@ -21,7 +21,7 @@ public final class Transaction {
     READER
   }
 
-  private record Evidence(Witness witness, boolean committed, String what) {}
+  private record Evidence(Witness witness, boolean committed, String description) {}
 
   Transaction(String name, Violations violations) {
     this.name = name;
@@ -37,7 +37,10 @@ public final class Transaction {
     acknowledgedKeys.addAll(keys);
   }
 
-  /** {@code afterFencing} is true if a successor got a later epoch before this request was first sent. */
+  /**
+   * {@code afterFencing} is true if a successor got a later epoch before this request was first
+   * sent.
+   */
   public void onCommitRequested(boolean afterFencing) {
     commitRequested = true;
     fenced = afterFencing;
@@ -56,17 +59,18 @@ public final class Transaction {
     return first != null && first.committed;
   }
 
-  void observe(Witness witness, boolean committed, String what) {
-    Evidence next = new Evidence(witness, committed, what);
+  void observe(Witness witness, boolean committed, String description) {
+    Evidence next = new Evidence(witness, committed, description);
     if (first != null && first.committed != committed) {
       violations.add(
-          contradiction(first, next), "%s: %s, but %s".formatted(name, first.what, what));
+          contradiction(first, next),
+          "%s: %s, but %s".formatted(name, first.description, description));
     } else if (committed && fenced) {
-      violations.add(Invariant.ZOMBIE_COMMIT, "%s was fenced, but %s".formatted(name, what));
+      violations.add(Invariant.ZOMBIE_COMMIT, "%s was fenced, but %s".formatted(name, description));
     } else if (committed && !commitRequested) {
       violations.add(
           witness == Witness.READER ? Invariant.READ_BEFORE_COMMIT : Invariant.TORN_TRANSACTION,
-          "no commit was requested for %s, but %s".formatted(name, what));
+          "no commit was requested for %s, but %s".formatted(name, description));
     }
     first = first == null ? next : first;
   }

@@ -62,12 +62,12 @@ public final class TransactionHistory {
 
   private void onMarker(LogId id, TransactionSpan span) {
     boolean commit = !span.isAborted();
-    String what =
+    String description =
         "the marker at %d of %s %s it"
             .formatted(span.markerOffset, id, commit ? "commits" : "aborts");
     for (DecodedRecord record : span.records) {
       Transaction transaction = find(record.valueText());
-      transaction.observe(Transaction.Witness.MARKER, commit, what);
+      transaction.observe(Transaction.Witness.MARKER, commit, description);
       if (commit) {
         transaction.onCommittedRecord(record.keyText());
       }
@@ -84,7 +84,10 @@ public final class TransactionHistory {
     return requireNonNull(transactions.get(name), name);
   }
 
-  /** Checks a successful {@code read_committed} response, and returns what an application gets from it. */
+  /**
+   * Checks a successful {@code read_committed} response, and returns what an application gets from
+   * it.
+   */
   public Delivery onFetch(int nodeId, long position, FetchResponseData.PartitionData data) {
     List<String> keys = new ArrayList<>();
     AbortFilter filter = new AbortFilter(data);
@@ -128,7 +131,7 @@ public final class TransactionHistory {
    * epoch.
    */
   public void onFenced(
-      String transactionalId, long producerId, short epoch, Errors error, String what) {
+      String transactionalId, long producerId, short epoch, Errors error, String description) {
     ByteBuffer key = ByteBuffer.wrap(TransactionLog.keyToBytes(transactionalId));
     DecodedRecord state =
         coordinatorLogs.stream()
@@ -150,7 +153,7 @@ public final class TransactionHistory {
       if (!mayHaveExpired && stored.producerId() == producerId && stored.producerEpoch() <= epoch) {
         violations.add(
             Invariant.WRONG_ERROR,
-            "%s in epoch %d, although its state is %s".formatted(what, epoch, stored));
+            "%s in epoch %d, although its state is %s".formatted(description, epoch, stored));
       }
     }
   }
@@ -161,8 +164,8 @@ public final class TransactionHistory {
   }
 
   /** Reports an error that no fault explains. */
-  public void onUnexpected(String what) {
-    violations.add(what);
+  public void onUnexpected(String description) {
+    violations.add(description);
   }
 
   /** The committed end offset of a partition, exclusive. */

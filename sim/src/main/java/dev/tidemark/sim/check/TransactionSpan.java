@@ -13,7 +13,11 @@ final class TransactionSpan {
   /** {@link Long#MAX_VALUE} until a marker is committed. */
   long markerOffset = Long.MAX_VALUE;
 
-  /** Whether the transaction commits; null until there is evidence. A replica may act on a marker that is not committed yet, because the coordinator has committed the outcome. All later evidence must agree. */
+  /**
+   * Whether the transaction commits; null until there is evidence. A replica may act on a marker
+   * that is not committed yet, because the coordinator has committed the outcome. All later
+   * evidence must agree.
+   */
   @Nullable Boolean commits;
 
   TransactionSpan(long producerId, long firstOffset) {

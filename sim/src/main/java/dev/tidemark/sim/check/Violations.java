@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /** The violations of a run, in the order found. Only the first few of each invariant are kept. */
 public final class Violations {
   private static final int MAX = 100;
-  private static final int MAX_OF_A_KIND = 5;
+  private static final int MAX_PER_INVARIANT = 5;
 
   private final LongSupplier nowMs;
   private final Consumer<String> listener;
@@ -29,18 +29,18 @@ public final class Violations {
   }
 
   /** Adds a violation of an invariant, with the current time. */
-  public void add(Invariant invariant, String what) {
-    if (counts.merge(invariant, 1, Integer::sum) > MAX_OF_A_KIND) {
+  public void add(Invariant invariant, String problem) {
+    if (counts.merge(invariant, 1, Integer::sum) > MAX_PER_INVARIANT) {
       return;
     }
-    add("%s at %,d ms: %s".formatted(invariant.word(), nowMs.getAsLong(), what));
+    add("%s at %,d ms: %s".formatted(invariant.word(), nowMs.getAsLong(), problem));
   }
 
   /** Adds a violation that belongs to no named invariant. */
-  public void add(String what) {
+  public void add(String problem) {
     if (all.size() < MAX) {
-      all.add(what);
-      listener.accept(what);
+      all.add(problem);
+      listener.accept(problem);
     }
   }
 

@@ -14,14 +14,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a voter has persisted the state that it reported to others: it votes only once per epoch across restarts, and the metadata that it has acknowledged survives a power loss. */
+/**
+ * Checks that a voter has persisted the state that it reported to others: it votes only once per
+ * epoch across restarts, and the metadata that it has acknowledged survives a power loss.
+ */
 final class VoterDisks {
   private static final String METADATA = "__cluster_metadata-0";
   private static final String STATE = "quorum-state";
   private static final Pattern EPOCH = Pattern.compile("\"leaderEpoch\"\\s*:\\s*(\\d+)");
 
   private final Violations violations;
-  private final Map<Integer, BatchChain.Link> last = new TreeMap<>();
+  private final Map<Integer, BatchCursor.BatchId> last = new TreeMap<>();
 
   VoterDisks(Violations violations) {
     this.violations = violations;
@@ -30,13 +33,16 @@ final class VoterDisks {
   /** Called when a node's process ends. */
   void onEnd(ClusterNode node) {
     last.remove(node.id());
-    BatchChain.Link newest = newest(node);
+    BatchCursor.BatchId newest = newest(node);
     if (newest == null) {
       return;
     }
     // A batch whose write or sync failed was never acknowledged.
     boolean hasFailed =
-        node.machine().disk().faults().hasFailedUnder(node.folder().directory(METADATA).path());
+        node.machine()
+            .disk()
+            .faults()
+            .hasFailedUnder(node.metadataLogDir().directory(METADATA).path());
     if (!hasFailed || newest.lastOffset() <= requireNonNull(node.insight()).committed().offset()) {
       last.put(node.id(), newest);
     }
@@ -51,8 +57,8 @@ final class VoterDisks {
 
   /** Called after a node's machine has lost power. */
   void afterPowerLoss(ClusterNode node) {
-    BatchChain.Link had = last.remove(node.id());
-    BatchChain.Link has = newest(node);
+    BatchCursor.BatchId had = last.remove(node.id());
+    BatchCursor.BatchId has = newest(node);
     if (had != null && !had.equals(has)) {
       violations.add(
           Invariant.METADATA_SYNCED,
@@ -62,12 +68,12 @@ final class VoterDisks {
   }
 
   /** Returns the last metadata batch; null if there is none, or if the disk cannot be read. */
-  private static BatchChain.@Nullable Link newest(ClusterNode node) {
-    Directory folder = node.folder();
-    List<BatchChain.Link> batches = new ArrayList<>();
+  private static BatchCursor.@Nullable BatchId newest(ClusterNode node) {
+    Directory logDir = node.metadataLogDir();
+    List<BatchCursor.BatchId> batches = new ArrayList<>();
     try {
-      if (folder.exists(METADATA)) {
-        new BatchChain(true).readOn(folder.directory(METADATA), batches::add);
+      if (logDir.exists(METADATA)) {
+        new BatchCursor(true).readMore(logDir.directory(METADATA), batches::add);
       }
     } catch (IOException e) {
       return null;
@@ -77,7 +83,7 @@ final class VoterDisks {
 
   private static int knownEpoch(ClusterNode node) {
     try {
-      byte[] file = node.folder().directory(METADATA).readAll(STATE);
+      byte[] file = node.metadataLogDir().directory(METADATA).readAll(STATE);
       Matcher matcher = EPOCH.matcher(new String(file, StandardCharsets.UTF_8));
       return matcher.find() ? Integer.parseInt(matcher.group(1)) : -1;
     } catch (IOException e) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses {@code --faults}: a comma-separated list of {@code KIND[:RATE[:MS]]}. */
 final class FaultList {
-  private static final Pattern ONE =
+  private static final Pattern ENTRY =
       Pattern.compile("([^:]*)(?::(\\d{1,3})(?::([1-9]\\d{0,4}))?)?");
 
   /** A run has to heal within a bounded time after its last fault started. */
@@ -28,7 +28,7 @@ final class FaultList {
       if (word.equals("all")) {
         FaultShape.all().forEach(faults::putIfAbsent);
       } else if (!word.equals("none")) {
-        Matcher parts = ONE.matcher(word);
+        Matcher parts = ENTRY.matcher(word);
         if (!parts.matches() || number(parts.group(3), 1) > MAX_DURATION_MS) {
           throw new IllegalArgumentException(
               "write '%s' like kill, kill:3 (rate, 0 to 999) or kill:3:500 (maximum duration in ms, 1 to %d)"
@@ -42,8 +42,8 @@ final class FaultList {
     return faults;
   }
 
-  private static int number(@Nullable String digits, int otherwise) {
-    return digits == null ? otherwise : Integer.parseInt(digits);
+  private static int number(@Nullable String digits, int defaultValue) {
+    return digits == null ? defaultValue : Integer.parseInt(digits);
   }
 
   private static FaultKind kind(String word) {

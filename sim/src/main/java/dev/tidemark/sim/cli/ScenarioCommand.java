@@ -16,9 +16,9 @@ import picocli.CommandLine.Spec;
         "Runs replication scenarios on the real broker code, in virtual time; docs/scenarios.md explains how to write one.",
     subcommands = {ScenarioRunCommand.class, ScenarioListCommand.class})
 public final class ScenarioCommand implements Runnable {
-  static final int HELD = 0;
+  static final int PASSED = 0;
   static final int FAILED = 1;
-  static final int MISTAKE = 2;
+  static final int INVALID = 2;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 

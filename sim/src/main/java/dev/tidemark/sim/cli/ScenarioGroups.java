@@ -118,7 +118,10 @@ final class ScenarioGroups {
 
   private ScenarioGroups() {}
 
-  /** Groups a directory's scenarios. A directory without all shipped scenarios is a user's, and keeps its order. */
+  /**
+   * Groups a directory's scenarios. A directory without all shipped scenarios is a user's, and
+   * keeps its order.
+   */
   static List<Group> of(Collection<String> names) {
     List<String> shipped = SHIPPED.stream().flatMap(group -> group.names().stream()).toList();
     if (!names.containsAll(shipped)) {

@@ -1,7 +1,7 @@
 package dev.tidemark.sim.cli;
 
 import dev.tidemark.config.EditedText;
-import dev.tidemark.sim.scenario.Mistake;
+import dev.tidemark.sim.scenario.InvalidScenarioException;
 import dev.tidemark.sim.scenario.Scenario;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,11 +32,11 @@ final class ScenarioListCommand implements Callable<Integer> {
         titles.put(ShippedScenarios.name(file), Scenario.parse(file.toString(), text).title());
       }
       print(titles);
-      return ScenarioCommand.HELD;
+      return ScenarioCommand.PASSED;
     } catch (IOException e) {
-      return refuse("the scenarios cannot be read: " + e);
-    } catch (Mistake e) {
-      return refuse(String.valueOf(e.getMessage()));
+      return fail("the scenarios cannot be read: " + e);
+    } catch (InvalidScenarioException e) {
+      return fail(String.valueOf(e.getMessage()));
     }
   }
 
@@ -59,8 +59,8 @@ final class ScenarioListCommand implements Callable<Integer> {
     }
   }
 
-  private int refuse(String why) {
-    spec.commandLine().getErr().println(why);
-    return ScenarioCommand.MISTAKE;
+  private int fail(String message) {
+    spec.commandLine().getErr().println(message);
+    return ScenarioCommand.INVALID;
   }
 }

@@ -1,7 +1,7 @@
 package dev.tidemark.sim.cli;
 
 import dev.tidemark.config.EditedText;
-import dev.tidemark.sim.scenario.Mistake;
+import dev.tidemark.sim.scenario.InvalidScenarioException;
 import dev.tidemark.sim.scenario.Scenario;
 import dev.tidemark.sim.scenario.ScenarioRun;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class ScenarioRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int code = ScenarioCommand.HELD;
+    int code = ScenarioCommand.PASSED;
     for (String file : files) {
       code = Math.max(code, run(shipped.find(file)));
     }
@@ -54,7 +54,7 @@ final class ScenarioRunCommand implements Callable<Integer> {
   private int run(Path file) {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    List<String> told = new ArrayList<>();
+    List<String> output = new ArrayList<>();
     try {
       Scenario scenario =
           Scenario.parse(file.toString(), EditedText.decode(Files.readAllBytes(file)));
@@ -62,7 +62,7 @@ final class ScenarioRunCommand implements Callable<Integer> {
           new ScenarioRun(
                   scenario,
                   line -> {
-                    told.add(line);
+                    output.add(line);
                     if (!quiet) {
                       out.println(line);
                       out.flush();
@@ -70,23 +70,23 @@ final class ScenarioRunCommand implements Callable<Integer> {
                   })
               .run();
       if (outcome.failure() == null && rewrite) {
-        Files.writeString(file, String.join("\n", told));
+        Files.writeString(file, String.join("\n", output));
       }
-      boolean held = outcome.failure() == null && (rewrite || outcome.differences().isEmpty());
+      boolean passed = outcome.failure() == null && (rewrite || outcome.differences().isEmpty());
       if (quiet) {
-        out.println((held ? "held    " : "FAILED  ") + scenario.title());
+        out.println((passed ? "held    " : "FAILED  ") + scenario.title());
         out.flush();
       }
       report(outcome, err);
-      return held ? ScenarioCommand.HELD : ScenarioCommand.FAILED;
+      return passed ? ScenarioCommand.PASSED : ScenarioCommand.FAILED;
     } catch (NoSuchFileException e) {
       err.println(file + " is neither a file nor a scenario that 'tidemark scenario list' shows");
     } catch (IOException e) {
       err.println(file + " cannot be read or written: " + e);
-    } catch (Mistake e) {
+    } catch (InvalidScenarioException e) {
       err.println(e.getMessage());
     }
-    return ScenarioCommand.MISTAKE;
+    return ScenarioCommand.INVALID;
   }
 
   private void report(ScenarioRun.Outcome outcome, PrintWriter err) {

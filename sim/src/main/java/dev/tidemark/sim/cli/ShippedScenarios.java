@@ -16,11 +16,11 @@ final class ShippedScenarios {
       paramLabel = "FOLDER",
       defaultValue = "${sys:tidemark.scenarios:-scenarios}",
       description = "The directory of named scenarios (default: the shipped ones).")
-  private Path folder = Path.of("scenarios");
+  private Path dir = Path.of("scenarios");
 
   /** Sorted by name. */
   List<Path> all() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(dir)) {
       return files.filter(file -> file.toString().endsWith(SUFFIX)).sorted().toList();
     }
   }
@@ -28,7 +28,7 @@ final class ShippedScenarios {
   /** Returns the file, or else the shipped scenario of that name. */
   Path find(String fileOrName) {
     Path file = Path.of(fileOrName);
-    Path shipped = folder.resolve(fileOrName + SUFFIX);
+    Path shipped = dir.resolve(fileOrName + SUFFIX);
     return !Files.exists(file) && Files.exists(shipped) ? shipped : file;
   }
 

@@ -2,9 +2,9 @@ package dev.tidemark.sim.cli;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.sim.Batch;
 import dev.tidemark.sim.Layout;
 import dev.tidemark.sim.Simulation;
+import dev.tidemark.sim.SimulationBatch;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.Workload;
@@ -34,11 +34,11 @@ import picocli.CommandLine.Spec;
     description =
         "Runs whole clusters in virtual time with clients and faults, each run from a seed, and checks the invariants. Exit code 0: all runs passed; 1: a run violated an invariant; 2: usage error.")
 public final class SimCommand implements Callable<Integer> {
-  private static final int HELD = 0;
+  private static final int PASSED = 0;
   private static final int VIOLATION = 1;
   private static final int LAST_EVENTS = 40;
   private static final int MAX_NODES = 5;
-  private static final int LEAST_NODES = 3;
+  private static final int MIN_NODES = 3;
   private static final int MAX_PARTITIONS = 100;
   private static final int MAX_RATE = 2_000;
   private static final long NS_PER_MS = 1_000_000;
@@ -71,7 +71,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       description = "Number of brokers, 3 to 5 (default: ${DEFAULT-VALUE}).")
-  private int nodes = Layout.USUAL.nodes();
+  private int nodes = Layout.DEFAULT.nodes();
 
   @Option(
       names = "--voters-apart",
@@ -83,13 +83,13 @@ public final class SimCommand implements Callable<Integer> {
       names = "--partitions",
       paramLabel = "N",
       description = "Partitions of the main topic, 3 to 100 (default: ${DEFAULT-VALUE}).")
-  private int partitions = Layout.USUAL.partitions();
+  private int partitions = Layout.DEFAULT.partitions();
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description = "Records produced per virtual second (default: ${DEFAULT-VALUE}).")
-  private int rate = Layout.USUAL.recordsPerSecond();
+  private int rate = Layout.DEFAULT.recordsPerSecond();
 
   @Option(
       names = "--seconds",
@@ -121,7 +121,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--report",
       description =
           "Also prints which features and faults have run together, and the APIs and configs used.")
-  private boolean reportsReach;
+  private boolean reportsCoverage;
 
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
@@ -134,27 +134,27 @@ public final class SimCommand implements Callable<Integer> {
     Simulation.Plan plan = new Simulation.Plan(layout(), checkedSeconds(), shapes(), without);
     Path file = trace;
     if (file != null && seed == null) {
-      throw mistake("--trace applies to one run: give --seed as well");
+      throw usageError("--trace applies to one run: give --seed as well");
     }
     if (seed != null && seeds != null) {
-      throw mistake("--seed and --seeds exclude each other");
+      throw usageError("--seed and --seeds exclude each other");
     }
     if (minutes < 1) {
-      throw mistake("--minutes " + minutes + ": must be at least 1");
+      throw usageError("--minutes " + minutes + ": must be at least 1");
     }
-    long beganNs = System.nanoTime();
-    Batch batch =
-        new Batch(
+    long startNs = System.nanoTime();
+    SimulationBatch batch =
+        new SimulationBatch(
             one -> file == null ? new Simulation(one, plan, null).run() : traced(one, plan, file));
-    chosenSeeds(beganNs).forEach(one -> run(batch, one, plan));
-    out().println(batch.summary((System.nanoTime() - beganNs) / NS_PER_MS));
-    if (reportsReach) {
+    chosenSeeds(startNs).forEach(one -> run(batch, one, plan));
+    out().println(batch.summary((System.nanoTime() - startNs) / NS_PER_MS));
+    if (reportsCoverage) {
       batch.report().lines().forEach(out()::println);
     }
-    return batch.held() ? HELD : VIOLATION;
+    return batch.passed() ? PASSED : VIOLATION;
   }
 
-  private LongStream chosenSeeds(long beganNs) {
+  private LongStream chosenSeeds(long startNs) {
     if (seed != null) {
       return LongStream.of(seed);
     }
@@ -162,28 +162,28 @@ public final class SimCommand implements Callable<Integer> {
         ? range(seeds)
         : LongStream.iterate(
             System.currentTimeMillis(),
-            one -> (System.nanoTime() - beganNs) / NS_PER_MINUTE < minutes,
+            one -> (System.nanoTime() - startNs) / NS_PER_MINUTE < minutes,
             one -> one + 1);
   }
 
   private Layout layout() {
     return new Layout(
-        within("--nodes", nodes, LEAST_NODES, MAX_NODES),
+        requireInRange("--nodes", nodes, MIN_NODES, MAX_NODES),
         votersApart,
-        within("--partitions", partitions, Workload.LEAST_PARTITIONS, MAX_PARTITIONS),
-        within("--rate", rate, 1, MAX_RATE));
+        requireInRange("--partitions", partitions, Workload.MIN_PARTITIONS, MAX_PARTITIONS),
+        requireInRange("--rate", rate, 1, MAX_RATE));
   }
 
-  private int within(String option, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw mistake("%s %d: must be from %d to %d".formatted(option, value, least, most));
+  private int requireInRange(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw usageError("%s %d: must be from %d to %d".formatted(option, value, min, max));
     }
     return value;
   }
 
   private int checkedSeconds() {
     if (seconds < 1) {
-      throw mistake("--seconds " + seconds + ": must be at least 1");
+      throw usageError("--seconds " + seconds + ": must be at least 1");
     }
     return seconds;
   }
@@ -192,12 +192,12 @@ public final class SimCommand implements Callable<Integer> {
     try {
       return FaultList.parse(faults);
     } catch (IllegalArgumentException e) {
-      throw mistake("--faults: " + e.getMessage());
+      throw usageError("--faults: " + e.getMessage());
     }
   }
 
-  private CommandLine.ParameterException mistake(String what) {
-    return new CommandLine.ParameterException(commandLine(), what);
+  private CommandLine.ParameterException usageError(String message) {
+    return new CommandLine.ParameterException(commandLine(), message);
   }
 
   private CommandLine commandLine() {
@@ -216,34 +216,34 @@ public final class SimCommand implements Callable<Integer> {
       first = Long.parseLong(ends[0]);
       last = Long.parseLong(ends[ends.length - 1]);
     } catch (NumberFormatException e) {
-      throw mistake("--seeds " + range + ": write it like 1..200");
+      throw usageError("--seeds " + range + ": write it like 1..200");
     }
     if (ends.length > 2 || last < first) {
-      throw mistake("--seeds " + range + ": write it like 1..200");
+      throw usageError("--seeds " + range + ": write it like 1..200");
     }
     return LongStream.rangeClosed(first, last);
   }
 
-  private void run(Batch batch, long one, Simulation.Plan plan) {
-    long beganNs = System.nanoTime();
+  private void run(SimulationBatch batch, long one, Simulation.Plan plan) {
+    long startNs = System.nanoTime();
     Simulation.Outcome outcome = batch.run(one);
-    double tookS = (System.nanoTime() - beganNs) / NS_PER_S;
-    boolean held = outcome.violations().isEmpty();
+    double elapsedS = (System.nanoTime() - startNs) / NS_PER_S;
+    boolean passed = outcome.violations().isEmpty();
     out()
         .printf(
             "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d leader responses, %,d offset commits, %,d transactions, %d faults, hash %016x%n",
             one,
-            held ? "passed" : "BROKEN",
+            passed ? "passed" : "BROKEN",
             outcome.virtualMs() / MS_PER_S,
-            tookS,
+            elapsedS,
             outcome.events(),
             outcome.acknowledged(),
-            outcome.answers(),
+            outcome.leaderResponses(),
             outcome.commits(),
             outcome.transactions(),
-            outcome.story().size(),
+            outcome.faultLog().size(),
             outcome.hash());
-    if (!held) {
+    if (!passed) {
       report(outcome, plan);
     }
   }
@@ -252,7 +252,7 @@ public final class SimCommand implements Callable<Integer> {
     try (BufferedWriter writer = Files.newBufferedWriter(file)) {
       return new Simulation(one, plan, line -> write(writer, line)).run();
     } catch (IOException e) {
-      throw mistake("--trace " + file + " cannot be written: " + e);
+      throw usageError("--trace " + file + " cannot be written: " + e);
     }
   }
 
@@ -275,7 +275,7 @@ public final class SimCommand implements Callable<Integer> {
     ShrunkRun shrunk =
         ShrunkRun.of(outcome, plan, other -> new Simulation(outcome.seed(), other, null).run());
     out().println("  smallest run that still fails: " + command(outcome.seed(), shrunk.plan()));
-    shrunk.outcome().story().forEach(line -> out().println("    " + line));
+    shrunk.outcome().faultLog().forEach(line -> out().println("    " + line));
     shrunk.outcome().violations().forEach(violation -> out().println("    " + violation));
     out().println("  its last events:");
     lastEvents(shrunk).forEach(line -> out().println("    " + line));
@@ -305,7 +305,7 @@ public final class SimCommand implements Callable<Integer> {
 
   private String command(long one, Simulation.Plan plan) {
     String line = "tidemark sim --seed %d --seconds %d".formatted(one, plan.seconds());
-    if (!plan.layout().equals(Layout.USUAL)) {
+    if (!plan.layout().equals(Layout.DEFAULT)) {
       line +=
           " --nodes %d --partitions %d --rate %d%s"
               .formatted(nodes, partitions, rate, votersApart ? " --voters-apart" : "");

@@ -10,55 +10,63 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Injects a fault right after a node reaches a rare branch of the core, while the work that follows is not done or only half done. */
+/**
+ * Injects a fault right after a node reaches a rare branch of the core, while the work that follows
+ * is not done or only half done.
+ */
 final class Ambush {
   private static final Map<Boolean, List<Probe>> BRANCHES =
-      Stream.of(Probe.values()).collect(Collectors.partitioningBy(Probe::isOfTransactions));
+      Stream.of(Probe.values()).collect(Collectors.partitioningBy(Probe::isTransactional));
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_TIMES = 3;
 
   /** Frames that the node has sent by then may or may not arrive. */
   private static final int MAX_LATER_MS = 4;
 
-  private final FaultStage stage;
+  private final FaultContext context;
   private final Probe branch;
   private final long atCount;
-  private boolean sprung;
+  private boolean disarmed;
 
   /** Draws the branch, either from the steps of transactions or from all others. */
-  Ambush(FaultStage stage, boolean inTransaction) {
+  Ambush(FaultContext context, boolean inTransaction) {
     List<Probe> branches = requireNonNull(BRANCHES.get(inTransaction));
-    this.stage = stage;
-    this.branch = branches.get(stage.randomness.nextInt(branches.size()));
-    this.atCount = branch.count() + 1 + stage.randomness.nextInt(MAX_TIMES);
+    this.context = context;
+    this.branch = branches.get(context.randomness.nextInt(branches.size()));
+    this.atCount = branch.count() + 1 + context.randomness.nextInt(MAX_TIMES);
   }
 
-  /** Calls {@code fault} with the node that reached the branch, or {@code onTimeout} if none did in time. */
-  void lay(Consumer<ClusterNode> fault, Runnable inVain) {
-    for (ClusterNode node : stage.cluster.all()) {
-      node.afterEvents(() -> look(node, fault));
+  /**
+   * Calls {@code fault} with the node that reached the branch, or {@code onTimeout} if none did in
+   * time.
+   */
+  void arm(Consumer<ClusterNode> fault, Runnable onTimeout) {
+    for (ClusterNode node : context.cluster.all()) {
+      node.afterEvents(() -> check(node, fault));
     }
-    stage.when(
-        () -> sprung,
+    context.when(
+        () -> disarmed,
         LIMIT_MS,
         () -> {
-          if (!sprung) {
-            leave();
-            inVain.run();
+          if (!disarmed) {
+            disarm();
+            onTimeout.run();
           }
         });
   }
 
-  private void look(ClusterNode node, Consumer<ClusterNode> fault) {
+  private void check(ClusterNode node, Consumer<ClusterNode> fault) {
     if (branch.count() >= atCount) {
-      leave();
-      stage.after(
-          stage.randomness.nextInt(MAX_LATER_MS), "ambush at " + branch, () -> fault.accept(node));
+      disarm();
+      context.after(
+          context.randomness.nextInt(MAX_LATER_MS),
+          "ambush at " + branch,
+          () -> fault.accept(node));
     }
   }
 
-  private void leave() {
-    sprung = true;
-    stage.cluster.all().forEach(node -> node.afterEvents(() -> {}));
+  private void disarm() {
+    disarmed = true;
+    context.cluster.all().forEach(node -> node.afterEvents(() -> {}));
   }
 }

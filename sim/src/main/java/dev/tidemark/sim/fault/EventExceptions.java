@@ -1,7 +1,7 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.ContainedException;
-import dev.tidemark.metadata.MetadataNotApplied;
+import dev.tidemark.metadata.MetadataApplyException;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.ExceptionTrap;
@@ -11,7 +11,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one event or background task of a process throw, and then acts as the server and the operator would. The process stops if it is starting or its control shard has thrown. After a {@link ContainedException} it must recover without help. After any other exception it keeps serving, under all checks, until it is restarted. */
+/**
+ * Makes one event or background task of a process throw, and then acts as the server and the
+ * operator would. The process stops if it is starting or its control shard has thrown. After a
+ * {@link ContainedException} it must recover without help. After any other exception it keeps
+ * serving, under all checks, until it is restarted.
+ */
 public final class EventExceptions {
   private static final int MAX_SITES_TO_PASS = 40;
   private static final int PERCENT_BACKGROUND = 25;
@@ -35,50 +40,53 @@ public final class EventExceptions {
   private static final List<PortCall> OF_TASKS =
       List.of(PortCall.START, PortCall.FILE, PortCall.FILE, PortCall.FILE);
 
-  private final FaultStage stage;
+  private final FaultContext context;
   private final ClusterNode node;
   private final ExceptionTrap trap;
-  private final Consumer<String> story;
-  private final Runnable over;
+  private final Consumer<String> addDetail;
+  private final Runnable onDone;
   private @Nullable NodeInsight process;
   private boolean needsRestart;
   private boolean isStopping;
   private boolean isOver;
 
-  EventExceptions(FaultStage stage, ClusterNode node, Consumer<String> story, Runnable over) {
-    this.stage = stage;
+  EventExceptions(
+      FaultContext context, ClusterNode node, Consumer<String> addDetail, Runnable onDone) {
+    this.context = context;
     this.node = node;
-    this.story = story;
-    this.over = over;
-    boolean inBackground = stage.randomness.chance(PERCENT_BACKGROUND);
-    boolean onControl = !node.isBroker() || stage.randomness.chance(PERCENT_CONTROL);
+    this.addDetail = addDetail;
+    this.onDone = onDone;
+    boolean inBackground = context.randomness.chance(PERCENT_BACKGROUND);
+    boolean onControl = !node.isBroker() || context.randomness.chance(PERCENT_CONTROL);
     List<PortCall> calls = inBackground ? OF_TASKS : OF_EVENTS;
     this.trap =
         new ExceptionTrap(
-            calls.get(stage.randomness.nextInt(calls.size())),
+            calls.get(context.randomness.nextInt(calls.size())),
             inBackground,
             shard -> isControl(shard) == onControl,
-            stage.randomness.nextInt(1 + stage.randomness.nextInt(MAX_SITES_TO_PASS)));
+            context.randomness.nextInt(1 + context.randomness.nextInt(MAX_SITES_TO_PASS)));
   }
 
-  /** Whether any node has thrown an injected exception, which may fail a request that involves it. */
+  /**
+   * Whether any node has thrown an injected exception, which may fail a request that involves it.
+   */
   public static boolean haveOccurred(List<ClusterNode> nodes) {
     return nodes.stream().anyMatch(node -> node.machine().hasThrown());
   }
 
-  void begin(int durationMs) {
-    if (stage.randomness.chance(PERCENT_AT_START) || !node.isRunning()) {
+  void inject(int durationMs) {
+    if (context.randomness.chance(PERCENT_AT_START) || !node.isRunning()) {
       node.kill();
       node.start();
     }
     process = node.insight();
     node.machine().setTrap(trap, this::onFailure);
-    stage.when(
+    context.when(
         () -> trap.thrown() != null,
         SEARCH_MS,
         () -> {
-          trap.hurry();
-          stage.when(() -> trap.thrown() != null, HURRIED_MS, () -> afterSearch(durationMs));
+          trap.throwOnNextCall();
+          context.when(() -> trap.thrown() != null, HURRIED_MS, () -> afterSearch(durationMs));
         });
   }
 
@@ -88,8 +96,8 @@ public final class EventExceptions {
     if (thrown == null) {
       end();
     } else {
-      story.accept(String.valueOf(thrown.getMessage()));
-      stage.after(durationMs, "the operator looks", this::restartIfNeeded);
+      addDetail.accept(String.valueOf(thrown.getMessage()));
+      context.after(durationMs, "the operator looks", this::restartIfNeeded);
     }
   }
 
@@ -97,7 +105,7 @@ public final class EventExceptions {
     if (needsRestart) {
       restart();
     }
-    stage.when(() -> !isStopping, STOP_LIMIT_MS, this::end);
+    context.when(() -> !isStopping, STOP_LIMIT_MS, this::end);
   }
 
   /** A server attempts a clean shutdown even after a fatal exception. */
@@ -105,9 +113,9 @@ public final class EventExceptions {
     if (isStopping || node.insight() != process) {
       return;
     }
-    if (!isOver && node.isReady() && stage.randomness.chance(50)) {
+    if (!isOver && node.isReady() && context.randomness.chance(50)) {
       isStopping = true;
-      new ProcessFaults(stage, () -> isStopping = false).stop(node, 1);
+      new ProcessFaults(context, () -> isStopping = false).stop(node, 1);
     } else {
       node.kill();
       node.start();
@@ -116,7 +124,7 @@ public final class EventExceptions {
 
   private void end() {
     isOver = true;
-    over.run();
+    onDone.run();
   }
 
   private boolean isControl(SimShard shard) {
@@ -130,12 +138,12 @@ public final class EventExceptions {
     }
     boolean isContained = failure instanceof ContainedException;
     if (!needsRestart) {
-      story.accept(isContained ? "contained" : "not contained");
+      addDetail.accept(isContained ? "contained" : "not contained");
     }
     needsRestart |= !isContained;
-    boolean isFatal = isControl(shard) || failure instanceof MetadataNotApplied;
+    boolean isFatal = isControl(shard) || failure instanceof MetadataApplyException;
     if (!node.isReady() || (!isContained && (isFatal || isOver))) {
-      stage.after(0, "the process stops", this::restart);
+      context.after(0, "the process stops", this::restart);
     }
   }
 

@@ -13,7 +13,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Matches the responses to clients that report an internal error after an injected exception. The network closes their connections instead. A client then treats the outcome as unknown, and can still treat every internal error that it sees as a violation. Nodes get such errors unchanged. */
+/**
+ * Matches the responses to clients that report an internal error after an injected exception. The
+ * network closes their connections instead. A client then treats the outcome as unknown, and can
+ * still treat every internal error that it sees as a violation. Nodes get such errors unchanged.
+ */
 final class FailedRequests implements Predicate<SentFrame> {
   private final SimulatedCluster cluster;
   private final Set<String> hosts;
@@ -34,7 +38,7 @@ final class FailedRequests implements Predicate<SentFrame> {
     // Responses keep their order, but a Produce with acks=0 has none.
     while (requests != null && !requests.isEmpty()) {
       RequestHeader header = RequestHeader.parse(requests.remove().payload());
-      if (frame.answers(header)) {
+      if (frame.isResponseTo(header)) {
         return EventExceptions.haveOccurred(cluster.all())
             && AbstractResponse.parseResponse(frame.payload(), header)
                 .errorCounts()

@@ -36,7 +36,10 @@ public enum FaultKind {
   SHORTENED_REPLICA(Lane.MACHINES),
   /** {@link #DAMAGED_FILE} that removes or shortens an old segment. */
   LOST_SEGMENT(Lane.MACHINES),
-  /** Any file of a replica is removed, shortened or changed, sometimes while another replica is down. */
+  /**
+   * Any file of a replica is removed, shortened or changed, sometimes while another replica is
+   * down.
+   */
   DAMAGED_FILE(Lane.MACHINES),
 
   /** A replica's files fail under a running broker, and come back without their unsynced pages. */
@@ -75,7 +78,9 @@ public enum FaultKind {
   LATE_METADATA(Lane.METADATA),
   /** Outdated leader and ISR states are applied to replicas again. */
   REPEATED_METADATA(Lane.METADATA),
-  /** Controllers receive old BrokerRegistration, BrokerHeartbeat and AlterPartition requests again. */
+  /**
+   * Controllers receive old BrokerRegistration, BrokerHeartbeat and AlterPartition requests again.
+   */
   REPEATED_REQUESTS(Lane.METADATA),
   /** One of a broker's data shards stalls while the others continue. */
   STALL_SHARD(Lane.SHARDS),
@@ -83,7 +88,10 @@ public enum FaultKind {
   PAUSE_BACKGROUND(Lane.BACKGROUND),
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
-  /** After all other faults, a node, its replicas' files, its metadata or its links stay down until the cluster works without them. Another node may fail meanwhile, and return. */
+  /**
+   * After all other faults, a node, its replicas' files, its metadata or its links stay down until
+   * the cluster works without them. Another node may fail meanwhile, and return.
+   */
   NEVER_RETURNS(Lane.LAST),
   /** Preferred leaders are elected. */
   ELECT(Lane.REQUESTS),

@@ -26,7 +26,7 @@ final class FaultLane {
   private static final int MAX_JUMP_MS = 600_000;
 
   private final FaultMix mix;
-  private final FaultStage stage;
+  private final FaultContext context;
   private final Map<FaultKind, FaultShape> shapes;
 
   /** Each kind appears as often as its rate. */
@@ -35,42 +35,42 @@ final class FaultLane {
   private final int maxPauseMs;
   private final MetadataFaults metadata;
   private final ReplicaDamage damage;
-  private final Administration administration;
+  private final AdminOperations administration;
   private final TopicRecreation recreation;
-  private final Committed committed;
+  private final CommittedState committed;
   private final ProcessFaults processes;
   private final LinkFaults links;
-  private final DiskTroubles disks;
+  private final TransientDiskFaults disks;
   private final int firstNumber;
   private int count;
-  private boolean ended;
-  private boolean underWay;
+  private boolean stopped;
+  private boolean inProgress;
   private boolean withoutDisk;
   private boolean hasTransactions;
 
   FaultLane(
       FaultMix mix,
-      FaultStage stage,
+      FaultContext context,
       FaultKind.Lane lane,
       Map<FaultKind, FaultShape> shapes,
-      Committed committed) {
+      CommittedState committed) {
     this.mix = mix;
-    this.stage = stage;
+    this.context = context;
     this.shapes = shapes;
     shapes.forEach((kind, shape) -> kinds.addAll(Collections.nCopies(shape.rate(), kind)));
-    this.maxPauseMs = MAX_PAUSES_MS.get(stage.randomness.nextInt(MAX_PAUSES_MS.size()));
-    this.metadata = new MetadataFaults(stage, committed, this::pause);
-    this.damage = new ReplicaDamage(stage, committed, this::pause);
-    this.administration = new Administration(stage);
-    this.recreation = new TopicRecreation(stage);
+    this.maxPauseMs = MAX_PAUSES_MS.get(context.randomness.nextInt(MAX_PAUSES_MS.size()));
+    this.metadata = new MetadataFaults(context, committed, this::pause);
+    this.damage = new ReplicaDamage(context, committed, this::pause);
+    this.administration = new AdminOperations(context);
+    this.recreation = new TopicRecreation(context);
     this.committed = committed;
     this.firstNumber = lane.firstNumber;
-    this.processes = new ProcessFaults(stage, this::pause);
-    this.links = new LinkFaults(stage, this::pause);
-    this.disks = new DiskTroubles(stage, this::pause);
+    this.processes = new ProcessFaults(context, this::pause);
+    this.links = new LinkFaults(context, this::pause);
+    this.disks = new TransientDiskFaults(context, this::pause);
   }
 
-  void begin() {
+  void start() {
     hasTransactions = committed.leader(TransactionHistory.TOPIC, 0) >= 0;
     FaultShape ambush = shapes.get(FaultKind.AMBUSH);
     if (hasTransactions && ambush != null && ambush.rate() > 0) {
@@ -82,7 +82,7 @@ final class FaultLane {
       kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
     }
     if (kinds.contains(FaultKind.THROW)) {
-      stage.cluster.network.closeInsteadOfSending(new FailedRequests(stage.cluster));
+      context.cluster.network.closeInsteadOfSending(new FailedRequests(context.cluster));
     }
     if (kinds.contains(FaultKind.LATE_FRAMES)) {
       links.recordFirstFetches();
@@ -90,10 +90,10 @@ final class FaultLane {
     if (kinds.contains(FaultKind.REPEATED_REQUESTS)) {
       metadata.recordRequests();
     }
-    if (stage.cluster.all().stream().allMatch(node -> node.dataShards().size() == 1)) {
+    if (context.cluster.all().stream().allMatch(node -> node.dataShards().size() == 1)) {
       kinds.removeIf(kind -> kind == FaultKind.STALL_SHARD);
     }
-    if (stage.cluster.all().stream().allMatch(node -> node.logDirectories().size() == 1)) {
+    if (context.cluster.all().stream().allMatch(node -> node.logDirectories().size() == 1)) {
       kinds.removeIf(kind -> kind == FaultKind.MOVE_LOG_DIR);
     }
     if (!kinds.isEmpty()) {
@@ -101,13 +101,13 @@ final class FaultLane {
     }
   }
 
-  void end() {
-    ended = true;
+  void stop() {
+    stopped = true;
   }
 
   /** Whether no fault is in progress. */
-  boolean isResting() {
-    return !underWay;
+  boolean isIdle() {
+    return !inProgress;
   }
 
   /** Whether a node has lost its disk and has not caught up yet. */
@@ -120,32 +120,33 @@ final class FaultLane {
   }
 
   private void pause() {
-    underWay = false;
+    inProgress = false;
     withoutDisk = false;
-    stage.after(stage.randomness.nextInt(maxPauseMs), "next fault", this::inject);
+    context.after(context.randomness.nextInt(maxPauseMs), "next fault", this::inject);
   }
 
   private void inject() {
-    if (ended) {
+    if (stopped) {
       return;
     }
-    underWay = true;
-    FaultKind kind = kinds.get(stage.randomness.nextInt(kinds.size()));
-    List<ClusterNode> nodes = stage.shuffled();
-    int durationMs = 1 + stage.randomness.nextInt(requireNonNull(shapes.get(kind)).maxDurationMs());
+    inProgress = true;
+    FaultKind kind = kinds.get(context.randomness.nextInt(kinds.size()));
+    List<ClusterNode> nodes = context.shuffled();
+    int durationMs =
+        1 + context.randomness.nextInt(requireNonNull(shapes.get(kind)).maxDurationMs());
     if (kind.isAimedAtLeaders()) {
-      Collections.swap(nodes, 0, nodes.indexOf(stage.anyLeader(committed, nodes.get(0))));
+      Collections.swap(nodes, 0, nodes.indexOf(context.anyLeader(committed, nodes.get(0))));
     }
     int number = firstNumber + count++;
-    if (mix.isLeftOut(number)) {
-      stage.after(durationMs, "left out", this::pause); // keeps the times of later faults
+    if (mix.isSkipped(number)) {
+      context.after(durationMs, "left out", this::pause); // keeps the times of later faults
     } else {
-      stage.when(
-          () -> mix.isWithinPromise(kind),
+      context.when(
+          () -> mix.isSurvivable(kind),
           MAX_WAIT_MS,
           () -> {
-            if (mix.isWithinPromise(kind)) {
-              mix.note(number, kind, nodes);
+            if (mix.isSurvivable(kind)) {
+              mix.recordFault(number, kind, nodes);
               inject(kind, nodes, durationMs);
             } else {
               pause();
@@ -163,7 +164,8 @@ final class FaultLane {
       case KILL_IN_TURNS -> processes.killInTurns(committed, durationMs);
       case AMBUSH -> ambush(durationMs);
       case KILL_AT_START -> processes.killAtStart(one, durationMs);
-      case THROW -> new EventExceptions(stage, one, mix.details(), this::pause).begin(durationMs);
+      case THROW ->
+          new EventExceptions(context, one, mix.details(), this::pause).inject(durationMs);
       case STOP -> processes.stop(one, durationMs);
       case POWER_LOSS -> processes.powerLoss(List.of(one), durationMs);
       case POWER_LOSS_ALL -> processes.powerLoss(nodes, durationMs);
@@ -182,7 +184,7 @@ final class FaultLane {
       case SLOW_DISK -> disks.slow(one, durationMs);
       case DISK_ERRORS -> disks.errors(one, durationMs);
       case FULL_DISK -> disks.full(one, durationMs);
-      case CLOCK_JUMP -> jump(one);
+      case CLOCK_JUMP -> jumpClock(one);
       case CUT_TWO -> links.cutTwo(one, other, durationMs);
       case CUT_ONE_WAY -> links.cutOneWay(one, other, durationMs);
       case ISOLATE, ISOLATE_LEADER -> links.isolate(one, durationMs);
@@ -197,28 +199,28 @@ final class FaultLane {
       case LATE_METADATA -> metadata.delay(one, durationMs);
       case REPEATED_METADATA -> metadata.repeatStates(one, durationMs);
       case REPEATED_REQUESTS -> metadata.repeatRequests(durationMs);
-      case ELECT -> ask(administration::elect);
-      case REASSIGN -> ask(() -> administration.reassign(hasTransactions));
+      case ELECT -> sendRequest(administration::elect);
+      case REASSIGN -> sendRequest(() -> administration.reassign(hasTransactions));
       case CANCEL_REASSIGNMENT -> administration.reassignAndCancel(durationMs, this::pause);
-      case MOVE_LOG_DIR -> ask(() -> administration.moveLogDir(nodes));
-      case MIN_ISR -> ask(administration::alterMinIsr);
-      case COMMIT_RULE -> ask(administration::switchCommitRule);
+      case MOVE_LOG_DIR -> sendRequest(() -> administration.moveLogDir(nodes));
+      case MIN_ISR -> sendRequest(administration::alterMinIsr);
+      case COMMIT_RULE -> sendRequest(administration::switchCommitRule);
       case RECREATE_TOPIC -> recreation.run(durationMs, this::pause);
-      case CHANGE_VOTERS -> VoterChange.begin(stage, nodes, durationMs, this::pause);
-      case TOPICS -> ask(administration::changeTopics);
+      case CHANGE_VOTERS -> VoterChange.inject(context, nodes, durationMs, this::pause);
+      case TOPICS -> sendRequest(administration::changeTopics);
     }
   }
 
   private void damageFile(FileDamage.Scope scope, List<ClusterNode> nodes, int durationMs) {
     List<ClusterNode> brokers = nodes.stream().filter(ClusterNode::isBroker).toList();
-    new FileDamage(stage, committed, brokers.get(0), scope, mix.details(), this::pause)
-        .begin(brokers.get(1), durationMs);
+    new FileDamage(context, committed, brokers.get(0), scope, mix.details(), this::pause)
+        .inject(brokers.get(1), durationMs);
   }
 
   private void stallShard(List<SimShard> shards, int durationMs) {
-    SimShard shard = shards.get(stage.randomness.nextInt(shards.size()));
+    SimShard shard = shards.get(context.randomness.nextInt(shards.size()));
     shard.stall(true);
-    stage.after(
+    context.after(
         durationMs,
         "the shard goes on",
         () -> {
@@ -229,7 +231,7 @@ final class FaultLane {
 
   private void pauseBackground(List<ClusterNode> nodes, int durationMs) {
     nodes.forEach(node -> node.machine().pauseBackground(true));
-    stage.after(
+    context.after(
         durationMs,
         "background tasks stop pausing",
         () -> {
@@ -240,34 +242,33 @@ final class FaultLane {
 
   private DiskLosses losingDisk() {
     withoutDisk = true;
-    return new DiskLosses(stage, committed, this::pause);
+    return new DiskLosses(context, committed, this::pause);
   }
 
   private void ambush(int durationMs) {
-    int away = stage.randomness.chance(50) ? 1 : durationMs;
-    int drawn = stage.randomness.nextInt(PERCENT);
-    new Ambush(stage, hasTransactions && stage.randomness.chance(PERCENT_IN_TRANSACTION))
-        .lay(
+    int downMs = context.randomness.chance(50) ? 1 : durationMs;
+    int drawn = context.randomness.nextInt(PERCENT);
+    new Ambush(context, hasTransactions && context.randomness.chance(PERCENT_IN_TRANSACTION))
+        .arm(
             node -> {
               if (drawn < PERCENT_FROZEN) {
                 processes.freeze(node, durationMs);
-              } else if (drawn < PERCENT_WITHOUT_POWER
-                  && mix.isWithinPromise(FaultKind.POWER_LOSS)) {
-                processes.powerLoss(List.of(node), away);
+              } else if (drawn < PERCENT_WITHOUT_POWER && mix.isSurvivable(FaultKind.POWER_LOSS)) {
+                processes.powerLoss(List.of(node), downMs);
               } else {
-                processes.kill(List.of(node), away);
+                processes.kill(List.of(node), downMs);
               }
             },
             this::pause);
   }
 
-  private void ask(Runnable request) {
+  private void sendRequest(Runnable request) {
     request.run();
     pause();
   }
 
-  private void jump(ClusterNode node) {
-    int jumpMs = stage.randomness.nextInt(2 * MAX_JUMP_MS) - MAX_JUMP_MS;
+  private void jumpClock(ClusterNode node) {
+    int jumpMs = context.randomness.nextInt(2 * MAX_JUMP_MS) - MAX_JUMP_MS;
     node.machine().clock().setWallOffsetMs(jumpMs);
     pause();
   }

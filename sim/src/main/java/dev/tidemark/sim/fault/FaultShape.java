@@ -24,7 +24,7 @@ public record FaultShape(int rate, int maxDurationMs) {
   private static final List<Integer> DURATIONS_MS = List.of(500, 5_000, 5_000, 5_000);
 
   /** A freeze or an isolation often outlasts a lease. */
-  private static final int LONGER = 3;
+  private static final int LEADER_FAULT_FACTOR = 3;
 
   /** All kinds, with the values drawn by the seed. */
   public static Map<FaultKind, FaultShape> all() {
@@ -40,7 +40,7 @@ public record FaultShape(int rate, int maxDurationMs) {
     int drawnRate = RATES.get(randomness.nextInt(RATES.size()));
     int drawnMs =
         DURATIONS_MS.get(randomness.nextInt(DURATIONS_MS.size()))
-            * (kind.isAimedAtLeaders() ? LONGER : 1);
+            * (kind.isAimedAtLeaders() ? LEADER_FAULT_FACTOR : 1);
     return new FaultShape(
         rate == DRAWN ? drawnRate : rate, maxDurationMs == DRAWN ? drawnMs : maxDurationMs);
   }

@@ -22,7 +22,10 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes, shortens or changes one file of one replica, while another replica has all committed records. {@code onDone} is called when the damage is repaired. */
+/**
+ * Deletes, shortens or changes one file of one replica, while another replica has all committed
+ * records. {@code onDone} is called when the damage is repaired.
+ */
 final class FileDamage {
   private static final int REPAIR_LIMIT_MS = 120_000;
   private static final int SHRINK_LIMIT_MS = 12_000;
@@ -35,7 +38,7 @@ final class FileDamage {
     OTHER_FILE
   }
 
-  enum Way {
+  enum Operation {
     DELETE,
     SHORTEN,
     CHANGE
@@ -52,60 +55,61 @@ final class FileDamage {
   }
 
   /** The targets and operations that a kind of fault may draw. */
-  record Scope(Set<Target> targets, Set<Way> ways) {
-    static final Scope ANY = new Scope(EnumSet.allOf(Target.class), EnumSet.allOf(Way.class));
+  record Scope(Set<Target> targets, Set<Operation> operations) {
+    static final Scope ANY = new Scope(EnumSet.allOf(Target.class), EnumSet.allOf(Operation.class));
     static final Scope BIT_ROT =
-        new Scope(EnumSet.of(Target.NEWEST_SEGMENT, Target.OLD_SEGMENT), EnumSet.of(Way.CHANGE));
+        new Scope(
+            EnumSet.of(Target.NEWEST_SEGMENT, Target.OLD_SEGMENT), EnumSet.of(Operation.CHANGE));
     static final Scope SHORTENED_REPLICA =
-        new Scope(EnumSet.of(Target.NEWEST_SEGMENT), EnumSet.of(Way.SHORTEN));
+        new Scope(EnumSet.of(Target.NEWEST_SEGMENT), EnumSet.of(Operation.SHORTEN));
     static final Scope LOST_SEGMENT =
-        new Scope(EnumSet.of(Target.OLD_SEGMENT), EnumSet.of(Way.DELETE, Way.SHORTEN));
+        new Scope(EnumSet.of(Target.OLD_SEGMENT), EnumSet.of(Operation.DELETE, Operation.SHORTEN));
   }
 
-  private final FaultStage stage;
-  private final Committed committed;
+  private final FaultContext context;
+  private final CommittedState committed;
   private final ClusterNode node;
-  private final Consumer<String> story;
-  private final Runnable over;
+  private final Consumer<String> addDetail;
+  private final Runnable onDone;
   private final Target target;
-  private final Way way;
+  private final Operation operation;
   private final Moment moment;
   private @Nullable ClusterNode alsoDown;
   private @Nullable SegmentRot rot;
 
   FileDamage(
-      FaultStage stage,
-      Committed committed,
+      FaultContext context,
+      CommittedState committed,
       ClusterNode node,
       Scope scope,
-      Consumer<String> story,
-      Runnable over) {
-    this.stage = stage;
+      Consumer<String> addDetail,
+      Runnable onDone) {
+    this.context = context;
     this.committed = committed;
     this.node = node;
-    this.story = story;
-    this.over = over;
-    this.target = stage.pick(List.copyOf(scope.targets));
-    this.way = stage.pick(List.copyOf(scope.ways));
+    this.addDetail = addDetail;
+    this.onDone = onDone;
+    this.target = context.pick(List.copyOf(scope.targets));
+    this.operation = context.pick(List.copyOf(scope.operations));
     this.moment =
-        stage.pick(
+        context.pick(
             EnumSet.range(Moment.CLEAN_SHUTDOWN, isRot() ? Moment.RUNNING : Moment.POWER_LOSS)
                 .stream()
                 .toList());
   }
 
   private boolean isRot() {
-    return way == Way.CHANGE && target != Target.OTHER_FILE;
+    return operation == Operation.CHANGE && target != Target.OTHER_FILE;
   }
 
-  void begin(ClusterNode other, int durationMs) {
-    if (moment == Moment.KILL_ALL || !stage.randomness.chance(PERCENT_ANOTHER_DOWN)) {
+  void inject(ClusterNode other, int durationMs) {
+    if (moment == Moment.KILL_ALL || !context.randomness.chance(PERCENT_ANOTHER_DOWN)) {
       chooseReplica(durationMs);
       return;
     }
     alsoDown = other;
     other.kill();
-    stage.when(
+    context.when(
         () -> replicas().stream().noneMatch(one -> isInIsr(other, one.log().id())),
         SHRINK_LIMIT_MS,
         () -> chooseReplica(durationMs));
@@ -127,10 +131,10 @@ final class FileDamage {
 
   private boolean mayBeDamaged(HostedReplica replica) {
     LogId id = replica.log().id();
-    return !id.topic().equals(ClusterChecks.LOOSE_TOPIC)
+    return !id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
         && replica.log().segmentCount() > (target == Target.OLD_SEGMENT ? 1 : 0)
         && replica.log().sizeInBytes() > 0
-        && stage.cluster.brokers().stream()
+        && context.cluster.brokers().stream()
             .anyMatch(peer -> peer != node && peer.isReady() && isInIsr(peer, id));
   }
 
@@ -140,18 +144,18 @@ final class FileDamage {
       awaitRepair();
       return;
     }
-    HostedReplica replica = stage.pick(candidates);
-    Runnable harm = () -> harm(replica);
-    ProcessFaults processes = new ProcessFaults(stage, this::awaitRepair);
+    HostedReplica replica = context.pick(candidates);
+    Runnable damage = () -> damage(replica);
+    ProcessFaults processes = new ProcessFaults(context, this::awaitRepair);
     switch (moment) {
-      case CLEAN_SHUTDOWN -> processes.stop(node, durationMs, harm);
+      case CLEAN_SHUTDOWN -> processes.stop(node, durationMs, damage);
       case KILL -> processes.kill(List.of(node), durationMs);
-      case KILL_ALL -> processes.kill(stage.cluster.all(), durationMs);
+      case KILL_ALL -> processes.kill(context.cluster.all(), durationMs);
       case POWER_LOSS -> processes.powerLoss(List.of(node), durationMs);
-      case RUNNING -> stage.after(durationMs, "damage is suspected", this::awaitRepair);
+      case RUNNING -> context.after(durationMs, "damage is suspected", this::awaitRepair);
     }
     if (moment != Moment.CLEAN_SHUTDOWN) {
-      harm.run();
+      damage.run();
     }
   }
 
@@ -159,7 +163,7 @@ final class FileDamage {
     if (alsoDown != null) {
       alsoDown.start();
     }
-    Runnable awaitIsr = () -> stage.when(committed::isWhole, REPAIR_LIMIT_MS, over);
+    Runnable awaitIsr = () -> context.when(committed::isFullyInSync, REPAIR_LIMIT_MS, onDone);
     if (rot == null) {
       awaitIsr.run();
     } else {
@@ -167,38 +171,37 @@ final class FileDamage {
     }
   }
 
-  private void harm(HostedReplica replica) {
-    String name = replica.log().id().folderName();
+  private void damage(HostedReplica replica) {
+    String name = replica.log().id().dirName();
     try {
       if (!node.logDirOf(name).exists(name)) {
         return;
       }
-      Directory folder = node.directoryOf(name);
-      List<String> segments = folder.list().stream().filter(one -> one.endsWith(".log")).toList();
+      Directory dir = node.directoryOf(name);
+      List<String> segments = dir.list().stream().filter(one -> one.endsWith(".log")).toList();
       if (target == Target.OTHER_FILE) {
-        harmOtherFile(name, folder);
+        damageOtherFile(name, dir);
       } else if (target == Target.NEWEST_SEGMENT && !segments.isEmpty()) {
-        harmSegment(replica, folder, segments.get(segments.size() - 1));
+        damageSegment(replica, dir, segments.get(segments.size() - 1));
       } else if (segments.size() > 1) {
-        harmSegment(replica, folder, stage.pick(segments.subList(0, segments.size() - 1)));
+        damageSegment(replica, dir, context.pick(segments.subList(0, segments.size() - 1)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void harmSegment(HostedReplica replica, Directory folder, String file)
-      throws IOException {
-    String name = replica.log().id().folderName();
-    List<StoredBatch> batches = StoredBatch.allIn(folder.readAll(file));
-    if (way == Way.CHANGE) {
-      rot = SegmentRot.begin(stage, node, replica, file, batches, story);
+  private void damageSegment(HostedReplica replica, Directory dir, String file) throws IOException {
+    String name = replica.log().id().dirName();
+    List<StoredBatch> batches = StoredBatch.allIn(dir.readAll(file));
+    if (operation == Operation.CHANGE) {
+      rot = SegmentRot.inject(context, node, replica, file, batches, addDetail);
       return;
     }
-    int bytes = (int) folder.size(file);
+    int bytes = (int) dir.size(file);
     boolean staysEligible =
         moment == Moment.POWER_LOSS
-            ? replica.log().settings().syncBeforeAck()
+            ? replica.log().config().syncBeforeAck()
             : moment != Moment.CLEAN_SHUTDOWN;
     if (target == Target.NEWEST_SEGMENT && staysEligible) {
       // After a crash that cannot lose records, a loss above the checkpoint may leave no trace.
@@ -212,12 +215,12 @@ final class FileDamage {
         return;
       }
     }
-    apply(name, folder, file, way, bytes);
+    apply(name, dir, file, operation, bytes);
   }
 
   private long checkpointedHighWatermark(String name) throws IOException {
     for (LogDirCheckpoint.Entry entry : LogDirCheckpoint.read(node.logDirOf(name)).all()) {
-      if (entry.id().folderName().equals(name)) {
+      if (entry.id().dirName().equals(name)) {
         return entry.highWatermark();
       }
     }
@@ -225,11 +228,11 @@ final class FileDamage {
   }
 
   /** Draws the kind of file first, or the many indexes would crowd out the others. */
-  private void harmOtherFile(String name, Directory folder) throws IOException {
+  private void damageOtherFile(String name, Directory dir) throws IOException {
     Directory logDir = node.logDirOf(name);
     List<String> shared = List.of(LogDirCheckpoint.FILE, CleanerCheckpoint.FILE);
     Map<String, List<String>> filesByKind = new TreeMap<>();
-    for (String file : folder.list()) {
+    for (String file : dir.list()) {
       filesByKind.computeIfAbsent(file.replaceAll("\\d", ""), kind -> new ArrayList<>()).add(file);
     }
     logDir.list().stream()
@@ -239,8 +242,8 @@ final class FileDamage {
     if (filesByKind.isEmpty()) {
       return;
     }
-    String file = stage.pick(stage.pick(List.copyOf(filesByKind.values())));
-    Directory parent = shared.contains(file) ? logDir : folder;
+    String file = context.pick(context.pick(List.copyOf(filesByKind.values())));
+    Directory parent = shared.contains(file) ? logDir : dir;
     // A changed topic id would make this another topic's directory, which only an operator may move
     // away.
     boolean mayChange = !file.equals("partition.metadata");
@@ -248,27 +251,27 @@ final class FileDamage {
         name,
         parent,
         file,
-        way == Way.CHANGE && !mayChange ? Way.SHORTEN : way,
+        operation == Operation.CHANGE && !mayChange ? Operation.SHORTEN : operation,
         (int) parent.size(file));
   }
 
   /** Damages a file somewhere in its first {@code bytes}. */
-  private void apply(String replica, Directory folder, String name, Way how, int bytes)
+  private void apply(String replica, Directory dir, String name, Operation how, int bytes)
       throws IOException {
-    node.noteDamage(replica);
-    String path = folder.path() + "/" + name;
-    if (how == Way.DELETE || bytes == 0) {
-      story.accept("%s is deleted after %s".formatted(path, moment));
-      folder.delete(name);
-      folder.sync();
+    node.notifyDamage(replica);
+    String path = dir.path() + "/" + name;
+    if (how == Operation.DELETE || bytes == 0) {
+      addDetail.accept("%s is deleted after %s".formatted(path, moment));
+      dir.delete(name);
+      dir.sync();
       return;
     }
-    int position = stage.randomness.nextInt(bytes);
-    story.accept("%s: %s at byte %d after %s".formatted(path, how, position, moment));
-    if (how == Way.CHANGE) {
-      node.machine().disk().rot(path, position, stage.drawBitMask());
+    int position = context.randomness.nextInt(bytes);
+    addDetail.accept("%s: %s at byte %d after %s".formatted(path, how, position, moment));
+    if (how == Operation.CHANGE) {
+      node.machine().disk().rot(path, position, context.drawBitMask());
     } else {
-      try (LogFile file = folder.open(name, Directory.OpenMode.READ_WRITE)) {
+      try (LogFile file = dir.open(name, Directory.OpenMode.READ_WRITE)) {
         file.truncate(position);
         file.sync();
       }

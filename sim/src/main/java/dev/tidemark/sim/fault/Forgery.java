@@ -20,17 +20,17 @@ public final class Forgery {
    * Changes the last byte of the last value in the batch that ends at {@code offset}; false without
    * one.
    */
-  public static boolean forge(ClusterNode node, String folderName, long offset) throws IOException {
-    Directory folder = node.directoryOf(folderName);
+  public static boolean forge(ClusterNode node, String dirName, long offset) throws IOException {
+    Directory dir = node.directoryOf(dirName);
     BatchHeader batch = new BatchHeader();
-    for (String name : folder.list().stream().filter(one -> one.endsWith(".log")).toList()) {
-      byte[] bytes = folder.readAll(name);
+    for (String name : dir.list().stream().filter(one -> one.endsWith(".log")).toList()) {
+      byte[] bytes = dir.readAll(name);
       for (int at = 0; at < bytes.length; at += (int) batch.sizeInBytes()) {
         if (batch.wrap(ByteBuffer.wrap(bytes), at).lastOffset() == offset) {
           ByteBuffer whole = ByteBuffer.wrap(bytes).slice(at, (int) batch.sizeInBytes());
           boolean hasValue = change(whole, offset);
           if (hasValue) {
-            try (LogFile file = folder.open(name, Directory.OpenMode.READ_WRITE)) {
+            try (LogFile file = dir.open(name, Directory.OpenMode.READ_WRITE)) {
               file.write(whole, at);
               file.sync();
             }

@@ -32,30 +32,33 @@ public record LastingFault(
     this(description, suspects, false, undo);
   }
 
-  static LastingFault begin(
-      FaultStage stage, List<ClusterNode> brokers, boolean syncs, Consumer<String> story) {
+  static LastingFault inject(
+      FaultContext context, List<ClusterNode> brokers, boolean syncs, Consumer<String> addDetail) {
     ClusterNode victim = brokers.get(0);
     LastingFault fault =
-        switch (stage.randomness.nextInt(5)) {
-          case 0 -> deadNode(stage, victim, syncs);
-          case 1 -> unreadableReplicas(stage, victim);
+        switch (context.randomness.nextInt(5)) {
+          case 0 -> deadNode(context, victim, syncs);
+          case 1 -> unreadableReplicas(context, victim);
           case 2 -> stalledMetadata(victim);
-          case 3 -> cutOffTwo(stage, brokers);
-          default -> cutLinks(stage, brokers);
+          case 3 -> cutOffTwo(context, brokers);
+          default -> cutLinks(context, brokers);
         };
-    story.accept(fault.description);
-    if (stage.randomness.chance(60)) {
-      stage.after(
-          MIN_CALM_MS + stage.randomness.nextInt(MAX_SECOND_FAULT_MS),
+    addDetail.accept(fault.description);
+    if (context.randomness.chance(60)) {
+      context.after(
+          MIN_CALM_MS + context.randomness.nextInt(MAX_SECOND_FAULT_MS),
           "a second fault",
-          () -> story.accept(secondFault(stage, brokers.get(1), syncs)));
+          () -> addDetail.accept(secondFault(context, brokers.get(1), syncs)));
     }
     return fault;
   }
 
-  /** Injects a fault that loses no data and ends before liveness is checked. Returns its description. */
-  private static String secondFault(FaultStage stage, ClusterNode node, boolean syncs) {
-    int durationMs = 1 + stage.randomness.nextInt(MAX_SECOND_FAULT_MS);
+  /**
+   * Injects a fault that loses no data and ends before liveness is checked. Returns its
+   * description.
+   */
+  private static String secondFault(FaultContext context, ClusterNode node, boolean syncs) {
+    int durationMs = 1 + context.randomness.nextInt(MAX_SECOND_FAULT_MS);
     List<FaultKind> kinds =
         new ArrayList<>(List.of(FaultKind.KILL, FaultKind.FREEZE, FaultKind.ELECT));
     if (syncs) {
@@ -64,14 +67,14 @@ public record LastingFault(
     if (node.logDirectories().size() > 1) {
       kinds.add(FaultKind.MOVE_LOG_DIR);
     }
-    ProcessFaults processes = new ProcessFaults(stage, () -> {});
-    FaultKind kind = stage.pick(kinds);
+    ProcessFaults processes = new ProcessFaults(context, () -> {});
+    FaultKind kind = context.pick(kinds);
     switch (kind) {
       case KILL -> processes.kill(List.of(node), durationMs);
       case FREEZE -> processes.freeze(node, durationMs);
       case POWER_LOSS -> processes.powerLoss(List.of(node), durationMs);
-      case MOVE_LOG_DIR -> new Administration(stage).moveLogDir(List.of(node));
-      default -> new Administration(stage).elect();
+      case MOVE_LOG_DIR -> new AdminOperations(context).moveLogDir(List.of(node));
+      default -> new AdminOperations(context).elect();
     }
     return "then %s of %s".formatted(kind.word(), node.host());
   }
@@ -84,14 +87,17 @@ public record LastingFault(
         () -> victim.stallMetadata(false));
   }
 
-  /** Partitions two nodes from the rest. Falls back to fewer cut links if the rest could not operate. */
-  private static LastingFault cutOffTwo(FaultStage stage, List<ClusterNode> brokers) {
-    for (ClusterNode second : stage.shuffled()) {
+  /**
+   * Partitions two nodes from the rest. Falls back to fewer cut links if the rest could not
+   * operate.
+   */
+  private static LastingFault cutOffTwo(FaultContext context, List<ClusterNode> brokers) {
+    for (ClusterNode second : context.shuffled()) {
       List<ClusterNode> two = List.of(brokers.get(0), second);
       List<ClusterNode> rest =
-          stage.cluster.all().stream().filter(one -> !two.contains(one)).toList();
-      if (second != brokers.get(0) && canGoOnWithout(stage, two, rest)) {
-        VirtualNetwork network = stage.cluster.network;
+          context.cluster.all().stream().filter(one -> !two.contains(one)).toList();
+      if (second != brokers.get(0) && canOperateWithout(context, two, rest)) {
+        VirtualNetwork network = context.cluster.network;
         two.forEach(one -> rest.forEach(other -> network.cut(one.host(), other.host())));
         return new LastingFault(
             two.stream().map(ClusterNode::host).toList() + " are cut from the rest",
@@ -99,12 +105,15 @@ public record LastingFault(
             network::heal);
       }
     }
-    return cutLinks(stage, brokers);
+    return cutLinks(context, brokers);
   }
 
-  /** The rest needs a majority of the voters, and enough replicas of each partition to elect and to commit. */
-  private static boolean canGoOnWithout(
-      FaultStage stage, List<ClusterNode> two, List<ClusterNode> rest) {
+  /**
+   * The rest needs a majority of the voters, and enough replicas of each partition to elect and to
+   * commit.
+   */
+  private static boolean canOperateWithout(
+      FaultContext context, List<ClusterNode> two, List<ClusterNode> rest) {
     if (rest.stream().filter(ClusterNode::isVoter).count()
         <= two.stream().filter(ClusterNode::isVoter).count()) {
       return false;
@@ -116,12 +125,12 @@ public record LastingFault(
     Map<String, String> configs =
         image
             .configs()
-            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, stage.topic));
+            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, context.topic));
     int needed =
         Math.max(
             Integer.parseInt(configs.getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2")),
             Integer.parseInt(configs.getOrDefault(CommitConfig.SLACK, "0")) + 1);
-    return image.topics().getTopic(stage.topic).partitions().values().stream()
+    return image.topics().getTopic(context.topic).partitions().values().stream()
         .allMatch(
             state ->
                 rest.stream().filter(one -> Replicas.contains(state.replicas, one.id())).count()
@@ -129,27 +138,27 @@ public record LastingFault(
   }
 
   /** If topics sync, the victim dies in an outage that leaves the other nodes' files intact. */
-  private static LastingFault deadNode(FaultStage stage, ClusterNode victim, boolean syncs) {
+  private static LastingFault deadNode(FaultContext context, ClusterNode victim, boolean syncs) {
     victim.powerLoss();
-    for (ClusterNode node : stage.cluster.all()) {
+    for (ClusterNode node : context.cluster.all()) {
       if (syncs && node != victim) {
         node.machine().disk().writeBack();
         node.powerLoss();
-        restart(stage, node);
+        restart(context, node);
       }
     }
     return new LastingFault(victim.host() + " is dead", List.of(victim.id()), syncs, victim::start);
   }
 
   /** All nodes restart, so that the victim can be eligible when it fails to open its logs. */
-  private static LastingFault unreadableReplicas(FaultStage stage, ClusterNode victim) {
-    for (ClusterNode node : stage.cluster.all()) {
+  private static LastingFault unreadableReplicas(FaultContext context, ClusterNode victim) {
+    for (ClusterNode node : context.cluster.all()) {
       node.kill();
-      restart(stage, node);
+      restart(context, node);
     }
     List<String> paths =
-        IntStream.range(0, stage.partitions)
-            .mapToObj(partition -> victim.directoryOf(stage.topic + "-" + partition).path())
+        IntStream.range(0, context.partitions)
+            .mapToObj(partition -> victim.directoryOf(context.topic + "-" + partition).path())
             .toList();
     victim
         .machine()
@@ -160,14 +169,14 @@ public record LastingFault(
         () -> victim.machine().denyAccess(path -> false));
   }
 
-  private static void restart(FaultStage stage, ClusterNode node) {
-    stage.after(stage.randomness.nextInt(MAX_RESTART_MS), "start again", node::start);
+  private static void restart(FaultContext context, ClusterNode node) {
+    context.after(context.randomness.nextInt(MAX_RESTART_MS), "start again", node::start);
   }
 
-  private static LastingFault cutLinks(FaultStage stage, List<ClusterNode> brokers) {
+  private static LastingFault cutLinks(FaultContext context, List<ClusterNode> brokers) {
     ClusterNode victim = brokers.get(0);
     List<ClusterNode> peers = brokers.subList(1, victim.isVoter() ? 2 : brokers.size());
-    VirtualNetwork network = stage.cluster.network;
+    VirtualNetwork network = context.cluster.network;
     List<String> hosts = peers.stream().map(ClusterNode::host).toList();
     hosts.forEach(peer -> network.cut(victim.host(), peer));
     return new LastingFault(

@@ -9,7 +9,9 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Cuts and slows links, and breaks connections; {@code onDone} is called when the fault has ended. */
+/**
+ * Cuts and slows links, and breaks connections; {@code onDone} is called when the fault has ended.
+ */
 final class LinkFaults {
   private static final int MAX_SLOW_MS = 1_000;
   private static final int MAX_LATE_MS = 5_000;
@@ -17,15 +19,15 @@ final class LinkFaults {
   private static final int PERCENT_OLD_FETCHES = 10;
   private static final int MAX_OLD_FETCHES = 20;
 
-  private final FaultStage stage;
+  private final FaultContext context;
   private final VirtualNetwork network;
-  private final Runnable over;
+  private final Runnable onDone;
   private final List<SentFrame> firstFetches = new ArrayList<>();
 
-  LinkFaults(FaultStage stage, Runnable over) {
-    this.stage = stage;
-    this.network = stage.cluster.network;
-    this.over = over;
+  LinkFaults(FaultContext context, Runnable onDone) {
+    this.context = context;
+    this.network = context.cluster.network;
+    this.onDone = onDone;
   }
 
   /** One direction between two hosts. */
@@ -46,7 +48,7 @@ final class LinkFaults {
   /** Cuts a node off from all others. */
   void isolate(ClusterNode node, int durationMs) {
     List<Link> links = new ArrayList<>();
-    for (ClusterNode other : stage.cluster.all()) {
+    for (ClusterNode other : context.cluster.all()) {
       if (other != node) {
         links.add(link(node, other));
         links.add(link(other, node));
@@ -57,46 +59,49 @@ final class LinkFaults {
 
   private void cut(List<Link> links, int durationMs) {
     links.forEach(link -> network.cutOneWay(link.from, link.to));
-    stage.after(
+    context.after(
         durationMs,
         "heal",
         () -> {
           links.forEach(link -> network.healOneWay(link.from, link.to));
-          over.run();
+          onDone.run();
         });
   }
 
   /** Blocks about half of all links, each for a part of the duration. */
   void clog(int durationMs) {
-    for (ClusterNode from : stage.cluster.all()) {
-      for (ClusterNode to : stage.cluster.all()) {
-        if (from != to && stage.randomness.chance(50)) {
-          int beginMs = stage.randomness.nextInt(durationMs);
-          int endMs = beginMs + stage.randomness.nextInt(durationMs - beginMs);
-          stage.after(beginMs, "clog", () -> network.cutOneWay(from.host(), to.host()));
-          stage.after(endMs, "free", () -> network.healOneWay(from.host(), to.host()));
+    for (ClusterNode from : context.cluster.all()) {
+      for (ClusterNode to : context.cluster.all()) {
+        if (from != to && context.randomness.chance(50)) {
+          int startMs = context.randomness.nextInt(durationMs);
+          int endMs = startMs + context.randomness.nextInt(durationMs - startMs);
+          context.after(startMs, "clog", () -> network.cutOneWay(from.host(), to.host()));
+          context.after(endMs, "free", () -> network.healOneWay(from.host(), to.host()));
         }
       }
     }
-    stage.after(durationMs, "all are free", over);
+    context.after(durationMs, "all are free", onDone);
   }
 
   void reset(ClusterNode one, ClusterNode other) {
     network.resetBetween(one.host(), other.host());
-    over.run();
+    onDone.run();
   }
 
   void halfOpen(ClusterNode one, ClusterNode other) {
     network.muteBetween(one.host(), other.host());
-    over.run();
+    onDone.run();
   }
 
-  /** In some runs, late frames include old Fetch requests that started a session, from any incarnation of a node. */
+  /**
+   * In some runs, late frames include old Fetch requests that started a session, from any
+   * incarnation of a node.
+   */
   void recordFirstFetches() {
-    if (stage.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
+    if (context.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
       network.tap(
           frame -> {
-            if (frame.asks(ApiKeys.FETCH)
+            if (frame.isRequest(ApiKeys.FETCH)
                 && frame.listenerName().equals("PLAINTEXT")
                 && ReceivedRequest.parse(frame.payload()).body().data()
                     instanceof FetchRequestData fetch
@@ -114,37 +119,39 @@ final class LinkFaults {
             .filter(one -> one.from().equals(from.host()) && one.to().equals(to.host()))
             .toList();
     for (SentFrame frame : sent.subList(Math.max(0, sent.size() - MAX_OLD_FETCHES), sent.size())) {
-      stage.after(
-          stage.randomness.nextInt(withinMs),
+      context.after(
+          context.randomness.nextInt(withinMs),
           "old fetch",
-          () -> stage.sendAgain(ReceivedRequest.parse(frame.payload()), to, ClusterNode.PORT));
+          () -> context.replay(ReceivedRequest.parse(frame.payload()), to, ClusterNode.PORT));
     }
   }
 
-  /** The dialing side abandons the old connections, but their frames in flight still arrive, late. */
+  /**
+   * The dialing side abandons the old connections, but their frames in flight still arrive, late.
+   */
   void late(ClusterNode one, ClusterNode other) {
-    int lateMs = 1 + stage.randomness.nextInt(MAX_LATE_MS);
+    int lateMs = 1 + context.randomness.nextInt(MAX_LATE_MS);
     network.delayBetween(one.host(), other.host(), lateMs);
-    stage.after(
-        stage.randomness.nextInt(MAX_SENDING_MS),
+    context.after(
+        context.randomness.nextInt(MAX_SENDING_MS),
         "old connections end",
         () -> network.resetDialedBetween(one.host(), other.host()));
     repeatFirstFetches(one, other, lateMs);
     repeatFirstFetches(other, one, lateMs);
-    stage.after(lateMs, "late frames have come", over);
+    context.after(lateMs, "late frames have come", onDone);
   }
 
   void slow(ClusterNode one, ClusterNode other, int durationMs) {
-    int delayMs = 1 + stage.randomness.nextInt(MAX_SLOW_MS);
+    int delayMs = 1 + context.randomness.nextInt(MAX_SLOW_MS);
     network.slow(one.host(), other.host(), delayMs);
     network.slow(other.host(), one.host(), delayMs);
-    stage.after(
+    context.after(
         durationMs,
         "fast again",
         () -> {
           network.slow(one.host(), other.host(), 0);
           network.slow(other.host(), one.host(), 0);
-          over.run();
+          onDone.run();
         });
   }
 }

@@ -16,7 +16,10 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** Stalls, delays or replays metadata, which epochs and leases must tolerate. {@code onDone} is called when the fault has ended. */
+/**
+ * Stalls, delays or replays metadata, which epochs and leases must tolerate. {@code onDone} is
+ * called when the fault has ended.
+ */
 final class MetadataFaults {
   private static final int MAX_LATE_MS = 4_000;
   private static final int REPEAT_MS = 200;
@@ -26,38 +29,38 @@ final class MetadataFaults {
 
   private static final int MIN_ISR = 2;
 
-  private final FaultStage stage;
-  private final Committed committed;
-  private final Runnable over;
+  private final FaultContext context;
+  private final CommittedState committed;
+  private final Runnable onDone;
   private final List<ReceivedRequest> proposals = new ArrayList<>();
   private final List<ReceivedRequest> registrations = new ArrayList<>();
   private final List<ReceivedRequest> heartbeats = new ArrayList<>();
 
-  MetadataFaults(FaultStage stage, Committed committed, Runnable over) {
-    this.stage = stage;
+  MetadataFaults(FaultContext context, CommittedState committed, Runnable onDone) {
+    this.context = context;
     this.committed = committed;
-    this.over = over;
+    this.onDone = onDone;
   }
 
   void stall(ClusterNode node, int durationMs) {
     node.stallMetadata(true);
-    stage.after(
+    context.after(
         durationMs,
         "metadata come again",
         () -> {
           node.stallMetadata(false);
-          over.run();
+          onDone.run();
         });
   }
 
   void delay(ClusterNode node, int durationMs) {
-    node.delayMetadata(1 + stage.randomness.nextInt(Math.min(MAX_LATE_MS, durationMs)));
-    stage.after(
+    node.delayMetadata(1 + context.randomness.nextInt(Math.min(MAX_LATE_MS, durationMs)));
+    context.after(
         durationMs,
         "metadata come in time",
         () -> {
           node.delayMetadata(0);
-          over.run();
+          onDone.run();
         });
   }
 
@@ -66,28 +69,28 @@ final class MetadataFaults {
         durationMs,
         () -> {
           for (SimShard shard : node.dataShards()) {
-            shard.execute(() -> tellPast(requireNonNull(node.insight())));
+            shard.execute(() -> replayOldState(requireNonNull(node.insight())));
           }
         });
   }
 
-  private void tellPast(NodeInsight insight) {
+  private void replayOldState(NodeInsight insight) {
     insight.forEachReplicaOfCurrentShard(
-        replica -> tellPast(replica, insight.applied(replica.log().id())));
+        replica -> replayOldState(replica, insight.applied(replica.log().id())));
   }
 
-  private void tellPast(HostedReplica replica, MetadataImage applied) {
+  private void replayOldState(HostedReplica replica, MetadataImage applied) {
     LogId id = replica.log().id();
-    PartitionRegistration now = applied.topics().getPartition(id.topicId(), id.partition());
-    if (now == null
+    PartitionRegistration current = applied.topics().getPartition(id.topicId(), id.partition());
+    if (current == null
         || replica.role() == null
         || replica.role().isStopped()
-        || replica.role().leaderEpoch() != now.leaderEpoch) {
+        || replica.role().leaderEpoch() != current.leaderEpoch) {
       return; // the replica is starting or stopping
     }
     List<PartitionRegistration> past =
         committed.states(id).stream()
-            .filter(one -> one.partitionEpoch <= now.partitionEpoch)
+            .filter(one -> one.partitionEpoch <= current.partitionEpoch)
             .toList();
     if (!past.isEmpty()) {
       PartitionRegistration old = recentOf(past);
@@ -105,13 +108,13 @@ final class MetadataFaults {
 
   /** Starts recording the requests that brokers send to controllers on other nodes. */
   void recordRequests() {
-    stage.cluster.network.tap(
+    context.cluster.network.tap(
         frame -> {
-          if (frame.asks(ApiKeys.ALTER_PARTITION)) {
+          if (frame.isRequest(ApiKeys.ALTER_PARTITION)) {
             keep(ReceivedRequest.parse(frame.payload()), proposals);
-          } else if (frame.asks(ApiKeys.BROKER_REGISTRATION)) {
+          } else if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
             keep(ReceivedRequest.parse(frame.payload()), registrations);
-          } else if (frame.asks(ApiKeys.BROKER_HEARTBEAT)) {
+          } else if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
             keep(ReceivedRequest.parse(frame.payload()), heartbeats);
           }
         });
@@ -125,31 +128,31 @@ final class MetadataFaults {
 
   void repeatRequests(int durationMs) {
     List<List<ReceivedRequest>> kinds = List.of(proposals, proposals, registrations, heartbeats);
-    List<ReceivedRequest> kept = kinds.get(stage.randomness.nextInt(kinds.size()));
+    List<ReceivedRequest> kept = kinds.get(context.randomness.nextInt(kinds.size()));
     repeat(
         durationMs,
         () -> {
           if (!kept.isEmpty()) {
             ReceivedRequest old =
-                stage.randomness.chance(50)
+                context.randomness.chance(50)
                     ? recentOf(kept)
-                    : kept.get(stage.randomness.nextInt(kept.size()));
-            stage.cluster.all().stream()
+                    : kept.get(context.randomness.nextInt(kept.size()));
+            context.cluster.all().stream()
                 .filter(ClusterNode::isVoter)
-                .forEach(node -> stage.sendAgain(old, node, ClusterNode.CONTROLLER_PORT));
+                .forEach(node -> context.replay(old, node, ClusterNode.CONTROLLER_PORT));
           }
         });
   }
 
   private <T> T recentOf(List<T> all) {
-    return all.get(all.size() - 1 - stage.randomness.nextInt(Math.min(RECENT, all.size())));
+    return all.get(all.size() - 1 - context.randomness.nextInt(Math.min(RECENT, all.size())));
   }
 
   private void repeat(int durationMs, Runnable once) {
     once.run();
-    stage.after(
+    context.after(
         REPEAT_MS,
         "repeat",
-        durationMs <= REPEAT_MS ? over : () -> repeat(durationMs - REPEAT_MS, once));
+        durationMs <= REPEAT_MS ? onDone : () -> repeat(durationMs - REPEAT_MS, once));
   }
 }

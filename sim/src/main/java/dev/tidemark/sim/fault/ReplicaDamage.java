@@ -13,36 +13,39 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/** Removes all files of a replica, or makes them inaccessible; {@code onDone} is called when the replica is repaired. */
+/**
+ * Removes all files of a replica, or makes them inaccessible; {@code onDone} is called when the
+ * replica is repaired.
+ */
 final class ReplicaDamage {
   private static final int REPAIR_LIMIT_MS = 120_000;
   private static final int FAILURE_LIMIT_MS = 3_000;
 
-  private final FaultStage stage;
-  private final Committed committed;
-  private final Runnable over;
+  private final FaultContext context;
+  private final CommittedState committed;
+  private final Runnable onDone;
   private final Runnable awaitRepair;
   private final ProcessFaults processes;
 
-  ReplicaDamage(FaultStage stage, Committed committed, Runnable over) {
-    this.stage = stage;
+  ReplicaDamage(FaultContext context, CommittedState committed, Runnable onDone) {
+    this.context = context;
     this.committed = committed;
-    this.over = over;
-    this.awaitRepair = () -> stage.when(committed::isWhole, REPAIR_LIMIT_MS, over);
-    this.processes = new ProcessFaults(stage, awaitRepair);
+    this.onDone = onDone;
+    this.awaitRepair = () -> context.when(committed::isFullyInSync, REPAIR_LIMIT_MS, onDone);
+    this.processes = new ProcessFaults(context, awaitRepair);
   }
 
   /** Follows the procedure in docs/operations.md for a replica that differs from the others. */
   void remove(ClusterNode node, int durationMs) {
-    processes.stop(node, durationMs, () -> removeFolder(node));
+    processes.stop(node, durationMs, () -> removePartitionDir(node));
   }
 
-  private void removeFolder(ClusterNode node) {
-    String name = stage.topic + "-" + stage.randomness.nextInt(stage.partitions);
+  private void removePartitionDir(ClusterNode node) {
+    String name = context.topic + "-" + context.randomness.nextInt(context.partitions);
     try {
       Directory logDir = node.logDirOf(name);
       if (logDir.exists(name)) {
-        node.noteDamage(name);
+        node.notifyDamage(name);
         logDir.delete(name);
         logDir.sync();
       }
@@ -56,33 +59,38 @@ final class ReplicaDamage {
     PartitionReplica replica =
         insight == null
             ? null
-            : insight.replica(stage.topic, stage.randomness.nextInt(stage.partitions));
+            : insight.replica(context.topic, context.randomness.nextInt(context.partitions));
     if (replica == null) {
       awaitRepair.run();
       return;
     }
     PartitionLog log = replica.log();
-    String prefix = log.folder().path() + "/";
+    String prefix = log.dir().path() + "/";
     node.machine().denyAccess(path -> (path + "/").startsWith(prefix));
-    stage.when(
+    context.when(
         () -> log.failure() != null,
         FAILURE_LIMIT_MS,
         () -> {
           node.machine().denyAccess(path -> false);
           if (log.failure() != null) {
-            dropUnsyncedPages(node, log.id().folderName());
+            dropUnsyncedPages(node, log.id().dirName());
           }
           int changes = committed.states(log.id()).size();
           BooleanSupplier isRepaired =
               () ->
-                  committed.isWhole()
+                  committed.isFullyInSync()
                       && (isReopened(node, log) || !isStillInIsr(node, log, changes));
-          stage.after(
-              FAILURE_LIMIT_MS, "remounted", () -> stage.when(isRepaired, REPAIR_LIMIT_MS, over));
+          context.after(
+              FAILURE_LIMIT_MS,
+              "remounted",
+              () -> context.when(isRepaired, REPAIR_LIMIT_MS, onDone));
         });
   }
 
-  /** A replica stays in the ISR if it reopens with all its records before the controller is notified. */
+  /**
+   * A replica stays in the ISR if it reopens with all its records before the controller is
+   * notified.
+   */
   private static boolean isReopened(ClusterNode node, PartitionLog failed) {
     NodeInsight insight = node.insight();
     PartitionReplica replica =
@@ -90,7 +98,10 @@ final class ReplicaDamage {
     return replica != null && replica.log().failure() == null;
   }
 
-  /** The ISR looks full until the controller is notified of the failure, which other faults may delay. */
+  /**
+   * The ISR looks full until the controller is notified of the failure, which other faults may
+   * delay.
+   */
   private boolean isStillInIsr(ClusterNode node, PartitionLog failed, int changesAtFailure) {
     List<PartitionRegistration> states = committed.states(failed.id());
     return failed.failure() != null
@@ -100,18 +111,18 @@ final class ReplicaDamage {
 
   private static void dropUnsyncedPages(ClusterNode node, String name) {
     try {
-      Directory folder = node.directoryOf(name);
-      String newest = node.logDirOf(name).exists(name) ? newestSegment(folder) : null;
+      Directory dir = node.directoryOf(name);
+      String newest = node.logDirOf(name).exists(name) ? newestSegment(dir) : null;
       if (newest != null) {
-        node.machine().disk().dropUnsyncedPages(folder.path() + "/" + newest);
+        node.machine().disk().dropUnsyncedPages(dir.path() + "/" + newest);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static @Nullable String newestSegment(Directory folder) throws IOException {
-    return folder.list().stream()
+  private static @Nullable String newestSegment(Directory dir) throws IOException {
+    return dir.list().stream()
         .filter(name -> name.endsWith(".log"))
         .max(String::compareTo)
         .orElse(null);

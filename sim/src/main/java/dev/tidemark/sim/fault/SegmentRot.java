@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Damage that is never repaired keeps the fault from ending, which is a violation.
  */
 final class SegmentRot {
-  private static final int LOOK_MS = 1_000;
+  private static final int POLL_INTERVAL_MS = 1_000;
   private static final int PERCENT_LAST_BATCH = 30;
 
   private static final int EPOCH_AT = BatchHeader.MAGIC_AT - Integer.BYTES;
@@ -28,10 +28,12 @@ final class SegmentRot {
   /** The base offset, length, leader epoch and magic, which no CRC covers. */
   private static final int UNCOVERED_BYTES = BatchHeader.MAGIC_AT + 1;
 
-  /** A compacted replica may have to be copied again, and its partition may be unable to spare it. */
+  /**
+   * A compacted replica may have to be copied again, and its partition may be unable to spare it.
+   */
   private static final int MAX_COMPACTED_MS = 20_000;
 
-  private final FaultStage stage;
+  private final FaultContext context;
   private final ClusterNode node;
   private final LogId id;
   private final boolean isCompacted;
@@ -40,23 +42,27 @@ final class SegmentRot {
   private @Nullable PartitionLog lastLog;
 
   private SegmentRot(
-      FaultStage stage, ClusterNode node, HostedReplica replica, String file, StoredBatch batch) {
-    this.stage = stage;
+      FaultContext context,
+      ClusterNode node,
+      HostedReplica replica,
+      String file,
+      StoredBatch batch) {
+    this.context = context;
     this.node = node;
     this.id = replica.log().id();
-    this.isCompacted = replica.log().settings().compact();
-    this.path = node.directoryOf(id.folderName()).path() + "/" + file;
+    this.isCompacted = replica.log().config().compact();
+    this.path = node.directoryOf(id.dirName()).path() + "/" + file;
     this.batch = batch;
   }
 
   /** Returns null, and does nothing, if the segment has no committed batch. */
-  static @Nullable SegmentRot begin(
-      FaultStage stage,
+  static @Nullable SegmentRot inject(
+      FaultContext context,
       ClusterNode node,
       HostedReplica replica,
       String file,
       List<StoredBatch> batches,
-      Consumer<String> story) {
+      Consumer<String> addDetail) {
     List<StoredBatch> committed =
         batches.stream()
             .filter(one -> one.lastOffset() >= replica.log().logStartOffset())
@@ -66,26 +72,29 @@ final class SegmentRot {
       return null;
     }
     StoredBatch batch =
-        stage.randomness.chance(PERCENT_LAST_BATCH)
+        context.randomness.chance(PERCENT_LAST_BATCH)
             ? committed.get(committed.size() - 1)
-            : stage.pick(committed);
+            : context.pick(committed);
     int index =
-        stage.randomness.nextInt(stage.randomness.chance(60) ? UNCOVERED_BYTES : batch.bytes());
-    int mask = stage.drawBitMask();
+        context.randomness.nextInt(context.randomness.chance(60) ? UNCOVERED_BYTES : batch.bytes());
+    int mask = context.drawBitMask();
     if (looksValid(replica, batches, batch, index, mask, !node.isRunning())) {
       index = UNCOVERED_BYTES;
     }
-    SegmentRot rot = new SegmentRot(stage, node, replica, file, batch);
-    story.accept("%s: byte %d of %s is XORed with %d".formatted(rot.path, index, batch, mask));
+    SegmentRot rot = new SegmentRot(context, node, replica, file, batch);
+    addDetail.accept("%s: byte %d of %s is XORed with %d".formatted(rot.path, index, batch, mask));
     if (!node.isRunning()) {
-      node.noteDamage(rot.id.folderName());
+      node.notifyDamage(rot.id.dirName());
     }
     node.afterEvents(rot::watchForCopy);
     node.machine().disk().rotLatently(rot.path, batch.position() + index, mask);
     return rot;
   }
 
-  /** Whether the damage leaves a log that a leader could have written. Only the comparison of replicas can find that, and {@link Forgery} tests it. */
+  /**
+   * Whether the damage leaves a log that a leader could have written. Only the comparison of
+   * replicas can find that, and {@link Forgery} tests it.
+   */
   private static boolean looksValid(
       HostedReplica replica,
       List<StoredBatch> batches,
@@ -100,7 +109,7 @@ final class SegmentRot {
       long shift =
           (batch.baseOffset() ^ ((long) mask << (Byte.SIZE * (Long.BYTES - 1 - index))))
               - batch.baseOffset();
-      return replica.log().settings().compact()
+      return replica.log().config().compact()
           && (previous == null || batch.baseOffset() + shift > previous.lastOffset())
           && (next == null || batch.lastOffset() + shift < next.baseOffset());
     }
@@ -113,29 +122,29 @@ final class SegmentRot {
         && (next == null || epoch <= next.leaderEpoch());
   }
 
-  void awaitRepair(Runnable over) {
-    look(0, over);
+  void awaitRepair(Runnable onDone) {
+    poll(0, onDone);
   }
 
-  private void look(int waitedMs, Runnable over) {
+  private void poll(int waitedMs, Runnable onDone) {
     if (isDeleted() || (isCompacted && waitedMs >= MAX_COMPACTED_MS)) {
       node.machine().disk().healLatentRot(path);
     }
     if (!node.machine().disk().hasLatentRot(path)) {
       node.afterEvents(() -> {});
-      over.run();
+      onDone.run();
       return;
     }
     CheckQuery query =
         new CheckQuery(id.topic(), id.partition(), batch.baseOffset(), Long.MAX_VALUE, false);
     var unused =
-        stage.cluster.send(
+        context.cluster.send(
             node.id(),
             ClusterNode.PORT,
             ApiKeys.DESCRIBE_LOG_DIRS,
             CheckField.VERSION,
             CheckField.request(query));
-    stage.after(LOOK_MS, "look", () -> look(waitedMs + LOOK_MS, over));
+    context.after(POLL_INTERVAL_MS, "look", () -> poll(waitedMs + POLL_INTERVAL_MS, onDone));
   }
 
   /** A running broker may discard the damaged replica, and the checkers must be notified. */
@@ -143,7 +152,7 @@ final class SegmentRot {
     PartitionReplica replica = replica();
     PartitionLog log = replica == null ? null : replica.log();
     if (lastLog != null && log != lastLog && lastLog.isDamaged()) {
-      node.noteDamage(id.folderName());
+      node.notifyDamage(id.dirName());
     }
     lastLog = log;
   }

@@ -25,7 +25,11 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes a topic and creates it again while requests for it reach every broker. The checks of leaders and logs apply to each of its incarnations. This class adds one check: each record is sent once, so it must not be read under two topic ids. */
+/**
+ * Deletes a topic and creates it again while requests for it reach every broker. The checks of
+ * leaders and logs apply to each of its incarnations. This class adds one check: each record is
+ * sent once, so it must not be read under two topic ids.
+ */
 final class TopicRecreation {
   private static final String TOPIC = "reef";
   private static final int ROUND_MS = 150;
@@ -37,41 +41,41 @@ final class TopicRecreation {
 
   private record Call(Sent sent, Consumer<@Nullable ApiMessage> then) {}
 
-  private final FaultStage stage;
+  private final FaultContext context;
   private final List<Call> calls = new ArrayList<>();
   private final Map<Long, Uuid> topicIdsByRecord = new HashMap<>();
   private Uuid topicId = Uuid.ZERO_UUID;
   private long records;
   private boolean isRecreating;
 
-  TopicRecreation(FaultStage stage) {
-    this.stage = stage;
+  TopicRecreation(FaultContext context) {
+    this.context = context;
   }
 
   /** {@code onDone} waits for the last creation, which must not overlap the final checks. */
-  void run(int leftMs, Runnable over) {
+  void run(int remainingMs, Runnable onDone) {
     List<Call> ended = calls.stream().filter(call -> !call.sent.isPending()).toList();
     calls.removeAll(ended);
-    ended.forEach(call -> call.then.accept(call.sent.answer()));
-    if (leftMs <= 0 && !isRecreating) {
-      over.run();
+    ended.forEach(call -> call.then.accept(call.sent.response()));
+    if (remainingMs <= 0 && !isRecreating) {
+      onDone.run();
       return;
     }
     if (!isRecreating
-        && (topicId.equals(Uuid.ZERO_UUID) || stage.randomness.chance(PERCENT_RECREATED))) {
+        && (topicId.equals(Uuid.ZERO_UUID) || context.randomness.chance(PERCENT_RECREATED))) {
       isRecreating = true;
       var request = new DeleteTopicsRequestData().setTopicNames(List.of(TOPIC));
       send(anyBroker(), ApiKeys.DELETE_TOPICS, 5, request.setTimeoutMs(WAIT_MS), r -> create());
     }
-    for (ClusterNode broker : stage.cluster.brokers()) {
+    for (ClusterNode broker : context.cluster.brokers()) {
       send(broker, ApiKeys.PRODUCE, PRODUCE_BY_NAME, produce(broker), response -> {});
       send(broker, ApiKeys.FETCH, FETCH_BY_ID, fetch(), this::onFetched);
     }
-    stage.after(ROUND_MS, "use the topic", () -> run(leftMs - ROUND_MS, over));
+    context.after(ROUND_MS, "use the topic", () -> run(remainingMs - ROUND_MS, onDone));
   }
 
   private ClusterNode anyBroker() {
-    return stage.pick(stage.cluster.brokers());
+    return context.pick(context.cluster.brokers());
   }
 
   private void send(
@@ -81,7 +85,7 @@ final class TopicRecreation {
       ApiMessage request,
       Consumer<@Nullable ApiMessage> then) {
     calls.add(
-        new Call(stage.cluster.send(broker.id(), ClusterNode.PORT, api, version, request), then));
+        new Call(context.cluster.send(broker.id(), ClusterNode.PORT, api, version, request), then));
   }
 
   private void create() {
@@ -112,7 +116,7 @@ final class TopicRecreation {
             .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
     var request =
         new ProduceRequestData()
-            .setAcks((short) (stage.randomness.chance(50) ? 1 : -1))
+            .setAcks((short) (context.randomness.chance(50) ? 1 : -1))
             .setTimeoutMs(WAIT_MS);
     request
         .topicData()

@@ -14,27 +14,33 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Removes a controller from the voters, which may be the active one, and adds it again (KIP-853). {@code onDone} is called when it is a voter again; if it never is, the run does not heal. */
+/**
+ * Removes a controller from the voters, which may be the active one, and adds it again (KIP-853).
+ * {@code onDone} is called when it is a voter again; if it never is, the run does not heal.
+ */
 final class VoterChange {
   private static final int RETRY_MS = 1_000;
   private static final int REQUEST_LIMIT_MS = 45_000;
 
-  private final FaultStage stage;
+  private final FaultContext context;
   private final ClusterNode node;
   private final LogDirIdentity identity;
-  private final Runnable over;
+  private final Runnable onDone;
 
-  private VoterChange(FaultStage stage, ClusterNode node, LogDirIdentity identity, Runnable over) {
-    this.stage = stage;
+  private VoterChange(
+      FaultContext context, ClusterNode node, LogDirIdentity identity, Runnable onDone) {
+    this.context = context;
     this.node = node;
     this.identity = identity;
-    this.over = over;
+    this.onDone = onDone;
   }
 
-  static void begin(FaultStage stage, List<ClusterNode> nodes, int durationMs, Runnable over) {
+  static void inject(
+      FaultContext context, List<ClusterNode> nodes, int durationMs, Runnable onDone) {
     ClusterNode node = nodes.stream().filter(ClusterNode::isVoter).findFirst().orElseThrow();
     try {
-      new VoterChange(stage, node, LogDirIdentity.read(node.folder()).orElseThrow(), over)
+      new VoterChange(
+              context, node, LogDirIdentity.read(node.metadataLogDir()).orElseThrow(), onDone)
           .remove(durationMs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -50,10 +56,10 @@ final class VoterChange {
                 .setVoterId(node.id())
                 .setVoterDirectoryId(identity.directoryId()));
     // A removal that is still in flight could undo the addition.
-    stage.when(
+    context.when(
         () -> sent.stream().noneMatch(Sent::isPending),
         REQUEST_LIMIT_MS,
-        () -> stage.after(durationMs, "add the voter", this::add));
+        () -> context.after(durationMs, "add the voter", this::add));
   }
 
   private void add() {
@@ -71,12 +77,12 @@ final class VoterChange {
                 .setHost(node.host())
                 .setPort(ClusterNode.CONTROLLER_PORT));
     List<Sent> sent = sendToControllers(ApiKeys.ADD_RAFT_VOTER, request);
-    stage.after(
+    context.after(
         RETRY_MS,
         "look",
         () -> {
           if (sent.stream().anyMatch(VoterChange::confirmsVoter)) {
-            over.run();
+            onDone.run();
           } else {
             add();
           }
@@ -84,7 +90,7 @@ final class VoterChange {
   }
 
   private static boolean confirmsVoter(Sent sent) {
-    return sent.answer() instanceof AddRaftVoterResponseData response
+    return sent.response() instanceof AddRaftVoterResponseData response
         && (response.errorCode() == Errors.NONE.code()
             || response.errorCode() == Errors.DUPLICATE_VOTER.code());
   }
@@ -92,9 +98,9 @@ final class VoterChange {
   /** Only the active controller acts on the request. */
   private List<Sent> sendToControllers(ApiKeys api, ApiMessage request) {
     List<Sent> sent = new ArrayList<>();
-    for (ClusterNode one : stage.cluster.all()) {
+    for (ClusterNode one : context.cluster.all()) {
       if (one.isVoter()) {
-        sent.add(stage.cluster.send(one.id(), ClusterNode.CONTROLLER_PORT, api, 0, request));
+        sent.add(context.cluster.send(one.id(), ClusterNode.CONTROLLER_PORT, api, 0, request));
       }
     }
     return sent;

@@ -23,13 +23,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A client's machine, with a connection to each node and cached leader metadata. Everything runs on the machine's one shard. */
+/**
+ * A client's machine, with a connection to each node and cached leader metadata. Everything runs on
+ * the machine's one shard.
+ */
 final class ClusterClient {
   static final long TIMEOUT_MS = 3_000;
   static final long RETRY_MS = 20;
 
   /** How long the connection of a request that expects no response stays open. */
-  private static final long UNANSWERED_MS = 500;
+  private static final long NO_RESPONSE_CLOSE_MS = 500;
 
   /** The minimum interval between Metadata requests. */
   private static final long REFRESH_NS = 50_000_000;
@@ -130,10 +133,10 @@ final class ClusterClient {
   }
 
   /**
- * Sends a request to a node.
- *
- * @param then receives the response, or null if none arrived
- */
+   * Sends a request to a node.
+   *
+   * @param then receives the response, or null if none arrived
+   */
   void call(
       int nodeId,
       ApiKeys api,
@@ -156,7 +159,7 @@ final class ClusterClient {
   }
 
   /** Sends a request over a new connection, which is closed afterwards. */
-  void callApart(
+  void callOnNewConnection(
       int nodeId,
       ApiKeys api,
       int version,
@@ -190,9 +193,9 @@ final class ClusterClient {
         version,
         request,
         timeoutMs,
-        answer -> {
+        response -> {
           peer.close();
-          then.accept(answer);
+          then.accept(response);
         });
   }
 
@@ -208,7 +211,7 @@ final class ClusterClient {
         (short) version,
         request,
         timeoutMs,
-        new PeerConnection.Answer() {
+        new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             then.accept(response);
@@ -223,14 +226,14 @@ final class ClusterClient {
 
   /** Sends a request over a new connection, and ignores any response. */
   void sendOnly(int nodeId, ApiKeys api, int version, ApiMessage request) {
-    callApart(nodeId, api, version, request, UNANSWERED_MS, none -> {});
+    callOnNewConnection(nodeId, api, version, request, NO_RESPONSE_CLOSE_MS, none -> {});
   }
 
   /**
- * Checks that the response being handled was sent while the node had its lease.
- *
- * @return when the response was sent
- */
+   * Checks that the response being handled was sent while the node had its lease.
+   *
+   * @return when the response was sent
+   */
   long requireLease(int nodeId, PartitionHistory history) {
     Departure departure = network.departure();
     if (!departure.underLease()) {
@@ -261,17 +264,17 @@ final class ClusterClient {
     call(anyNode(), ApiKeys.METADATA, METADATA_VERSION, request, this::onMetadata);
   }
 
-  private void onMetadata(@Nullable ApiMessage answer) {
+  private void onMetadata(@Nullable ApiMessage response) {
     refreshing = false;
-    if (answer == null) {
+    if (response == null) {
       return;
     }
-    var told = ((MetadataResponseData) answer).topics().find(topic);
-    if (told == null || told.errorCode() != Errors.NONE.code()) {
+    var metadata = ((MetadataResponseData) response).topics().find(topic);
+    if (metadata == null || metadata.errorCode() != Errors.NONE.code()) {
       return;
     }
-    topicId = told.topicId();
-    for (var one : told.partitions()) {
+    topicId = metadata.topicId();
+    for (var one : metadata.partitions()) {
       Leader known = leaders.get(one.partitionIndex());
       if (one.leaderId() < 0) {
         leaders.remove(one.partitionIndex());

@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A {@code read_committed} consumer of one partition. It reads from the leader and from followers, and often seeks back, even into the middle of a transaction. */
+/**
+ * A {@code read_committed} consumer of one partition. It reads from the leader and from followers,
+ * and often seeks back, even into the middle of a transaction.
+ */
 final class CommittedReader {
   private static final int PERCENT_ANY_NODE = 40;
   private static final int PERCENT_SEEKS = 30;

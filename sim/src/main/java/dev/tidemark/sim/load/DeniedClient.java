@@ -6,7 +6,10 @@ import dev.tidemark.sim.check.Violations;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads and writes a topic that ACLs deny to everyone. No broker may serve it, not even during startup. */
+/**
+ * Reads and writes a topic that ACLs deny to everyone. No broker may serve it, not even during
+ * startup.
+ */
 public final class DeniedClient {
   private static final int MAX_PAUSE_MS = 400;
 

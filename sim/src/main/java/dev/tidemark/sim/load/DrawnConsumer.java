@@ -15,7 +15,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Sends Fetch and ListOffsets to any broker, with drawn versions, isolation levels, partitions, offsets and limits. The responses are checked on the wire. */
+/**
+ * Sends Fetch and ListOffsets to any broker, with drawn versions, isolation levels, partitions,
+ * offsets and limits. The responses are checked on the wire.
+ */
 public final class DrawnConsumer {
   private static final int MAX_PAUSE_MS = 600;
   private static final int MAX_BYTES = 5_000;
@@ -54,7 +57,7 @@ public final class DrawnConsumer {
             .boxed()
             .toList();
     if (leader == null) {
-      later(true);
+      scheduleNext(true);
     } else if (randomness.chance(30)) {
       listOffsets(leader, partitions);
     } else {
@@ -115,10 +118,10 @@ public final class DrawnConsumer {
                         one.partitions()
                             .forEach(
                                 partition ->
-                                    noteEnd(
+                                    updateEndOffset(
                                         partition.partitionIndex(), partition.highWatermark())));
           }
-          later(ResponseErrors.any(client, response, expected, violations));
+          scheduleNext(ResponseErrors.any(client, response, expected, violations));
         });
   }
 
@@ -164,17 +167,18 @@ public final class DrawnConsumer {
                         one.partitions()
                             .forEach(
                                 partition ->
-                                    noteEnd(partition.partitionIndex(), partition.offset())));
+                                    updateEndOffset(
+                                        partition.partitionIndex(), partition.offset())));
           }
-          later(ResponseErrors.any(client, response, Set.of(), violations));
+          scheduleNext(ResponseErrors.any(client, response, Set.of(), violations));
         });
   }
 
-  private void noteEnd(int partition, long offset) {
+  private void updateEndOffset(int partition, long offset) {
     endOffsets[partition] = Math.max(endOffsets[partition], offset);
   }
 
-  private void later(boolean refreshes) {
+  private void scheduleNext(boolean refreshes) {
     if (refreshes) {
       client.refresh();
     }

@@ -16,7 +16,10 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Sets and deletes keys, with a drawn version, codec, {@code acks} and set of partitions in each request. The responses are checked on the wire. */
+/**
+ * Sets and deletes keys, with a drawn version, codec, {@code acks} and set of partitions in each
+ * request. The responses are checked on the wire.
+ */
 public final class DrawnProducer {
   private static final int MAX_PAUSE_MS = 200;
   private static final int MAX_RECORDS = 3;
@@ -83,7 +86,7 @@ public final class DrawnProducer {
       return;
     }
     if (leader == null) {
-      later(true);
+      scheduleNext(true);
       return;
     }
     int version = client.anyVersion(ApiKeys.PRODUCE);
@@ -129,7 +132,7 @@ public final class DrawnProducer {
             violations.add(
                 Invariant.WRONG_ERROR, "%s for the invalid %s".formatted(response, request));
           }
-          later(ResponseErrors.any(client, response, expected, violations));
+          scheduleNext(ResponseErrors.any(client, response, expected, violations));
         });
   }
 
@@ -160,7 +163,7 @@ public final class DrawnProducer {
         Compression.zstd().build(), new SimpleRecord(client.wallMs(), key, new byte[LARGE_BYTES]));
   }
 
-  private void later(boolean refreshes) {
+  private void scheduleNext(boolean refreshes) {
     if (refreshes) {
       client.refresh();
     }

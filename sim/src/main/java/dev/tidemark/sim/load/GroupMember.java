@@ -20,7 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a consumer group (KIP-848) that reads its assigned partitions and commits its position. It resumes from the group's committed offset whenever it is assigned a partition. */
+/**
+ * A member of a consumer group (KIP-848) that reads its assigned partitions and commits its
+ * position. It resumes from the group's committed offset whenever it is assigned a partition.
+ */
 public final class GroupMember {
   static final String GROUP = "anglers";
   private static final int HEARTBEAT_VERSION = 1;
@@ -31,28 +34,31 @@ public final class GroupMember {
   private static final int MAX_PAUSE_MS = 300;
   private static final int NONE = -1;
 
-  /** How often the member fetches the committed offset after a commit instead of trusting its position. */
-  private static final int PERCENT_ASKS = 20;
+  /**
+   * How often the member fetches the committed offset after a commit instead of trusting its
+   * position.
+   */
+  private static final int PERCENT_OFFSET_FETCHES = 20;
 
   private final ClusterClient client;
   private final GroupHistory history;
-  private final TreeMap<Integer, Share> shares = new TreeMap<>();
+  private final TreeMap<Integer, AssignedPartition> owned = new TreeMap<>();
   private List<ConsumerGroupHeartbeatResponseData.TopicPartitions> assigned = List.of();
   private int coordinator = NONE;
   private int epoch;
-  private boolean tellsShares = true;
-  private boolean missedAnswer;
+  private boolean reportsAssignment = true;
+  private boolean missedResponse;
 
   /** Joins the group. */
   public GroupMember(SimulatedCluster cluster, String name, String topic, GroupHistory history) {
     this.client = new ClusterClient(cluster, name, topic);
     this.history = history;
-    client.execute(this::beat);
+    client.execute(this::sendHeartbeat);
   }
 
   // --- membership ---
 
-  private void beat() {
+  private void sendHeartbeat() {
     if (coordinator == NONE) {
       FindCoordinatorRequestData request =
           new FindCoordinatorRequestData().setKeyType((byte) 0).setCoordinatorKeys(List.of(GROUP));
@@ -65,14 +71,14 @@ public final class GroupMember {
             .setGroupId(GROUP)
             .setMemberId(client.name())
             .setMemberEpoch(epoch)
-            .setTopicPartitions(tellsShares ? told() : null);
-    if (epoch == 0 || missedAnswer) { // only a full heartbeat gets the assignment again
+            .setTopicPartitions(reportsAssignment ? ownedPartitions() : null);
+    if (epoch == 0 || missedResponse) { // only a full heartbeat gets the assignment again
       request
           .setRebalanceTimeoutMs(REBALANCE_MS)
           .setSubscribedTopicNames(List.of(client.topic()))
-          .setTopicPartitions(told());
+          .setTopicPartitions(ownedPartitions());
     }
-    missedAnswer = true;
+    missedResponse = true;
     client.call(
         coordinator,
         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
@@ -81,7 +87,7 @@ public final class GroupMember {
         this::onHeartbeat);
   }
 
-  private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> told() {
+  private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> ownedPartitions() {
     return assigned.stream()
         .map(
             one ->
@@ -91,23 +97,24 @@ public final class GroupMember {
         .toList();
   }
 
-  private void onCoordinator(@Nullable ApiMessage answer) {
-    if (answer instanceof FindCoordinatorResponseData told && !told.coordinators().isEmpty()) {
-      var one = told.coordinators().get(0);
+  private void onCoordinator(@Nullable ApiMessage response) {
+    if (response instanceof FindCoordinatorResponseData result
+        && !result.coordinators().isEmpty()) {
+      var one = result.coordinators().get(0);
       coordinator = one.errorCode() == Errors.NONE.code() ? one.nodeId() : NONE;
     }
-    client.after(HEARTBEAT_MS, this::beat);
+    client.after(HEARTBEAT_MS, this::sendHeartbeat);
   }
 
-  private void onHeartbeat(@Nullable ApiMessage answer) {
-    if (answer instanceof ConsumerGroupHeartbeatResponseData told) {
-      Errors error = Errors.forCode(told.errorCode());
+  private void onHeartbeat(@Nullable ApiMessage response) {
+    if (response instanceof ConsumerGroupHeartbeatResponseData result) {
+      Errors error = Errors.forCode(result.errorCode());
       if (error == Errors.NONE) {
-        epoch = told.memberEpoch();
-        missedAnswer = false;
-        tellsShares = told.assignment() != null;
-        if (told.assignment() != null) {
-          take(told.assignment().topicPartitions());
+        epoch = result.memberEpoch();
+        missedResponse = false;
+        reportsAssignment = result.assignment() != null;
+        if (result.assignment() != null) {
+          applyAssignment(result.assignment().topicPartitions());
         }
       } else {
         onError(error);
@@ -115,31 +122,32 @@ public final class GroupMember {
     } else {
       coordinator = NONE;
     }
-    client.after(HEARTBEAT_MS, this::beat);
+    client.after(HEARTBEAT_MS, this::sendHeartbeat);
   }
 
   private void onError(Errors error) {
     if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.FENCED_MEMBER_EPOCH) {
       epoch = 0;
-      take(List.of());
+      applyAssignment(List.of());
     } else {
       coordinator = NONE;
     }
   }
 
-  private void take(List<ConsumerGroupHeartbeatResponseData.TopicPartitions> now) {
-    assigned = now;
+  private void applyAssignment(
+      List<ConsumerGroupHeartbeatResponseData.TopicPartitions> assignment) {
+    assigned = assignment;
     List<Integer> partitions = new ArrayList<>();
-    now.forEach(one -> partitions.addAll(one.partitions()));
-    shares.values().stream()
-        .filter(share -> !partitions.contains(share.partition))
-        .forEach(share -> share.lost = true);
-    shares.keySet().retainAll(partitions);
+    assignment.forEach(one -> partitions.addAll(one.partitions()));
+    owned.values().stream()
+        .filter(assignedPartition -> !partitions.contains(assignedPartition.partition))
+        .forEach(assignedPartition -> assignedPartition.revoked = true);
+    owned.keySet().retainAll(partitions);
     for (int partition : partitions) {
-      if (!shares.containsKey(partition)) {
-        Share share = new Share(partition);
-        shares.put(partition, share);
-        share.askOffset();
+      if (!owned.containsKey(partition)) {
+        AssignedPartition assignedPartition = new AssignedPartition(partition);
+        owned.put(partition, assignedPartition);
+        assignedPartition.fetchOffset();
       }
     }
   }
@@ -147,22 +155,21 @@ public final class GroupMember {
   // --- consuming ---
 
   /** A partition, for as long as it is assigned. */
-  private final class Share {
+  private final class AssignedPartition {
     private final int partition;
     private long position;
-    private boolean lost;
+    private boolean revoked;
 
-    Share(int partition) {
+    AssignedPartition(int partition) {
       this.partition = partition;
     }
 
     private void later(Runnable next) {
-      client.after(
-          1 + client.randomness().nextInt(MAX_PAUSE_MS * Math.max(1, shares.size())), next);
+      client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS * Math.max(1, owned.size())), next);
     }
 
-    private void askOffset() {
-      if (lost) {
+    private void fetchOffset() {
+      if (revoked) {
         return;
       }
       long known = history.known(partition);
@@ -185,28 +192,29 @@ public final class GroupMember {
           ApiKeys.OFFSET_FETCH,
           OFFSETS_VERSION,
           request,
-          answer -> onOffset(known, answer));
+          response -> onOffset(known, response));
     }
 
-    private void onOffset(long known, @Nullable ApiMessage answer) {
-      if (answer instanceof OffsetFetchResponseData told) {
-        var group = told.groups().get(0);
+    private void onOffset(long known, @Nullable ApiMessage response) {
+      if (response instanceof OffsetFetchResponseData result) {
+        var group = result.groups().get(0);
         if (group.errorCode() == Errors.NONE.code()) {
           var one = group.topics().get(0).partitions().get(0);
           if (one.errorCode() == Errors.NONE.code()) {
-            history.told(client.name(), partition, Math.max(0, one.committedOffset()), known);
+            history.onOffsetFetched(
+                client.name(), partition, Math.max(0, one.committedOffset()), known);
             position = Math.max(0, one.committedOffset());
             fetch();
             return;
           }
         }
       }
-      later(this::askOffset);
+      later(this::fetchOffset);
     }
 
     private void fetch() {
       Integer leader = client.leaderOf(partition);
-      if (lost) {
+      if (revoked) {
         return;
       }
       if (leader == null) {
@@ -222,11 +230,11 @@ public final class GroupMember {
           this::onRecords);
     }
 
-    private void onRecords(@Nullable ApiMessage answer) {
-      FetchResponseData.PartitionData data = PartitionFetch.data(answer);
+    private void onRecords(@Nullable ApiMessage response) {
+      FetchResponseData.PartitionData data = PartitionFetch.data(response);
       Integer leader = client.leaderOf(partition);
       if (data != null && data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code() && leader != null) {
-        Earliest.ask(client, leader, partition, this::goOnFrom);
+        EarliestOffset.lookUp(client, leader, partition, this::resumeFrom);
         return;
       }
       if (data == null || data.errorCode() != Errors.NONE.code()) {
@@ -244,13 +252,13 @@ public final class GroupMember {
       commit();
     }
 
-    private void goOnFrom(long earliest) {
+    private void resumeFrom(long earliest) {
       position = Math.max(position, earliest);
       later(this::fetch);
     }
 
     private void commit() {
-      if (lost) {
+      if (revoked) {
         return;
       }
       long known = history.known(partition);
@@ -264,22 +272,22 @@ public final class GroupMember {
           ApiKeys.OFFSET_COMMIT,
           Requests.COMMIT_VERSION,
           request,
-          answer -> onCommitted(offset, known, answer));
+          response -> onCommitted(offset, known, response));
     }
 
-    private void onCommitted(long offset, long known, @Nullable ApiMessage answer) {
+    private void onCommitted(long offset, long known, @Nullable ApiMessage response) {
       boolean done =
-          answer instanceof OffsetCommitResponseData told
-              && told.topics().get(0).partitions().get(0).errorCode() == Errors.NONE.code();
-      if (answer == null) {
-        history.gaveUp(partition, offset);
+          response instanceof OffsetCommitResponseData result
+              && result.topics().get(0).partitions().get(0).errorCode() == Errors.NONE.code();
+      if (response == null) {
+        history.onNoResponse(partition, offset);
       }
       if (!done) {
         later(this::commit);
         return;
       }
       history.committed(client.name(), partition, offset, known);
-      later(client.randomness().chance(PERCENT_ASKS) ? this::askOffset : this::fetch);
+      later(client.randomness().chance(PERCENT_OFFSET_FETCHES) ? this::fetchOffset : this::fetch);
     }
   }
 }

@@ -13,7 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Reads a topic at any broker through the operations behind the HTTP API, with a drawn consistency level, isolation level and offset. Its tokens come from earlier reads, so all of them are committed. */
+/**
+ * Reads a topic at any broker through the operations behind the HTTP API, with a drawn consistency
+ * level, isolation level and offset. Its tokens come from earlier reads, so all of them are
+ * committed.
+ */
 public final class LevelReader {
   private static final int MAX_PAUSE_MS = 500;
   private static final int MAX_BYTES = 2_000;

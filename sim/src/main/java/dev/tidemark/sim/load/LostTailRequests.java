@@ -52,15 +52,15 @@ final class LostTailRequests {
   }
 
   private static ApiMessage with(ApiMessage request, String call) {
-    LostTailField.ask(request, call);
+    LostTailField.putCommand(request, call);
     return request;
   }
 
   /** Takes the tails from the response to a listing; ignores all other responses. */
   void onResponse(ApiMessage request, ApiMessage response) {
-    String call = LostTailField.questionIn(request);
-    LostTailField.Answer result = LostTailField.answerIn(response);
-    if (call == null || !call.startsWith("list") || result == null || !result.done()) {
+    String call = LostTailField.commandIn(request);
+    LostTailField.Result result = LostTailField.resultIn(response);
+    if (call == null || !call.startsWith("list") || result == null || !result.succeeded()) {
       return;
     }
     result

@@ -62,7 +62,7 @@ public final class MisconfiguredBroker {
           request,
           response -> {
             if (response != null) {
-              judge(api, version, request, response);
+              checkResponse(api, version, request, response);
             }
           });
     }
@@ -167,7 +167,7 @@ public final class MisconfiguredBroker {
     return Arrays.stream(brokerIds).mapToObj(id -> new BrokerState().setBrokerId(id)).toList();
   }
 
-  private void judge(ApiKeys api, short version, ApiMessage request, ApiMessage response) {
+  private void checkResponse(ApiKeys api, short version, ApiMessage request, ApiMessage response) {
     Set<Errors> errors =
         AbstractResponse.parseResponse(
                 api, MessageUtil.toByteBufferAccessor(response, version), version)

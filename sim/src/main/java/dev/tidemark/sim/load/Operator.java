@@ -14,7 +14,10 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Sends valid and invalid admin requests to any broker, in drawn versions. The invariants must hold whatever they change, and none may get an internal error. */
+/**
+ * Sends valid and invalid admin requests to any broker, in drawn versions. The invariants must hold
+ * whatever they change, and none may get an internal error.
+ */
 public final class Operator {
   private static final int MAX_PAUSE_MS = 400;
 
@@ -25,12 +28,12 @@ public final class Operator {
   private boolean isStopped;
 
   /**
- * Starts sending.
- *
- * @param topics other clients' topics, which it describes and elects preferred leaders for
- * @param lossyTopics the topics that allow unclean elections
- * @param drawnTopics the topics whose lost tails it may drop
- */
+   * Starts sending.
+   *
+   * @param topics other clients' topics, which it describes and elects preferred leaders for
+   * @param lossyTopics the topics that allow unclean elections
+   * @param drawnTopics the topics whose lost tails it may drop
+   */
   public Operator(
       SimulatedCluster cluster,
       List<String> topics,
@@ -40,7 +43,7 @@ public final class Operator {
     this.client = new ClusterClient(cluster, "operator", TopicRequests.OWN.get(0));
     this.violations = violations;
     requests.addAll(new TopicRequests(client, topics, lossyTopics).all());
-    requests.addAll(new SettingRequests(client).all());
+    requests.addAll(new ConfigRequests(client).all());
     requests.addAll(new DescribeRequests(client, topics).all());
     this.lostTails = new LostTailRequests(client, topics, drawnTopics);
     requests.addAll(lostTails.all());
@@ -58,13 +61,13 @@ public final class Operator {
     ApiMessage request = client.pick(requests).get();
     ApiKeys api = ApiKeys.forId(request.apiKey());
     short version = versionFor(api, request);
-    client.callApart(
+    client.callOnNewConnection(
         client.anyNode(),
         api,
         version,
         request,
         ClusterClient.TIMEOUT_MS,
-        response -> judge(api, version, request, response));
+        response -> checkResponse(api, version, request, response));
     client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
   }
 
@@ -79,7 +82,7 @@ public final class Operator {
     }
   }
 
-  private void judge(
+  private void checkResponse(
       ApiKeys api, short version, ApiMessage request, @Nullable ApiMessage response) {
     if (response == null) {
       return;

@@ -38,9 +38,9 @@ final class PartitionFetch {
   }
 
   /** Returns null if there was no response, or none for the partition. */
-  static FetchResponseData.@Nullable PartitionData data(@Nullable ApiMessage answer) {
-    return answer instanceof FetchResponseData told && !told.responses().isEmpty()
-        ? told.responses().get(0).partitions().get(0)
+  static FetchResponseData.@Nullable PartitionData data(@Nullable ApiMessage response) {
+    return response instanceof FetchResponseData fetched && !fetched.responses().isEmpty()
+        ? fetched.responses().get(0).partitions().get(0)
         : null;
   }
 

@@ -24,14 +24,14 @@ public final class Pruner {
     this.client = new ClusterClient(cluster, "pruner", topic);
     this.partition = partition;
     this.history = history;
-    client.execute(this::later);
+    client.execute(this::scheduleNext);
   }
 
   public void stop() {
     stopping = true;
   }
 
-  private void later() {
+  private void scheduleNext() {
     client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::checkLogStart);
   }
 
@@ -43,7 +43,7 @@ public final class Pruner {
       return;
     }
     if (leader == null || end == 0) {
-      later();
+      scheduleNext();
       return;
     }
     long offset = 1L + client.randomness().nextInt((int) end);
@@ -63,7 +63,7 @@ public final class Pruner {
             == Errors.NONE.code()) {
       history.deletedBelow(offset);
     }
-    later();
+    scheduleNext();
   }
 
   /** Checks that no earlier deletion was undone, before the next deletion would hide that. */
@@ -73,7 +73,7 @@ public final class Pruner {
       delete();
       return;
     }
-    Earliest.ask(
+    EarliestOffset.lookUp(
         client,
         leader,
         partition,

@@ -13,10 +13,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/** Consumes all partitions of a topic from the start. It sometimes fetches from a random broker instead of the leader, and sometimes rereads old records, which must not have changed. */
+/**
+ * Consumes all partitions of a topic from the start. It sometimes fetches from a random broker
+ * instead of the leader, and sometimes rereads old records, which must not have changed.
+ */
 public final class Reader {
-  private static final int PERCENT_AGAIN = 2;
-  private static final int PERCENT_ELSEWHERE = 5;
+  private static final int PERCENT_REREADS = 2;
+  private static final int PERCENT_ANY_NODE = 5;
 
   /** Any other error is a violation. */
   private static final Set<Errors> RETRIABLE =
@@ -30,102 +33,103 @@ public final class Reader {
 
   private final ClusterClient client;
   private final List<PartitionHistory> histories;
-  private final List<Lane> lanes = new ArrayList<>();
-  private boolean readsAgain = true;
+  private final List<PartitionState> partitions = new ArrayList<>();
+  private boolean rereads = true;
 
   /**
- * Starts reading.
- *
- * @param histories one per partition, in order
- */
+   * Starts reading.
+   *
+   * @param histories one per partition, in order
+   */
   public Reader(
       SimulatedCluster cluster, String name, String topic, List<PartitionHistory> histories) {
     this.client = new ClusterClient(cluster, name, topic);
     this.histories = histories;
     for (int i = 0; i < histories.size(); i++) {
-      lanes.add(new Lane(i));
+      partitions.add(new PartitionState(i));
     }
-    client.execute(() -> lanes.forEach(Lane::fetch));
+    client.execute(() -> partitions.forEach(PartitionState::fetch));
   }
 
   /** Stops rereading, so that the consumer reaches the end. */
-  public void readOn() {
-    readsAgain = false;
+  public void stopRereading() {
+    rereads = false;
   }
 
   /** The highest offset that the consumer has reached in a partition, exclusive. */
   public long position(int partition) {
-    return lanes.get(partition).furthest;
+    return partitions.get(partition).furthest;
   }
 
   /** The consumer's state for one partition. */
-  private final class Lane {
+  private final class PartitionState {
     private final int partition;
     private long position;
     private long furthest;
 
-    Lane(int partition) {
+    PartitionState(int partition) {
       this.partition = partition;
     }
 
     private void fetch() {
       Integer leader = client.leaderOf(partition);
       if (leader == null) {
-        again();
+        retry();
         return;
       }
-      if (!readsAgain) {
+      if (!rereads) {
         position = furthest;
-      } else if (furthest > 0 && client.randomness().chance(PERCENT_AGAIN)) {
+      } else if (furthest > 0 && client.randomness().chance(PERCENT_REREADS)) {
         position = client.randomness().nextInt((int) furthest);
       }
-      int asked = client.randomness().chance(PERCENT_ELSEWHERE) ? client.anyNode() : leader;
+      int nodeId = client.randomness().chance(PERCENT_ANY_NODE) ? client.anyNode() : leader;
       client.call(
-          asked,
+          nodeId,
           ApiKeys.FETCH,
           PartitionFetch.VERSION,
           PartitionFetch.request(client.topic(), partition, position),
-          this::onAnswer);
+          this::onResponse);
     }
 
-    private void again() {
+    private void retry() {
       client.refresh();
       client.after(ClusterClient.RETRY_MS, this::fetch);
     }
 
-    private void onAnswer(@Nullable ApiMessage answer) {
-      FetchResponseData.PartitionData data = PartitionFetch.data(answer);
+    private void onResponse(@Nullable ApiMessage response) {
+      FetchResponseData.PartitionData data = PartitionFetch.data(response);
       if (data == null) {
-        again();
+        retry();
         return;
       }
       Errors error = Errors.forCode(data.errorCode());
       if (error == Errors.NONE) {
         for (Record record : PartitionFetch.records(data, position)) {
-          take(record, data.highWatermark());
+          onRecord(record, data.highWatermark());
         }
         client.after(1, this::fetch);
       } else if (error == Errors.OFFSET_OUT_OF_RANGE
           && histories.get(partition).mayBeDeleted(position)) {
         Integer leader = client.leaderOf(partition);
-        Earliest.ask(client, leader == null ? client.anyNode() : leader, partition, this::goOnFrom);
+        EarliestOffset.lookUp(
+            client, leader == null ? client.anyNode() : leader, partition, this::resumeFrom);
       } else {
         if (!RETRIABLE.contains(error)) {
           histories
               .get(partition)
               .violation("a fetch at %d failed with %s".formatted(position, error));
         }
-        again();
+        retry();
       }
     }
 
-    private void goOnFrom(long earliest) {
+    private void resumeFrom(long earliest) {
       position = Math.max(position, earliest);
       furthest = Math.max(furthest, position);
-      again();
+      retry();
     }
 
-    private void take(Record record, long highWatermark) {
+    private void onRecord(Record record, long highWatermark) {
       PartitionHistory history = histories.get(partition);
       history.read(position, record.offset());
       if (record.offset() >= highWatermark) {

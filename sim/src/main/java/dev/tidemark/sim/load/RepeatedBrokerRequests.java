@@ -15,7 +15,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Delivers some inter-broker WriteTxnMarkers and AddPartitionsToTxn requests a second time, later. */
+/**
+ * Delivers some inter-broker WriteTxnMarkers and AddPartitionsToTxn requests a second time, later.
+ */
 final class RepeatedBrokerRequests implements Consumer<SentFrame> {
   private static final int PERCENT_REPEATED = 15;
 
@@ -36,7 +38,8 @@ final class RepeatedBrokerRequests implements Consumer<SentFrame> {
   public void accept(SentFrame frame) {
     SeededRandomness randomness = client.randomness();
     if (stopped
-        || !(frame.asks(ApiKeys.WRITE_TXN_MARKERS) || frame.asks(ApiKeys.ADD_PARTITIONS_TO_TXN))
+        || !(frame.isRequest(ApiKeys.WRITE_TXN_MARKERS)
+            || frame.isRequest(ApiKeys.ADD_PARTITIONS_TO_TXN))
         || !brokersByHost.containsKey(frame.from())
         || !randomness.chance(PERCENT_REPEATED)) {
       return;

@@ -49,9 +49,9 @@ final class Requests {
   }
 
   /** The base offset in a Produce response; -1 after an error or without a response. */
-  static long producedAt(@Nullable ApiMessage answer) {
-    if (answer instanceof ProduceResponseData told) {
-      var one = told.responses().iterator().next().partitionResponses().get(0);
+  static long producedAt(@Nullable ApiMessage response) {
+    if (response instanceof ProduceResponseData produced) {
+      var one = produced.responses().iterator().next().partitionResponses().get(0);
       return one.errorCode() == Errors.NONE.code() ? one.baseOffset() : -1;
     }
     return -1;

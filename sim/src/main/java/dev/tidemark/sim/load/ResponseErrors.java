@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class ResponseErrors {
   private ResponseErrors() {}
 
-  /** Returns true if the response is missing or has an error. Each error must be retriable or {@code expected}. */
+  /**
+   * Returns true if the response is missing or has an error. Each error must be retriable or {@code
+   * expected}.
+   */
   static boolean any(
       ClusterClient client,
       @Nullable ApiMessage response,

@@ -27,7 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Writes records to get tokens, and reads at every consistency level, at any broker. It calls the operations behind the HTTP API directly, so it also reaches isolated brokers. */
+/**
+ * Writes records to get tokens, and reads at every consistency level, at any broker. It calls the
+ * operations behind the HTTP API directly, so it also reaches isolated brokers.
+ */
 public final class SessionClient {
   private static final String NAME = "session";
   private static final int MAX_PAUSE_MS = 120;
@@ -44,7 +47,7 @@ public final class SessionClient {
   private final List<Position> tokens = new ArrayList<>();
   private final Set<Boolean> confirmations = new HashSet<>();
   private long written;
-  private boolean calm;
+  private boolean quiesced;
 
   SessionClient(
       SimulatedCluster cluster,
@@ -57,12 +60,12 @@ public final class SessionClient {
     this.histories = histories;
     this.checks = checks;
     this.writtenPartitions = writtenPartitions;
-    histories.forEach(history -> history.sentOnceBy(NAME));
+    histories.forEach(history -> history.allowReordering(NAME));
     client.execute(this::next);
   }
 
   void stopWriting() {
-    calm = true;
+    quiesced = true;
   }
 
   /** Whether linearizable reads by lease and by round were served since {@link #stopWriting}. */
@@ -73,7 +76,7 @@ public final class SessionClient {
   private void next() {
     ClusterNode node = client.pick(client.nodes());
     if (node.isReady()) {
-      if (!calm && random.chance(35)) {
+      if (!quiesced && random.chance(35)) {
         write(node);
       } else {
         read(node);
@@ -161,7 +164,7 @@ public final class SessionClient {
       MemoryRecords.readableRecords(served.batches())
           .records()
           .forEach(record -> history.seen(record.offset(), StoredRecord.keyOf(record)));
-      if (calm && read.maxStalenessMs() == 0) {
+      if (quiesced && read.maxStalenessMs() == 0) {
         confirmations.add(read.confirmByRound());
       }
       if (served.position() != null && random.chance(5)) {

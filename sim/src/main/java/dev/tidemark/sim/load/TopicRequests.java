@@ -118,7 +118,7 @@ final class TopicRequests {
       }
     }
     if (randomness.chance(50)) {
-      SettingRequests.Config config = client.pick(SettingRequests.OF_TOPICS);
+      ConfigRequests.Config config = client.pick(ConfigRequests.OF_TOPICS);
       topic
           .configs()
           .add(new CreatableTopicConfig().setName(config.key()).setValue(config.value()));

@@ -36,9 +36,9 @@ public final class TransactionWorkload {
   }
 
   /** Stops the clients' misbehavior, and lets the writers finish. */
-  public void calmDown() {
-    writers.forEach(TransactionalApp::calmDown);
-    processor.calmDown();
+  public void quiesce() {
+    writers.forEach(TransactionalApp::quiesce);
+    processor.quiesce();
     repeater.stop();
   }
 

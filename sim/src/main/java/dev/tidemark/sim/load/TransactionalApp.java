@@ -29,7 +29,7 @@ abstract class TransactionalApp {
   private final Map<Long, Short> newestEpochs = new HashMap<>();
   private @Nullable Transactor current;
 
-  private boolean calm;
+  private boolean quiesced;
   private boolean mayExpire;
 
   TransactionalApp(
@@ -45,8 +45,8 @@ abstract class TransactionalApp {
   abstract void transact(Transactor producer);
 
   /** From now on no instance crashes or stalls, and no request is delayed or repeated. */
-  final void calmDown() {
-    calm = true;
+  final void quiesce() {
+    quiesced = true;
   }
 
   final void expectExpiry() {
@@ -58,13 +58,13 @@ abstract class TransactionalApp {
     return mayExpire;
   }
 
-  final boolean isCalm() {
-    return calm;
+  final boolean isQuiesced() {
+    return quiesced;
   }
 
   /** Draws whether something goes wrong on the client's side. */
   final boolean misbehaves(int percent) {
-    return !calm && client.randomness().chance(percent);
+    return !quiesced && client.randomness().chance(percent);
   }
 
   final void replaceInstance(int afterMs) {
@@ -86,7 +86,10 @@ abstract class TransactionalApp {
     return epoch < newestEpochs.getOrDefault(producerId, epoch);
   }
 
-  /** The node that a request goes to; null until it is looked up. The group id equals the transactional id. */
+  /**
+   * The node that a request goes to; null until it is looked up. The group id equals the
+   * transactional id.
+   */
   final @Nullable Integer nodeFor(Call call) {
     if (call.data() instanceof ProduceRequestData produce) {
       return client.leaderOf(produce.topicData().iterator().next().partitionData().get(0).index());

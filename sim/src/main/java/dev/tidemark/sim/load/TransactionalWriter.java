@@ -19,7 +19,7 @@ final class TransactionalWriter extends TransactionalApp {
   private static final int PERCENT_ABORTS = 30;
 
   private int keys;
-  private boolean committedWhenCalm;
+  private boolean committedWhenQuiesced;
   private boolean finished;
 
   TransactionalWriter(
@@ -34,7 +34,7 @@ final class TransactionalWriter extends TransactionalApp {
   @Override
   void transact(Transactor producer) {
     Transaction transaction = history.begin(client.name());
-    if (committedWhenCalm) {
+    if (committedWhenQuiesced) {
       writeBatch(producer, transaction, () -> finished = true);
     } else {
       write(producer, transaction, 1 + client.randomness().nextInt(MAX_BATCHES));
@@ -46,14 +46,14 @@ final class TransactionalWriter extends TransactionalApp {
       writeBatch(producer, transaction, () -> write(producer, transaction, batches - 1));
     } else {
       boolean commit = !misbehaves(PERCENT_ABORTS);
-      producer.end(transaction, commit, () -> committedWhenCalm |= commit && isCalm());
+      producer.end(transaction, commit, () -> committedWhenQuiesced |= commit && isQuiesced());
     }
   }
 
   private void writeBatch(Transactor producer, Transaction transaction, Runnable then) {
     SeededRandomness randomness = client.randomness();
     List<String> batch = new ArrayList<>();
-    for (int left = randomness.nextInt(MAX_RECORDS); left >= 0; left--) {
+    for (int remaining = randomness.nextInt(MAX_RECORDS); remaining >= 0; remaining--) {
       // Shared keys give compaction records to remove.
       batch.add(
           randomness.chance(PERCENT_SHARED_KEY)

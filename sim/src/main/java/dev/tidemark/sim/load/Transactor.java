@@ -19,9 +19,14 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance of a transactional producer. A step continues with its callback if it succeeds; otherwise the producer recovers and starts another transaction. Before any request it may crash, or stall until a successor has started. A request may arrive late, or twice.
+ * One instance of a transactional producer. A step continues with its callback if it succeeds;
+ * otherwise the producer recovers and starts another transaction. Before any request it may crash,
+ * or stall until a successor has started. A request may arrive late, or twice.
  *
- * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a transaction in which a request may still be in flight. A successful Produce is exempt, since its sequence identifies a duplicate, unless producers expire.
+ * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request
+ * can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a
+ * transaction in which a request may still be in flight. A successful Produce is exempt, since its
+ * sequence identifies a duplicate, unless producers expire.
  */
 final class Transactor {
   static final int MAX_LATE_MS = 3_000;
@@ -126,7 +131,7 @@ final class Transactor {
   }
 
   /** Runs a step now, later as a zombie, or never. */
-  void survive(Runnable step) {
+  void runUnlessCrashed(Runnable step) {
     if (app.isCurrent(this) && app.misbehaves(PERCENT_CRASHES)) {
       app.replaceInstance(client.randomness().nextInt(2 * app.timeoutMs));
     } else if (app.isCurrent(this) && app.misbehaves(PERCENT_STALLS)) {
@@ -138,7 +143,7 @@ final class Transactor {
   }
 
   private void send(Call call, Consumer<ApiMessage> then) {
-    attempt(call, 1, response -> survive(() -> then.accept(response)));
+    attempt(call, 1, response -> runUnlessCrashed(() -> then.accept(response)));
   }
 
   private void attempt(Call call, int number, Consumer<ApiMessage> then) {

@@ -11,7 +11,7 @@ import java.util.List;
 /** The clients of a simulation's main topic. They start when this is constructed. */
 public final class Workload {
   /** The first three partitions each have a special role. */
-  public static final int LEAST_PARTITIONS = 3;
+  public static final int MIN_PARTITIONS = 3;
 
   /** Records of this partition are deleted periodically. */
   private static final int PRUNED_PARTITION = 0;
@@ -19,24 +19,24 @@ public final class Workload {
   private static final int AWAITED_PARTITION = 1;
 
   /** Writes to this partition stop before the end of the run, so that they cannot mask a defect. */
-  private static final int LEFT_PARTITION = 2;
+  private static final int ABANDONED_PARTITION = 2;
 
   private static final int AHEAD_MS = 40 * 60_000;
 
   private final SimulatedCluster cluster;
   private final List<Writer> writers = new ArrayList<>();
-  private final List<OnceWriter> onceWriters = new ArrayList<>();
+  private final List<AtMostOnceWriter> atMostOnceWriters = new ArrayList<>();
   private final Reader reader;
   private final Pruner pruner;
-  private final Waiter waiter;
+  private final NoTimeoutClient noTimeoutClient;
   private final SessionClient sessions;
 
   /**
- * Starts the clients of an existing topic.
- *
- * @param histories one per partition, in order; at least {@link #LEAST_PARTITIONS}
- * @param recordsPerSecond the total rate of the idempotent writers
- */
+   * Starts the clients of an existing topic.
+   *
+   * @param histories one per partition, in order; at least {@link #MIN_PARTITIONS}
+   * @param recordsPerSecond the total rate of the idempotent writers
+   */
   public Workload(
       SimulatedCluster cluster,
       String topic,
@@ -49,17 +49,18 @@ public final class Workload {
       writers.add(new Writer(cluster, name, topic, histories, (recordsPerSecond + 1) / 2));
       new GroupMember(cluster, "member" + name, topic, group);
     }
-    onceWriters.add(new OnceWriter(cluster, "one", 1, topic, histories));
-    onceWriters.add(new OnceWriter(cluster, "none", 0, topic, histories));
+    atMostOnceWriters.add(new AtMostOnceWriter(cluster, "one", 1, topic, histories));
+    atMostOnceWriters.add(new AtMostOnceWriter(cluster, "none", 0, topic, histories));
     this.reader = new Reader(cluster, "reader", topic, histories);
     this.pruner = new Pruner(cluster, topic, PRUNED_PARTITION, histories.get(PRUNED_PARTITION));
-    this.waiter = new Waiter(cluster, topic, AWAITED_PARTITION, histories.get(AWAITED_PARTITION));
-    this.sessions = new SessionClient(cluster, topic, histories, LEFT_PARTITION, reads);
-    new WideReader(cluster, topic, histories);
-    new LeaderWatch(cluster, topic, histories);
-    new OffsetsWatch(cluster, topic, histories.size(), group);
+    this.noTimeoutClient =
+        new NoTimeoutClient(cluster, topic, AWAITED_PARTITION, histories.get(AWAITED_PARTITION));
+    this.sessions = new SessionClient(cluster, topic, histories, ABANDONED_PARTITION, reads);
+    new MultiPartitionReader(cluster, topic, histories);
+    new LeaderPoller(cluster, topic, histories);
+    new OffsetsPoller(cluster, topic, histories.size(), group);
     for (ClusterNode node : cluster.brokers()) {
-      new PatientReader(cluster, node, topic, histories);
+      new LongPollReader(cluster, node, topic, histories);
     }
   }
 
@@ -72,23 +73,24 @@ public final class Workload {
   }
 
   /** Also writes to a single-partition topic that may lose acknowledged records. */
-  public void writeLoosely(String topic, PartitionHistory history) {
-    onceWriters.add(new OnceWriter(cluster, "spray", 1, topic, List.of(history)));
-    onceWriters.add(new OnceWriter(cluster, "foam", Requests.ACKS_ALL, topic, List.of(history)));
+  public void writeUnsafeTopic(String topic, PartitionHistory history) {
+    atMostOnceWriters.add(new AtMostOnceWriter(cluster, "spray", 1, topic, List.of(history)));
+    atMostOnceWriters.add(
+        new AtMostOnceWriter(cluster, "foam", Requests.ACKS_ALL, topic, List.of(history)));
   }
 
   /** Stops the writes to one partition. */
-  public void leaveOnePartition() {
-    writers.forEach(writer -> writer.leave(LEFT_PARTITION));
-    onceWriters.forEach(writer -> writer.leave(LEFT_PARTITION));
+  public void abandonOnePartition() {
+    writers.forEach(writer -> writer.abandon(ABANDONED_PARTITION));
+    atMostOnceWriters.forEach(writer -> writer.abandon(ABANDONED_PARTITION));
   }
 
   /** Stops all clients that change the log, except the idempotent writers. */
-  public void calmDown() {
+  public void quiesce() {
     pruner.stop();
-    waiter.stop();
+    noTimeoutClient.stop();
     sessions.stopWriting();
-    onceWriters.forEach(OnceWriter::stop);
+    atMostOnceWriters.forEach(AtMostOnceWriter::stop);
   }
 
   /** Stops the idempotent writers from creating new batches. */
@@ -103,7 +105,7 @@ public final class Workload {
 
   /** Describes the requests without a timeout that still await their responses. */
   public List<String> waiting() {
-    return waiter.waiting();
+    return noTimeoutClient.waiting();
   }
 
   /** The consumer that reads everything. */
@@ -115,7 +117,10 @@ public final class Workload {
     return sessions;
   }
 
-  /** Declares that brokers may run out of memory for producer state, and then reject new producers for a while. */
+  /**
+   * Declares that brokers may run out of memory for producer state, and then reject new producers
+   * for a while.
+   */
   public void expectThrottling() {
     writers.forEach(Writer::expectThrottling);
   }

@@ -18,17 +18,24 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** An idempotent producer with acks=all that writes numbered records to all partitions of a topic. Like Kafka's producer, it has several batches in flight per partition, and retries a batch until it is acknowledged. It periodically switches to a new producer id. */
+/**
+ * An idempotent producer with acks=all that writes numbered records to all partitions of a topic.
+ * Like Kafka's producer, it has several batches in flight per partition, and retries a batch until
+ * it is acknowledged. It periodically switches to a new producer id.
+ */
 public final class Writer {
 
   private static final int INIT_VERSION = 4;
 
-  private static final int TOO_FEW_PAUSE_MS = 100;
+  private static final int MIN_ISR_BACKOFF_MS = 100;
   private static final int MAX_RECORDS = 3;
   private static final int MAX_VALUE_BYTES = 200;
 
-  /** Each partition gets 2.5 records at a time on average, after half of the maximum pause on average. */
-  private static final int MAX_PAUSE_MS_AT_ONE_A_SECOND = 5_000;
+  /**
+   * Each partition gets 2.5 records at a time on average, after half of the maximum pause on
+   * average.
+   */
+  private static final int MAX_PAUSE_MS_AT_RATE_1 = 5_000;
 
   /** For the quiet third partition, where new writes do not soon mask a defect. */
   private static final int MAX_LONG_PAUSE_MS = 2_000;
@@ -40,7 +47,7 @@ public final class Writer {
 
   private static final int PERCENT_BY_ID = 50;
   private static final int PERCENT_BURST = 20;
-  private static final int MAX_BATCHES_OF_AN_ID = 400;
+  private static final int MAX_BATCHES_PER_ID = 400;
 
   /** After these errors the same batch may be accepted later; any other error is a violation. */
   private static final Set<Errors> RETRIABLE =
@@ -56,7 +63,7 @@ public final class Writer {
 
   private final ClusterClient client;
   private final List<PartitionHistory> histories;
-  private final List<Lane> lanes = new ArrayList<>();
+  private final List<PartitionState> partitions = new ArrayList<>();
   private final int maxPauseMs;
   private final boolean namesTopicById;
   private long producerId;
@@ -65,15 +72,15 @@ public final class Writer {
   private long number;
   private boolean stopping;
   private boolean mayBeThrottled;
-  private int left = -1;
+  private int abandonedPartition = -1;
 
   /**
- * Starts writing.
- *
- * @param name the prefix of all keys; must not contain a dash
- * @param histories one per partition, in order
- * @param recordsPerSecond the average rate, 1 or more
- */
+   * Starts writing.
+   *
+   * @param name the prefix of all keys; must not contain a dash
+   * @param histories one per partition, in order
+   * @param recordsPerSecond the average rate, 1 or more
+   */
   public Writer(
       SimulatedCluster cluster,
       String name,
@@ -81,38 +88,39 @@ public final class Writer {
       List<PartitionHistory> histories,
       int recordsPerSecond) {
     this.maxPauseMs =
-        Math.max(1, MAX_PAUSE_MS_AT_ONE_A_SECOND * (histories.size() - 1) / recordsPerSecond);
+        Math.max(1, MAX_PAUSE_MS_AT_RATE_1 * (histories.size() - 1) / recordsPerSecond);
     this.client = new ClusterClient(cluster, name, topic);
     this.histories = histories;
     this.namesTopicById = client.randomness().chance(PERCENT_BY_ID);
     for (int i = 0; i < histories.size(); i++) {
-      lanes.add(new Lane(i));
+      partitions.add(new PartitionState(i));
     }
-    client.execute(this::askForId);
-    lanes.forEach(lane -> client.execute(lane::next));
+    client.execute(this::initProducerId);
+    partitions.forEach(state -> client.execute(state::next));
   }
 
-  private void askForId() {
+  private void initProducerId() {
     InitProducerIdRequestData request =
         new InitProducerIdRequestData()
             .setTransactionalId(null)
             .setTransactionTimeoutMs(Integer.MAX_VALUE)
             .setProducerId(-1)
             .setProducerEpoch((short) -1);
-    client.call(client.anyNode(), ApiKeys.INIT_PRODUCER_ID, INIT_VERSION, request, this::onId);
+    client.call(
+        client.anyNode(), ApiKeys.INIT_PRODUCER_ID, INIT_VERSION, request, this::onProducerId);
   }
 
-  private void onId(@Nullable ApiMessage answer) {
-    if (!(answer instanceof InitProducerIdResponseData given)
-        || given.errorCode() != Errors.NONE.code()) {
-      client.after(ClusterClient.RETRY_MS, this::askForId);
+  private void onProducerId(@Nullable ApiMessage response) {
+    if (!(response instanceof InitProducerIdResponseData init)
+        || init.errorCode() != Errors.NONE.code()) {
+      client.after(ClusterClient.RETRY_MS, this::initProducerId);
       return;
     }
-    producerId = given.producerId();
-    producerEpoch = given.producerEpoch();
-    batchesLeft = 1 + client.randomness().nextInt(MAX_BATCHES_OF_AN_ID);
+    producerId = init.producerId();
+    producerEpoch = init.producerEpoch();
+    batchesLeft = 1 + client.randomness().nextInt(MAX_BATCHES_PER_ID);
     if (!stopping) {
-      lanes.forEach(Lane::begin);
+      partitions.forEach(PartitionState::reset);
     }
   }
 
@@ -125,15 +133,15 @@ public final class Writer {
   }
 
   /** Requests a new producer id once all partitions have finished the current id's batches. */
-  private void goOnAnew() {
-    if (!stopping && lanes.stream().allMatch(lane -> lane.idle && !lane.failed)) {
-      askForId();
+  private void renewIdIfDone() {
+    if (!stopping && partitions.stream().allMatch(state -> state.idle && !state.failed)) {
+      initProducerId();
     }
   }
 
   /** Stops creating batches for a partition. */
-  public void leave(int partition) {
-    left = partition;
+  public void abandon(int partition) {
+    abandonedPartition = partition;
   }
 
   /** Stops creating batches. */
@@ -143,16 +151,19 @@ public final class Writer {
 
   /** Whether all batches are acknowledged, after {@link #stop}. */
   public boolean isIdle() {
-    return lanes.stream().allMatch(lane -> lane.idle);
+    return partitions.stream().allMatch(state -> state.idle);
   }
 
   /** An unacknowledged batch. */
   private static final class Batch {
     private final List<String> keys;
     private final MemoryRecords records;
-    private boolean isUnderWay;
+    private boolean inFlight;
 
-    /** Whether the last attempt followed an unacknowledged batch. Its response can arrive after that batch's acknowledgment. */
+    /**
+     * Whether the last attempt followed an unacknowledged batch. Its response can arrive after that
+     * batch's acknowledgment.
+     */
     private boolean wasBehindAnother;
 
     /** The broker of the last attempt; -1 before the first one. */
@@ -165,20 +176,20 @@ public final class Writer {
   }
 
   /** The producer's state for one partition. */
-  private final class Lane {
+  private final class PartitionState {
     private final int partition;
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
     private @Nullable Batch firstBatch;
     private int sequence;
-    private boolean waits;
+    private boolean backingOff;
     private boolean idle = true;
     private boolean failed;
 
-    Lane(int partition) {
+    PartitionState(int partition) {
       this.partition = partition;
     }
 
-    private void begin() {
+    private void reset() {
       sequence = 0;
 
       idle = false;
@@ -186,7 +197,7 @@ public final class Writer {
 
     /** Creates and sends one more batch, or a burst of them. */
     private void next() {
-      boolean more = !stopping && !failed && partition != left;
+      boolean more = !stopping && !failed && partition != abandonedPartition;
       // While the first batch is unacknowledged, one slot is kept for a batch that overtakes it.
       Batch first = batches.peek() == firstBatch ? firstBatch : null;
       if (more && first != null && batches.size() < MAX_IN_FLIGHT && isAtFormerLeader(first)) {
@@ -199,7 +210,7 @@ public final class Writer {
       }
       send();
       if (stopping || failed || batchesLeft == 0) {
-        lanes.forEach(Lane::endIfDone);
+        partitions.forEach(PartitionState::endIfDone);
       }
       if (!stopping && !failed) {
         int maxMs = partition == QUIET_PARTITION ? MAX_LONG_PAUSE_MS : maxPauseMs;
@@ -210,7 +221,7 @@ public final class Writer {
     private boolean isAtFormerLeader(Batch batch) {
       client.refresh();
       Integer leader = client.leaderOf(partition);
-      return batch.isUnderWay && leader != null && leader != batch.sentTo;
+      return batch.inFlight && leader != null && leader != batch.sentTo;
     }
 
     private Batch newBatch() {
@@ -236,19 +247,22 @@ public final class Writer {
       return batch;
     }
 
-    /** Sends the batches that are not in flight, in order. A batch that must wait blocks the later ones. */
+    /**
+     * Sends the batches that are not in flight, in order. A batch that must wait blocks the later
+     * ones.
+     */
     private void send() {
       if (batches.isEmpty() || failed) {
         return;
       }
       Integer leader = client.leaderOf(partition);
-      if (waits || leader == null) {
+      if (backingOff || leader == null) {
         retryLater();
         return;
       }
       boolean earlierIsElsewhere = false;
       for (Batch batch : batches) {
-        if (batch.isUnderWay) {
+        if (batch.inFlight) {
           earlierIsElsewhere |= batch.sentTo != leader;
         } else if (earlierIsElsewhere && batch.sentTo >= 0) {
           // As in Kafka's RecordAccumulator, a new batch may overtake one in flight, a retry may
@@ -257,7 +271,7 @@ public final class Writer {
           return;
         } else {
           batch.sentTo = leader;
-          batch.isUnderWay = true;
+          batch.inFlight = true;
           batch.wasBehindAnother = batches.peek() != batch;
           var request =
               Requests.produce(client.topic(), partition, Requests.ACKS_ALL, batch.records);
@@ -269,7 +283,7 @@ public final class Writer {
               ApiKeys.PRODUCE,
               namesTopicById ? Requests.PRODUCE_BY_ID_VERSION : Requests.PRODUCE_VERSION,
               request,
-              told -> onAnswer(batch, told));
+              result -> onResponse(batch, result));
         }
       }
     }
@@ -278,48 +292,53 @@ public final class Writer {
       retryAfter(ClusterClient.RETRY_MS);
     }
 
-    private void retryAfter(long pauseMs) {
-      if (!waits) {
-        waits = true;
+    private void retryAfter(long backoffMs) {
+      if (!backingOff) {
+        backingOff = true;
         client.refresh();
         client.after(
-            pauseMs,
+            backoffMs,
             () -> {
-              waits = false;
+              backingOff = false;
               send();
             });
       }
     }
 
-    private void onAnswer(Batch batch, @Nullable ApiMessage answer) {
-      batch.isUnderWay = false;
+    private void onResponse(Batch batch, @Nullable ApiMessage response) {
+      batch.inFlight = false;
       if (failed) {
         return;
       }
-      if (answer == null) {
+      if (response == null) {
         retryLater();
         return;
       }
-      var told =
-          ((ProduceResponseData) answer).responses().iterator().next().partitionResponses().get(0);
-      Errors error = Errors.forCode(told.errorCode());
+      var result =
+          ((ProduceResponseData) response)
+              .responses()
+              .iterator()
+              .next()
+              .partitionResponses()
+              .get(0);
+      Errors error = Errors.forCode(result.errorCode());
       boolean isBehindAnother =
           error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && batch.wasBehindAnother;
       if (error == Errors.NONE) {
 
         for (int i = 0; i < batch.keys.size(); i++) {
-          histories.get(partition).acknowledged(told.baseOffset() + i, batch.keys.get(i));
+          histories.get(partition).acknowledged(result.baseOffset() + i, batch.keys.get(i));
         }
         batches.remove(batch);
         endIfDone();
       } else if (error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
         // The batch is too old for the broker to have its offset; clients treat this as success.
-        batch.keys.forEach(histories.get(partition)::acknowledgedAgain);
+        batch.keys.forEach(histories.get(partition)::acknowledgedDuplicate);
         batches.remove(batch);
         endIfDone();
       } else if (error == Errors.NOT_ENOUGH_REPLICAS
           || (mayBeThrottled && error == Errors.THROTTLING_QUOTA_EXCEEDED)) {
-        retryAfter(TOO_FEW_PAUSE_MS);
+        retryAfter(MIN_ISR_BACKOFF_MS);
       } else if (isBehindAnother || RETRIABLE.contains(error)) {
         retryLater();
       } else {
@@ -327,7 +346,7 @@ public final class Writer {
             .get(partition)
             .violation(
                 "%s was rejected with %s: %s"
-                    .formatted(batch.keys.get(0), error, told.errorMessage()));
+                    .formatted(batch.keys.get(0), error, result.errorMessage()));
         failed = true;
         idle = true;
       }
@@ -336,7 +355,7 @@ public final class Writer {
     private void endIfDone() {
       if (batches.isEmpty() && !idle && !failed && (stopping || batchesLeft == 0)) {
         idle = true;
-        goOnAnew();
+        renewIdIfDone();
       }
     }
   }

@@ -34,25 +34,25 @@ final class ClientSteps {
 
   private ClientSteps() {}
 
-  private static void produce(Play play, Phrase.Said said) {
-    send(play, said.one(RECORDS), said, batch(play, said));
+  private static void produce(ScenarioContext context, Phrase.Args args) {
+    send(context, args.one(RECORDS), args, batch(context, args));
   }
 
-  static MemoryRecords batch(Play play, Phrase.Said said) {
-    List<String> values = said.all(RECORDS);
-    SimpleRecord[] records = records(play, values);
+  static MemoryRecords batch(ScenarioContext context, Phrase.Args args) {
+    List<String> values = args.all(RECORDS);
+    SimpleRecord[] records = records(context, values);
     MemoryRecords batch;
-    if (said.has(PRODUCER)) {
-      int producer = said.number(PRODUCER);
-      if (said.has(SEQUENCE)) {
-        play.setSequence(producer, said.number(SEQUENCE));
+    if (args.has(PRODUCER)) {
+      int producer = args.number(PRODUCER);
+      if (args.has(SEQUENCE)) {
+        context.setSequence(producer, args.number(SEQUENCE));
       }
       batch =
           MemoryRecords.withIdempotentRecords(
               Compression.NONE,
               producer,
               FIRST_EPOCH,
-              play.takeSequence(producer, records.length),
+              context.takeSequence(producer, records.length),
               records);
     } else {
       batch = MemoryRecords.withRecords(Compression.NONE, records);
@@ -61,20 +61,20 @@ final class ClientSteps {
   }
 
   /** Produces one filler record, and waits for the response. */
-  static void produceQuietly(Play play, int broker) {
-    ReplicaStage stage = play.stage();
+  static void produceQuietly(ScenarioContext context, int broker) {
+    ReplicaStage stage = context.stage();
     Write write =
         stage
             .client()
             .produce(
                 broker,
                 (short) 1,
-                MemoryRecords.withRecords(Compression.NONE, records(play, List.of("w"))));
+                MemoryRecords.withRecords(Compression.NONE, records(context, List.of("w"))));
     stage.cluster.await("the answer to a write", () -> !write.isPending());
   }
 
-  static SimpleRecord[] records(Play play, List<String> values) {
-    long nowMs = nowMs(play.stage());
+  static SimpleRecord[] records(ScenarioContext context, List<String> values) {
+    long nowMs = nowMs(context.stage());
     return values.stream()
         .map(value -> record(nowMs, value, bytes(value)))
         .toArray(SimpleRecord[]::new);
@@ -96,51 +96,53 @@ final class ClientSteps {
     return stage.node(stage.controller()).machine().clock().wallMs();
   }
 
-  private static void produceMany(Play play, Phrase.Said said) {
+  private static void produceMany(ScenarioContext context, Phrase.Args args) {
     List<String> values =
-        IntStream.range(0, said.number(NUMBER)).mapToObj(number -> "r" + number).toList();
+        IntStream.range(0, args.number(NUMBER)).mapToObj(number -> "r" + number).toList();
     send(
-        play,
+        context,
         values.get(0),
-        said,
-        MemoryRecords.withRecords(Compression.NONE, records(play, values)));
+        args,
+        MemoryRecords.withRecords(Compression.NONE, records(context, values)));
   }
 
   /** Produces a batch of one record whose total size is the given number of bytes. */
-  private static void produceLong(Play play, Phrase.Said said) {
-    String name = said.one(RECORD);
-    int bytes = said.number(NUMBER);
-    long nowMs = nowMs(play.stage());
+  private static void produceLong(ScenarioContext context, Phrase.Args args) {
+    String name = args.one(RECORD);
+    int bytes = args.number(NUMBER);
+    long nowMs = nowMs(context.stage());
     int valueBytes = bytes;
     MemoryRecords batch;
     do {
       if (--valueBytes < name.length()) {
-        throw new Mistake("a batch of " + bytes + " bytes is too small for a record");
+        throw new InvalidScenarioException(
+            "a batch of " + bytes + " bytes is too small for a record");
       }
       batch =
           MemoryRecords.withRecords(
               Compression.NONE, record(nowMs, name, Arrays.copyOf(bytes(name), valueBytes)));
     } while (batch.sizeInBytes() > bytes);
-    send(play, said.one(RECORD), said, batch);
+    send(context, args.one(RECORD), args, batch);
   }
 
-  private static void retry(Play play, Phrase.Said said) {
-    String record = said.one(RECORD);
-    send(play, record, said, play.write(record).batch());
+  private static void retry(ScenarioContext context, Phrase.Args args) {
+    String record = args.one(RECORD);
+    send(context, record, args, context.write(record).batch());
   }
 
-  static short acks(Phrase.Said said) {
-    return switch (said.has(ACKS) ? said.one(ACKS) : "acks=all") {
+  static short acks(Phrase.Args args) {
+    return switch (args.has(ACKS) ? args.one(ACKS) : "acks=all") {
       case "acks=1" -> 1;
       case "acks=0" -> 0;
       default -> -1;
     };
   }
 
-  private static void send(Play play, String record, Phrase.Said said, MemoryRecords batch) {
+  private static void send(
+      ScenarioContext context, String record, Phrase.Args args, MemoryRecords batch) {
     Write write =
-        play.stage().client().produce(play.broker(said.number(BROKER)), acks(said), batch);
-    play.note(record, write);
-    play.stage().settle();
+        context.stage().client().produce(context.broker(args.number(BROKER)), acks(args), batch);
+    context.track(record, write);
+    context.stage().settle();
   }
 }

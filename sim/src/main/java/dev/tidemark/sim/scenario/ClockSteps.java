@@ -13,27 +13,27 @@ final class ClockSteps {
       List.of(
           Step.of(
               "stop the clocks of BROKER",
-              (play, said) -> node(play, said).machine().clock().setStopped(true)),
+              (context, args) -> node(context, args).machine().clock().setStopped(true)),
           Step.of(
               "start the clocks of BROKER",
-              (play, said) -> node(play, said).machine().clock().setStopped(false)),
+              (context, args) -> node(context, args).machine().clock().setStopped(false)),
           Step.of(
               "put the wall clock of BROKER forward NUMBER UNIT",
-              (play, said) -> node(play, said).machine().clock().jumpWallMs(ms(said))),
+              (context, args) -> node(context, args).machine().clock().jumpWallMs(ms(args))),
           Step.of(
               "put the wall clock of BROKER back NUMBER UNIT",
-              (play, said) -> node(play, said).machine().clock().jumpWallMs(-ms(said))),
+              (context, args) -> node(context, args).machine().clock().jumpWallMs(-ms(args))),
           Step.of(
               "delay the metadata of BROKER by NUMBER UNIT",
-              (play, said) -> node(play, said).delayMetadata(ms(said))));
+              (context, args) -> node(context, args).delayMetadata(ms(args))));
 
   private ClockSteps() {}
 
-  private static ClusterNode node(Play play, Phrase.Said said) {
-    return play.stage().node(play.broker(said.number(BROKER)));
+  private static ClusterNode node(ScenarioContext context, Phrase.Args args) {
+    return context.stage().node(context.broker(args.number(BROKER)));
   }
 
-  private static long ms(Phrase.Said said) {
-    return said.number(NUMBER) * FaultSteps.msPer(said.one(UNIT));
+  private static long ms(Phrase.Args args) {
+    return args.number(NUMBER) * FaultSteps.msPer(args.one(UNIT));
   }
 }

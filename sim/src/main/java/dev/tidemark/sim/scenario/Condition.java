@@ -3,11 +3,11 @@ package dev.tidemark.sim.scenario;
 import java.io.IOException;
 
 /** A condition that can follow {@code expect} or {@code wait until}. */
-record Condition(String pattern, Question question) {
+record Condition(String pattern, Evaluator evaluator) {
   /** Inspects the cluster. */
   @FunctionalInterface
-  interface Question {
-    Finding look(Play play, Phrase.Said said) throws IOException;
+  interface Evaluator {
+    Finding evaluate(ScenarioContext context, Phrase.Args args) throws IOException;
   }
 
   /** The expected and the actual value, both in the scenario language. */
@@ -24,8 +24,8 @@ record Condition(String pattern, Question question) {
   Step expect() {
     return Step.of(
         "expect " + pattern,
-        (play, said) -> {
-          Finding finding = question.look(play, said);
+        (context, args) -> {
+          Finding finding = evaluator.evaluate(context, args);
           if (!finding.holds()) {
             throw new AssertionError(
                 "expected: " + finding.expected + "\n     there: " + finding.found);
@@ -36,17 +36,17 @@ record Condition(String pattern, Question question) {
   Step waitUntil() {
     return Step.of(
         "wait until " + pattern,
-        (play, said) -> {
-          Finding finding = question.look(play, said);
-          for (long ms = 0; !finding.holds(); ms += Play.LOOK_MS) {
-            if (ms > Play.PATIENCE_MS) {
+        (context, args) -> {
+          Finding finding = evaluator.evaluate(context, args);
+          for (long ms = 0; !finding.holds(); ms += ScenarioContext.POLL_INTERVAL_MS) {
+            if (ms > ScenarioContext.WAIT_TIMEOUT_MS) {
               throw new AssertionError(
                   "waited for: " + finding.expected + "\n     there: " + finding.found);
             }
-            play.stage().cluster.scheduler.runForMs(Play.LOOK_MS);
-            finding = question.look(play, said);
+            context.stage().cluster.scheduler.runForMs(ScenarioContext.POLL_INTERVAL_MS);
+            finding = evaluator.evaluate(context, args);
           }
-          play.stage().settle();
+          context.stage().settle();
         });
   }
 }

@@ -16,7 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** A scenario's client of the operations behind the HTTP API, and an external resource that checks fencing tokens. */
+/**
+ * A scenario's client of the operations behind the HTTP API, and an external resource that checks
+ * fencing tokens.
+ */
 final class ContractClient {
   static final long TIMEOUT_MS = 5_000;
   private static final String PENDING = "no response yet";
@@ -51,14 +54,14 @@ final class ContractClient {
   Position token(String name) {
     Position token = tokens.get(name);
     if (token == null) {
-      throw new Mistake(
+      throw new InvalidScenarioException(
           "'%s' has no token; only an acknowledged 'write %s to ...' gives one"
               .formatted(name, name));
     }
     return token;
   }
 
-  void beginRead(ReplicaStage stage, int broker, ContractRead read) {
+  void startRead(ReplicaStage stage, int broker, ContractRead read) {
     ClusterNode node = ready(stage, broker);
     int number = ++reads;
     lastRead = PENDING;
@@ -80,7 +83,9 @@ final class ContractClient {
     return lastRead;
   }
 
-  /** Writes to the resource, which keeps the highest token; returns false if the write is rejected. */
+  /**
+   * Writes to the resource, which keeps the highest token; returns false if the write is rejected.
+   */
   boolean useResource(String claim) {
     if (highestFence != null && FENCING_ORDER.compare(token(claim), highestFence) < 0) {
       return false;
@@ -91,7 +96,7 @@ final class ContractClient {
 
   private static ClusterNode ready(ReplicaStage stage, int broker) {
     if (!stage.node(broker).isReady()) {
-      throw new Mistake("broker " + broker + " is down; start it first");
+      throw new InvalidScenarioException("broker " + broker + " is down; start it first");
     }
     return stage.node(broker);
   }

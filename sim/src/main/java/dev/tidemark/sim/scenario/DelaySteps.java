@@ -8,48 +8,56 @@ import dev.tidemark.sim.stage.BackgroundWrites;
 import dev.tidemark.sim.stage.ReplicaStage;
 import java.util.List;
 
-/** The steps that stall metadata, restart the controller, slow replication, and measure write latency. */
+/**
+ * The steps that stall metadata, restart the controller, slow replication, and measure write
+ * latency.
+ */
 final class DelaySteps {
   static final List<Step> ALL =
       List.of(
-          Step.of("stall the metadata of BROKERS", (play, said) -> stall(play, said, true)),
-          Step.of("resume the metadata of BROKERS", (play, said) -> stall(play, said, false)),
+          Step.of("stall the metadata of BROKERS", (context, args) -> stall(context, args, true)),
+          Step.of("resume the metadata of BROKERS", (context, args) -> stall(context, args, false)),
           Step.of(
               "restart the controller",
-              (play, said) -> {
-                play.stage().kill(controller(play));
-                play.stage().start(controller(play));
+              (context, args) -> {
+                context.stage().kill(controller(context));
+                context.stage().start(controller(context));
               }),
-          Step.of("kill the controller", (play, said) -> play.stage().kill(controller(play))),
-          Step.of("start the controller", (play, said) -> play.stage().start(controller(play))),
+          Step.of(
+              "kill the controller", (context, args) -> context.stage().kill(controller(context))),
+          Step.of(
+              "start the controller",
+              (context, args) -> context.stage().start(controller(context))),
           Step.of("slow BROKER by NUMBER ms", DelaySteps::slow),
           Step.of(
               "send NUMBER background writes to BROKER",
-              (play, said) ->
-                  play.note(
+              (context, args) ->
+                  context.track(
                       new BackgroundWrites(
-                          play.stage(), play.broker(said.number(BROKER)), said.number(NUMBER)))),
+                          context.stage(),
+                          context.broker(args.number(BROKER)),
+                          args.number(NUMBER)))),
           Step.of(
               "expect each background write within NUMBER ms",
-              (play, said) -> play.backgroundWrites().requireWithin(said.number(NUMBER))));
+              (context, args) -> context.backgroundWrites().requireWithin(args.number(NUMBER))));
 
   private DelaySteps() {}
 
-  private static List<Integer> controller(Play play) {
-    return List.of(play.stage().controller());
+  private static List<Integer> controller(ScenarioContext context) {
+    return List.of(context.stage().controller());
   }
 
-  private static void stall(Play play, Phrase.Said said, boolean stalled) {
-    for (int id : play.brokers(said.numbers(BROKERS))) {
-      play.stage().node(id).stallMetadata(stalled);
+  private static void stall(ScenarioContext context, Phrase.Args args, boolean stalled) {
+    for (int id : context.brokers(args.numbers(BROKERS))) {
+      context.stage().node(id).stallMetadata(stalled);
     }
-    play.stage().settle();
+    context.stage().settle();
   }
 
-  private static void slow(Play play, Phrase.Said said) {
-    String host = ReplicaStage.host(play.broker(said.number(BROKER)));
-    for (int from = 1; from <= play.stage().brokers(); from++) {
-      play.stage().cluster.network.slow(ReplicaStage.host(from), host, said.number(NUMBER));
+  private static void slow(ScenarioContext context, Phrase.Args args) {
+    String host = ReplicaStage.host(context.broker(args.number(BROKER)));
+    for (int from = 1; from <= context.stage().brokers(); from++) {
+      context.stage().cluster.network.slow(ReplicaStage.host(from), host, args.number(NUMBER));
     }
   }
 }

@@ -22,74 +22,86 @@ final class FaultSteps {
 
   static final List<Step> ALL =
       List.of(
-          Step.of("kill BROKERS", (play, said) -> play.stage().kill(brokers(play, said))),
+          Step.of("kill BROKERS", (context, args) -> context.stage().kill(brokers(context, args))),
           Step.of(
               "kill BROKER whose fetch is still under way",
-              (play, said) -> {
-                play.stage().node(play.broker(said.number(BROKER))).kill();
-                play.stage().settle();
+              (context, args) -> {
+                context.stage().node(context.broker(args.number(BROKER))).kill();
+                context.stage().settle();
               }),
-          Step.of("power off BROKERS", (play, said) -> play.stage().losePower(brokers(play, said))),
-          Step.of("stop BROKERS", (play, said) -> play.stage().stop(brokers(play, said))),
-          Step.of("start BROKERS", (play, said) -> play.stage().start(brokers(play, said))),
+          Step.of(
+              "power off BROKERS",
+              (context, args) -> context.stage().losePower(brokers(context, args))),
+          Step.of("stop BROKERS", (context, args) -> context.stage().stop(brokers(context, args))),
+          Step.of(
+              "start BROKERS", (context, args) -> context.stage().start(brokers(context, args))),
           Step.of(
               "freeze BROKERS",
-              (play, said) -> {
-                brokers(play, said).forEach(id -> play.stage().node(id).machine().freeze());
-                play.stage().settle();
+              (context, args) -> {
+                brokers(context, args).forEach(id -> context.stage().node(id).machine().freeze());
+                context.stage().settle();
               }),
           Step.of(
               "wake BROKERS",
-              (play, said) -> {
-                brokers(play, said).forEach(id -> play.stage().node(id).machine().wake());
-                play.stage().settle();
+              (context, args) -> {
+                brokers(context, args).forEach(id -> context.stage().node(id).machine().wake());
+                context.stage().settle();
               }),
-          Step.of("cut NODES from PEERS", (play, said) -> cut(play, said, true)),
-          Step.of("cut NODES from PEERS one way", (play, said) -> cut(play, said, false)),
+          Step.of("cut NODES from PEERS", (context, args) -> cut(context, args, true)),
+          Step.of("cut NODES from PEERS one way", (context, args) -> cut(context, args, false)),
           Step.of(
               "refuse connections from the controller to BROKER",
-              (play, said) -> play.stage().refuseController(play.broker(said.number(BROKER)))),
-          Step.of("heal", (play, said) -> play.stage().heal()),
+              (context, args) ->
+                  context.stage().refuseController(context.broker(args.number(BROKER)))),
+          Step.of("heal", (context, args) -> context.stage().heal()),
           Step.of(
               "break the disk under BROKER",
-              (play, said) -> play.stage().breakDisk(play.broker(said.number(BROKER)), true)),
+              (context, args) ->
+                  context.stage().breakDisk(context.broker(args.number(BROKER)), true)),
           Step.of(
               "mend the disk under BROKER",
-              (play, said) -> play.stage().breakDisk(play.broker(said.number(BROKER)), false)),
+              (context, args) ->
+                  context.stage().breakDisk(context.broker(args.number(BROKER)), false)),
           Step.of("tear NUMBER bytes off NAME of BROKER", FaultSteps::tear),
           Step.of("delete the file NAME of BROKER", FaultSteps::deleteFile),
           Step.of(
               "damage the first record of BROKER",
-              (play, said) -> play.stage().damage(down(play, said))),
+              (context, args) -> context.stage().damage(down(context, args))),
           Step.of(
               "remove the replica of BROKER",
-              (play, said) -> play.stage().remove(down(play, said))),
+              (context, args) -> context.stage().remove(down(context, args))),
           Step.of(
               "replace the disk of BROKER",
-              (play, said) -> play.stage().node(down(play, said)).beginAnew()),
+              (context, args) -> context.stage().node(down(context, args)).replaceDisk()),
           Step.of(
               "back up the disk of BROKER",
-              (play, said) ->
-                  play.stage().node(play.broker(said.number(BROKER))).machine().disk().backUp()),
+              (context, args) ->
+                  context
+                      .stage()
+                      .node(context.broker(args.number(BROKER)))
+                      .machine()
+                      .disk()
+                      .backUp()),
           Step.of("restore the disk of BROKER", FaultSteps::restore),
           Step.of(
               "wait NUMBER UNIT",
-              (play, said) ->
-                  play.stage()
+              (context, args) ->
+                  context
+                      .stage()
                       .cluster
                       .scheduler
-                      .runForMs(said.number(NUMBER) * msPer(said.one(UNIT)))));
+                      .runForMs(args.number(NUMBER) * msPer(args.one(UNIT)))));
 
   private FaultSteps() {}
 
-  private static List<Integer> brokers(Play play, Phrase.Said said) {
-    return play.brokers(said.numbers(BROKERS));
+  private static List<Integer> brokers(ScenarioContext context, Phrase.Args args) {
+    return context.brokers(args.numbers(BROKERS));
   }
 
-  private static void cut(Play play, Phrase.Said said, boolean bothWays) {
-    ReplicaStage stage = play.stage();
-    for (int one : nodes(play, said.all(NODES))) {
-      for (int other : nodes(play, said.all(PEERS))) {
+  private static void cut(ScenarioContext context, Phrase.Args args, boolean bothWays) {
+    ReplicaStage stage = context.stage();
+    for (int one : nodes(context, args.all(NODES))) {
+      for (int other : nodes(context, args.all(PEERS))) {
         stage.cut(one, other);
         if (bothWays) {
           stage.cut(other, one);
@@ -99,46 +111,48 @@ final class FaultSteps {
     stage.settle();
   }
 
-  private static List<Integer> nodes(Play play, List<String> words) {
+  private static List<Integer> nodes(ScenarioContext context, List<String> words) {
     return words.stream()
         .filter(word -> !word.equals("the"))
         .map(
             word ->
                 word.equals("controller")
-                    ? play.stage().controller()
-                    : play.broker(Integer.parseInt(word)))
+                    ? context.stage().controller()
+                    : context.broker(Integer.parseInt(word)))
         .toList();
   }
 
   /** Simulates a write that a crash interrupted. */
-  private static void tear(Play play, Phrase.Said said) throws IOException {
-    play.stage().tear(down(play, said), said.one(NAME), said.number(NUMBER));
+  private static void tear(ScenarioContext context, Phrase.Args args) throws IOException {
+    context.stage().tear(down(context, args), args.one(NAME), args.number(NUMBER));
   }
 
   /** Also works while the broker runs; it can still read a file that it has open. */
-  private static void deleteFile(Play play, Phrase.Said said) throws IOException {
-    ClusterNode node = play.stage().node(play.broker(said.number(BROKER)));
-    Directory partition = node.folder().directory(play.stage().folderName());
-    if (!partition.exists(said.one(NAME))) {
-      throw new Mistake("broker %d has no file %s".formatted(node.id(), said.one(NAME)));
+  private static void deleteFile(ScenarioContext context, Phrase.Args args) throws IOException {
+    ClusterNode node = context.stage().node(context.broker(args.number(BROKER)));
+    Directory partition = node.metadataLogDir().directory(context.stage().dirName());
+    if (!partition.exists(args.one(NAME))) {
+      throw new InvalidScenarioException(
+          "broker %d has no file %s".formatted(node.id(), args.one(NAME)));
     }
-    partition.delete(said.one(NAME));
+    partition.delete(args.one(NAME));
     partition.sync();
   }
 
-  private static void restore(Play play, Phrase.Said said) {
-    ClusterNode node = play.stage().node(down(play, said));
+  private static void restore(ScenarioContext context, Phrase.Args args) {
+    ClusterNode node = context.stage().node(down(context, args));
     if (!node.machine().disk().hasBackup()) {
-      throw new Mistake(
+      throw new InvalidScenarioException(
           "there is no backup; write 'back up the disk of %d' first".formatted(node.id()));
     }
     node.restoreBackup();
   }
 
-  private static int down(Play play, Phrase.Said said) {
-    int broker = play.broker(said.number(BROKER));
-    if (play.stage().node(broker).isRunning()) {
-      throw new Mistake("broker " + broker + " runs; kill it before its files are changed");
+  private static int down(ScenarioContext context, Phrase.Args args) {
+    int broker = context.broker(args.number(BROKER));
+    if (context.stage().node(broker).isRunning()) {
+      throw new InvalidScenarioException(
+          "broker " + broker + " runs; kill it before its files are changed");
     }
     return broker;
   }

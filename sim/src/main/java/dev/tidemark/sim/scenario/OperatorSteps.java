@@ -14,62 +14,68 @@ import java.util.stream.Collectors;
 final class OperatorSteps {
   static final List<Step> ALL =
       List.of(
-          Step.of("elect the preferred leader", (play, said) -> elect(play, false)),
-          Step.of("elect any leader", (play, said) -> elect(play, true)),
+          Step.of("elect the preferred leader", (context, args) -> elect(context, false)),
+          Step.of("elect any leader", (context, args) -> elect(context, true)),
           Step.of(
               "elect BROKER",
-              (play, said) -> {
-                ReplicaStage stage = play.stage();
-                int wanted = play.broker(said.number(BROKER));
+              (context, args) -> {
+                ReplicaStage stage = context.stage();
+                int target = context.broker(args.number(BROKER));
                 List<Integer> replicas =
                     Arrays.stream(stage.partition().replicas)
                         .boxed()
-                        .filter(id -> id != wanted)
+                        .filter(id -> id != target)
                         .collect(Collectors.toCollection(ArrayList::new));
-                replicas.add(0, wanted);
-                play.note(stage.operator().reassign(stage.anyBroker(), replicas));
-                elect(play, false);
+                replicas.add(0, target);
+                context.track(stage.operator().reassign(stage.anyBroker(), replicas));
+                elect(context, false);
               }),
           Step.of(
               "reassign to BROKERS",
-              (play, said) ->
-                  play.note(
-                      play.stage()
+              (context, args) ->
+                  context.track(
+                      context
+                          .stage()
                           .operator()
                           .reassign(
-                              play.stage().anyBroker(), play.brokers(said.numbers(BROKERS))))),
+                              context.stage().anyBroker(),
+                              context.brokers(args.numbers(BROKERS))))),
           Step.of(
               "cancel the reassignment",
-              (play, said) ->
-                  play.note(play.stage().operator().reassign(play.stage().anyBroker(), null))),
+              (context, args) ->
+                  context.track(
+                      context.stage().operator().reassign(context.stage().anyBroker(), null))),
           Step.of(
               "set SETTINGS on the topic",
-              (play, said) ->
-                  play.note(
-                      play.stage()
+              (context, args) ->
+                  context.track(
+                      context
+                          .stage()
                           .operator()
-                          .configureTopic(play.stage().anyBroker(), StageSteps.settings(said)))),
+                          .configureTopic(context.stage().anyBroker(), StageSteps.configs(args)))),
           Step.of(
               "set SETTINGS on BROKER",
-              (play, said) ->
-                  play.note(
-                      play.stage()
+              (context, args) ->
+                  context.track(
+                      context
+                          .stage()
                           .operator()
                           .configureBroker(
-                              play.stage().anyBroker(),
-                              play.broker(said.number(BROKER)),
-                              StageSteps.settings(said)))),
+                              context.stage().anyBroker(),
+                              context.broker(args.number(BROKER)),
+                              StageSteps.configs(args)))),
           Step.of(
               "delete records before OFFSET",
-              (play, said) ->
-                  play.note(
-                      play.stage()
+              (context, args) ->
+                  context.track(
+                      context
+                          .stage()
                           .operator()
-                          .deleteRecords(play.stage().anyBroker(), said.number(OFFSET)))));
+                          .deleteRecords(context.stage().anyBroker(), args.number(OFFSET)))));
 
   private OperatorSteps() {}
 
-  private static void elect(Play play, boolean unclean) {
-    play.note(play.stage().operator().elect(play.stage().anyBroker(), unclean));
+  private static void elect(ScenarioContext context, boolean unclean) {
+    context.track(context.stage().operator().elect(context.stage().anyBroker(), unclean));
   }
 }

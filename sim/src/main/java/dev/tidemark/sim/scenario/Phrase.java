@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The syntax pattern of a step: literal words, {@link Slot}s in capitals, optional parts in brackets, and alternatives separated by bars, as in {@code kill BROKERS} or {@code BROKERS fetch|fetches [NUMBER times]}. */
+/**
+ * The syntax pattern of a step: literal words, {@link Slot}s in capitals, optional parts in
+ * brackets, and alternatives separated by bars, as in {@code kill BROKERS} or {@code BROKERS
+ * fetch|fetches [NUMBER times]}.
+ */
 final class Phrase {
   private final String pattern;
   private final List<Part> parts;
@@ -15,7 +19,7 @@ final class Phrase {
 
   private record Literal(List<String> words, String label) implements Part {}
 
-  private record Place(Slot slot) implements Part {}
+  private record SlotPart(Slot slot) implements Part {}
 
   private record Optional(List<Part> parts) implements Part {}
 
@@ -39,9 +43,9 @@ final class Phrase {
     return parts;
   }
 
-  private static int endOf(List<String> tokens, int begin) {
+  private static int endOf(List<String> tokens, int start) {
     int depth = 0;
-    int at = begin;
+    int at = start;
     do {
       depth += tokens.get(at).equals("[") ? 1 : tokens.get(at).equals("]") ? -1 : 0;
       at++;
@@ -52,7 +56,7 @@ final class Phrase {
   private static Part part(String token) {
     for (Slot slot : Slot.values()) {
       if (slot.name().equals(token)) {
-        return new Place(slot);
+        return new SlotPart(slot);
       }
     }
     List<String> words = List.of(token.toLowerCase(Locale.ROOT).split("\\|"));
@@ -60,7 +64,7 @@ final class Phrase {
   }
 
   /** The words that a line has in the slots of a phrase. */
-  static final class Said {
+  static final class Args {
     private final Map<Slot, List<String>> words = new EnumMap<>(Slot.class);
 
     boolean has(Slot slot) {
@@ -81,19 +85,19 @@ final class Phrase {
     }
 
     /** Returns the slot's number, or the default if the slot was omitted. */
-    int number(Slot slot, int otherwise) {
-      return has(slot) ? number(slot) : otherwise;
+    int number(Slot slot, int defaultValue) {
+      return has(slot) ? number(slot) : defaultValue;
     }
 
     List<Integer> numbers(Slot slot) {
-      return all(slot).stream().map(Said::parse).toList();
+      return all(slot).stream().map(Args::parse).toList();
     }
 
     private static int parse(String number) {
       try {
         return Integer.parseInt(number);
       } catch (NumberFormatException e) {
-        throw new Mistake(number + " is too large");
+        throw new InvalidScenarioException(number + " is too large");
       }
     }
   }
@@ -103,7 +107,7 @@ final class Phrase {
     private int reached;
     private final List<String> possible = new ArrayList<>();
 
-    private void note(int position, String label) {
+    private void expect(int position, String label) {
       if (position > reached) {
         reached = position;
         possible.clear();
@@ -123,46 +127,48 @@ final class Phrase {
   }
 
   /** Whether a line matches this phrase; if so, fills {@code args}. */
-  boolean matches(List<String> line, Said said, Hints hints) {
-    return matches(parts, line, 0, said, hints);
+  boolean matches(List<String> line, Args args, Hints hints) {
+    return matches(parts, line, 0, args, hints);
   }
 
   private static boolean matches(
-      List<Part> left, List<String> line, int at, Said said, Hints hints) {
-    if (left.isEmpty()) {
+      List<Part> remaining, List<String> line, int at, Args args, Hints hints) {
+    if (remaining.isEmpty()) {
       if (at < line.size()) {
-        hints.note(at, "the end of the line");
+        hints.expect(at, "the end of the line");
       }
       return at == line.size();
     }
-    List<Part> rest = left.subList(1, left.size());
-    if (left.get(0) instanceof Optional optional) {
+    List<Part> rest = remaining.subList(1, remaining.size());
+    if (remaining.get(0) instanceof Optional optional) {
       List<Part> with = new ArrayList<>(optional.parts);
       with.addAll(rest);
-      return matches(with, line, at, said, hints) || matches(rest, line, at, said, hints);
+      return matches(with, line, at, args, hints) || matches(rest, line, at, args, hints);
     }
-    if (left.get(0) instanceof Literal literal) {
+    if (remaining.get(0) instanceof Literal literal) {
       if (at < line.size() && literal.words.contains(line.get(at).toLowerCase(Locale.ROOT))) {
-        return matches(rest, line, at + 1, said, hints);
+        return matches(rest, line, at + 1, args, hints);
       }
-      hints.note(at, literal.label);
+      hints.expect(at, literal.label);
       return false;
     }
-    return matches(((Place) left.get(0)).slot, rest, line, at, said, hints);
+    return matches(((SlotPart) remaining.get(0)).slot, rest, line, at, args, hints);
   }
 
   private static boolean matches(
-      Slot slot, List<Part> rest, List<String> line, int at, Said said, Hints hints) {
+      Slot slot, List<Part> rest, List<String> line, int at, Args args, Hints hints) {
     int end = at;
-    while (end < line.size() && slot.takes(line.get(end)) && (end == at || slot.takesSeveral())) {
+    while (end < line.size()
+        && slot.accepts(line.get(end))
+        && (end == at || slot.acceptsSeveral())) {
       end++;
     }
-    if (end == at || (slot.takesSeveral() && end == line.size() && !rest.isEmpty())) {
-      hints.note(end, slot.label());
+    if (end == at || (slot.acceptsSeveral() && end == line.size() && !rest.isEmpty())) {
+      hints.expect(end, slot.label());
     }
     for (; end > at; end--) {
-      if (matches(rest, line, end, said, hints)) {
-        said.words.put(slot, List.copyOf(line.subList(at, end)));
+      if (matches(rest, line, end, args, hints)) {
+        args.words.put(slot, List.copyOf(line.subList(at, end)));
         return true;
       }
     }

@@ -5,7 +5,7 @@ final class ProseCheck {
   private boolean inCodeFence;
   private int lastParagraphLine = -1;
 
-  /** Checks the prose lines of one file, in order; throws {@link Mistake}. */
+  /** Checks the prose lines of one file, in order; throws {@link InvalidScenarioException}. */
   void check(int number, String line) {
     String text = line.strip();
     if (text.startsWith("```") || text.startsWith("~~~")) {
@@ -24,8 +24,8 @@ final class ProseCheck {
     }
   }
 
-  static Mistake misindented(String step) {
-    return new Mistake(
+  static InvalidScenarioException misindented(String step) {
+    return new InvalidScenarioException(
         "'%s' reads as a step but would not run; indent it by exactly four blanks, or put it in backticks if it is prose"
             .formatted(step.strip()));
   }

@@ -25,79 +25,84 @@ final class ReadSteps {
       List.of(
           Step.of(
               "write RECORDS to BROKER [with ACKS] [as producer PRODUCER [from sequence SEQUENCE]]",
-              (play, said) ->
-                  play.contracts()
+              (context, args) ->
+                  context
+                      .contracts()
                       .write(
-                          play.stage(),
-                          play.broker(said.number(BROKER)),
-                          said.one(RECORDS),
-                          ClientSteps.batch(play, said),
-                          ClientSteps.acks(said))),
+                          context.stage(),
+                          context.broker(args.number(BROKER)),
+                          args.one(RECORDS),
+                          ClientSteps.batch(context, args),
+                          ClientSteps.acks(args))),
           Step.of(
               "begin " + READ,
-              (play, said) -> {
-                begin(play, said);
-                play.stage().settle();
+              (context, args) -> {
+                startRead(context, args);
+                context.stage().settle();
               }),
-          Step.of("recreate the topic", (play, said) -> play.stage().recreateTopic()));
+          Step.of("recreate the topic", (context, args) -> context.stage().recreateTopic()));
 
   static final List<Condition> CONDITIONS =
       List.of(
           new Condition(
               READ + " gives RECORDS",
-              (play, said) -> Finding.of(String.join(" ", said.all(RECORDS)), read(play, said))),
+              (context, args) ->
+                  Finding.of(String.join(" ", args.all(RECORDS)), read(context, args))),
           new Condition(
               READ + " redirects to OTHER",
-              (play, said) -> Finding.of("a redirect to " + said.one(OTHER), read(play, said))),
+              (context, args) ->
+                  Finding.of("a redirect to " + args.one(OTHER), read(context, args))),
           new Condition(
               "the read gives RECORDS",
-              (play, said) ->
+              (context, args) ->
                   Finding.of(
-                      String.join(" ", said.all(RECORDS)),
-                      play.contracts().awaitRead(play.stage()))),
+                      String.join(" ", args.all(RECORDS)),
+                      context.contracts().awaitRead(context.stage()))),
           new Condition(
               "token of RECORD is MARK",
-              (play, said) -> {
-                Position token = play.contracts().token(said.one(RECORD));
-                return Finding.of(said.one(MARK), token.leaderEpoch() + "@" + token.offset());
+              (context, args) -> {
+                Position token = context.contracts().token(args.one(RECORD));
+                return Finding.of(args.one(MARK), token.leaderEpoch() + "@" + token.offset());
               }),
           new Condition(
               "the resource accepts RECORD",
-              (play, said) -> Finding.of("accepted", use(play, said))),
+              (context, args) -> Finding.of("accepted", use(context, args))),
           new Condition(
               "the resource rejects RECORD",
-              (play, said) -> Finding.of("rejected", use(play, said))));
+              (context, args) -> Finding.of("rejected", use(context, args))));
 
   private ReadSteps() {}
 
-  private static String use(Play play, Phrase.Said said) {
-    return play.contracts().useResource(said.one(RECORD)) ? "accepted" : "rejected";
+  private static String use(ScenarioContext context, Phrase.Args args) {
+    return context.contracts().useResource(args.one(RECORD)) ? "accepted" : "rejected";
   }
 
-  private static String read(Play play, Phrase.Said said) {
-    begin(play, said);
-    return play.contracts().awaitRead(play.stage());
+  private static String read(ScenarioContext context, Phrase.Args args) {
+    startRead(context, args);
+    return context.contracts().awaitRead(context.stage());
   }
 
-  private static void begin(Play play, Phrase.Said said) {
-    String level = said.one(LEVEL);
-    if (level.equals("bounded") != said.has(NUMBER)) {
-      throw new Mistake("a bounded read, and no other, takes a bound such as 'within 500 ms'");
+  private static void startRead(ScenarioContext context, Phrase.Args args) {
+    String level = args.one(LEVEL);
+    if (level.equals("bounded") != args.has(NUMBER)) {
+      throw new InvalidScenarioException(
+          "a bounded read, and no other, takes a bound such as 'within 500 ms'");
     }
-    if (level.equals("session") != said.has(RECORD)) {
-      throw new Mistake("a session read, and no other, takes a token such as 'after a'");
+    if (level.equals("session") != args.has(RECORD)) {
+      throw new InvalidScenarioException(
+          "a session read, and no other, takes a token such as 'after a'");
     }
     ContractRead read =
         new ContractRead(
-            play.stage().topic(),
+            context.stage().topic(),
             0,
-            said.has(OFFSET) ? said.number(OFFSET) : ContractRead.EARLIEST,
+            args.has(OFFSET) ? args.number(OFFSET) : ContractRead.EARLIEST,
             MAX_BYTES,
-            level.equals("linearizable") ? 0 : said.number(NUMBER, -1),
-            said.has(RECORD) ? play.contracts().token(said.one(RECORD)) : null,
-            said.all(CONFIRM).contains("round"),
+            level.equals("linearizable") ? 0 : args.number(NUMBER, -1),
+            args.has(RECORD) ? context.contracts().token(args.one(RECORD)) : null,
+            args.all(CONFIRM).contains("round"),
             false,
             ContractClient.TIMEOUT_MS);
-    play.contracts().beginRead(play.stage(), play.broker(said.number(BROKER)), read);
+    context.contracts().startRead(context.stage(), context.broker(args.number(BROKER)), read);
   }
 }

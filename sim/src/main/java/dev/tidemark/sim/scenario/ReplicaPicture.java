@@ -13,19 +13,23 @@ import java.util.TreeMap;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Draws the partition's replicas as plain text. Each row has a replica's role, high watermark and LEO, and its log as cells of leader epoch and value, aligned by offset. Brackets enclose the log, and a bar marks the high watermark. With transactions, a slash marks the LSO if that is lower. */
+/**
+ * Draws the partition's replicas as plain text. Each row has a replica's role, high watermark and
+ * LEO, and its log as cells of leader epoch and value, aligned by offset. Brackets enclose the log,
+ * and a bar marks the high watermark. With transactions, a slash marks the LSO if that is lower.
+ */
 final class ReplicaPicture {
   private static final int MAX_WIDTH = 92;
   private static final int MAX_CELL = 14;
   private static final int BORDER = 3;
-  private static final String OUT_OF_SIGHT = "..";
+  private static final String ELLIPSIS = "..";
 
   private final List<Row> rows = new ArrayList<>();
   private final TreeMap<Long, Integer> widths = new TreeMap<>();
 
   /** The LSO and the high watermark are -1 if the replica is not open. */
   private record Row(
-      String who,
+      String label,
       boolean showsStable,
       long stable,
       long highWatermark,
@@ -77,7 +81,7 @@ final class ReplicaPicture {
     String text = record.toString();
     return text.length() <= MAX_CELL
         ? text
-        : text.substring(0, MAX_CELL - OUT_OF_SIGHT.length()) + OUT_OF_SIGHT;
+        : text.substring(0, MAX_CELL - ELLIPSIS.length()) + ELLIPSIS;
   }
 
   private static String role(
@@ -85,27 +89,27 @@ final class ReplicaPicture {
       int id,
       @Nullable PartitionReplica replica,
       PartitionRegistration partition) {
-    String known = known(id, partition);
+    String committedRole = committedRole(id, partition);
     ClusterNode node = stage.node(id);
     if (!node.isRunning()) {
-      return known.isEmpty() ? "down" : "down, " + known;
+      return committedRole.isEmpty() ? "down" : "down, " + committedRole;
     }
     if (node.machine().isFrozen()) {
-      return known.isEmpty() ? "frozen" : "frozen, " + known;
+      return committedRole.isEmpty() ? "frozen" : "frozen, " + committedRole;
     }
     if (replica instanceof PartitionLeader) {
       boolean isCurrent = replica.leaderEpoch() == partition.leaderEpoch;
       String lease = stage.hasLease(id) ? "" : ", no lease";
-      return (isCurrent ? known : "deposed e" + replica.leaderEpoch()) + lease;
+      return (isCurrent ? committedRole : "deposed e" + replica.leaderEpoch()) + lease;
     }
     if (replica == null) {
       return "offline";
     }
-    return known.isEmpty() ? "behind" : known;
+    return committedRole.isEmpty() ? "behind" : committedRole;
   }
 
   /** The replica's role in the committed metadata. */
-  private static String known(int id, PartitionRegistration partition) {
+  private static String committedRole(int id, PartitionRegistration partition) {
     if (partition.leader == id) {
       return "leads e" + partition.leaderEpoch;
     }
@@ -121,11 +125,11 @@ final class ReplicaPicture {
   }
 
   private List<String> lines() {
-    int whoWidth = rows.stream().mapToInt(row -> row.who.length()).max().orElse(0);
+    int labelWidth = rows.stream().mapToInt(row -> row.label.length()).max().orElse(0);
     int numbersWidth = rows.stream().mapToInt(row -> row.numbers().length()).max().orElse(0);
-    int left = whoWidth + numbersWidth + 4;
+    int left = labelWidth + numbersWidth + 4;
     widths.replaceAll((offset, width) -> Math.max(width, String.valueOf(offset).length()));
-    long first = firstInSight(MAX_WIDTH - left);
+    long first = firstVisible(MAX_WIDTH - left);
     List<String> lines = new ArrayList<>();
     StringBuilder offsets = new StringBuilder(" ".repeat(left));
     widths
@@ -137,19 +141,19 @@ final class ReplicaPicture {
       lines.add(offsets.toString().stripTrailing());
     }
     for (Row row : rows) {
-      String text = pad(row.who, whoWidth) + "  " + pad(row.numbers(), numbersWidth) + "  ";
+      String text = pad(row.label, labelWidth) + "  " + pad(row.numbers(), numbersWidth) + "  ";
       lines.add((text + log(row, first)).stripTrailing());
     }
     return lines;
   }
 
   /** The first offset of the trailing cells that fit into the width. */
-  private long firstInSight(int room) {
+  private long firstVisible(int availableWidth) {
     int used = BORDER;
     long first = 0;
     for (long offset : widths.descendingKeySet()) {
       used += BORDER + widths.getOrDefault(offset, 0);
-      if (used > room) {
+      if (used > availableWidth) {
         return first;
       }
       first = offset;
@@ -163,15 +167,18 @@ final class ReplicaPicture {
     for (var column : widths.tailMap(first).entrySet()) {
       long offset = column.getKey();
       String border = border(row, from, offset);
-      boolean isCut = text.isEmpty() && row.start < from && border.isBlank();
-      text.append(isCut ? OUT_OF_SIGHT + " " : border);
+      boolean isElided = text.isEmpty() && row.start < from && border.isBlank();
+      text.append(isElided ? ELLIPSIS + " " : border);
       text.append(pad(row.cells.getOrDefault(offset, ""), column.getValue()));
       from = offset + 1;
     }
     return text.append(border(row, from, Long.MAX_VALUE)).toString();
   }
 
-  /** The separator between two cells. It shows the log's start, high watermark and end if they are between {@code from} and {@code to}. */
+  /**
+   * The separator between two cells. It shows the log's start, high watermark and end if they are
+   * between {@code from} and {@code to}.
+   */
   private static String border(Row row, long from, long to) {
     boolean starts = from <= row.start && row.start <= to;
     boolean ends = from <= row.end && row.end <= to;

@@ -15,43 +15,47 @@ import java.util.List;
 final class ReplicationSteps {
   static final List<Step> ALL =
       List.of(
-          Step.of("hold replication", (play, said) -> play.stage().hold()),
+          Step.of("hold replication", (context, args) -> context.stage().hold()),
           Step.of(
               "hold replication between BROKER and OTHER",
-              (play, said) ->
-                  play.stage()
-                      .hold(play.broker(said.number(BROKER)), play.broker(said.number(OTHER)))),
-          Step.of("release replication", (play, said) -> play.stage().release()),
+              (context, args) ->
+                  context
+                      .stage()
+                      .hold(
+                          context.broker(args.number(BROKER)), context.broker(args.number(OTHER)))),
+          Step.of("release replication", (context, args) -> context.stage().release()),
           Step.of(
               "release replication between BROKER and OTHER",
-              (play, said) ->
-                  play.stage()
-                      .release(play.broker(said.number(BROKER)), play.broker(said.number(OTHER)))),
+              (context, args) ->
+                  context
+                      .stage()
+                      .release(
+                          context.broker(args.number(BROKER)), context.broker(args.number(OTHER)))),
           Step.of(
               "BROKERS fetch|fetches",
-              (play, said) -> {
-                for (int follower : play.brokers(said.numbers(BROKERS))) {
-                  int leader = leaderOf(play.stage(), follower);
-                  play.stage().passFetch(follower, leader);
-                  play.stage().passAnswer(leader, follower);
+              (context, args) -> {
+                for (int follower : context.brokers(args.numbers(BROKERS))) {
+                  int leader = leaderOf(context.stage(), follower);
+                  context.stage().passFetch(follower, leader);
+                  context.stage().passResponse(leader, follower);
                 }
               }),
           Step.of(
               "BROKERS ask|asks",
-              (play, said) -> {
-                for (int follower : play.brokers(said.numbers(BROKERS))) {
-                  play.stage().passFetch(follower, leaderOf(play.stage(), follower));
+              (context, args) -> {
+                for (int follower : context.brokers(args.numbers(BROKERS))) {
+                  context.stage().passFetch(follower, leaderOf(context.stage(), follower));
                 }
               }),
           Step.of(
               "BROKERS hear|hears [from OTHER]",
-              (play, said) -> {
-                for (int follower : play.brokers(said.numbers(BROKERS))) {
+              (context, args) -> {
+                for (int follower : context.brokers(args.numbers(BROKERS))) {
                   int sender =
-                      said.has(OTHER)
-                          ? play.broker(said.number(OTHER))
-                          : leaderOf(play.stage(), follower);
-                  play.stage().passAnswer(sender, follower);
+                      args.has(OTHER)
+                          ? context.broker(args.number(OTHER))
+                          : leaderOf(context.stage(), follower);
+                  context.stage().passResponse(sender, follower);
                 }
               }),
           Step.of(
@@ -63,31 +67,32 @@ final class ReplicationSteps {
 
   private ReplicationSteps() {}
 
-  private static void load(Play play, Phrase.Said said) {
-    int leader = play.broker(said.number(BROKER));
-    int follower = said.has(OTHER) ? play.broker(said.number(OTHER)) : 0;
-    for (int second = 0; second < said.number(NUMBER); second++) {
-      long endNs = play.stage().cluster.scheduler.nowNs() + NS_PER_S;
-      for (int batch = 0; batch < said.number(RATE); batch++) {
-        ClientSteps.produceQuietly(play, leader);
+  private static void load(ScenarioContext context, Phrase.Args args) {
+    int leader = context.broker(args.number(BROKER));
+    int follower = args.has(OTHER) ? context.broker(args.number(OTHER)) : 0;
+    for (int second = 0; second < args.number(NUMBER); second++) {
+      long endNs = context.stage().cluster.scheduler.nowNs() + NS_PER_S;
+      for (int batch = 0; batch < args.number(RATE); batch++) {
+        ClientSteps.produceQuietly(context, leader);
       }
-      for (int round = 0; follower > 0 && round < said.number(OTHER_RATE); round++) {
-        play.stage().passRound(follower, leader);
+      for (int round = 0; follower > 0 && round < args.number(OTHER_RATE); round++) {
+        context.stage().passRound(follower, leader);
       }
-      play.stage()
+      context
+          .stage()
           .cluster
           .scheduler
-          .runForMs(Math.max(0, endNs - play.stage().cluster.scheduler.nowNs()) / NS_PER_MS);
+          .runForMs(Math.max(0, endNs - context.stage().cluster.scheduler.nowNs()) / NS_PER_MS);
     }
   }
 
   private static int leaderOf(ReplicaStage stage, int broker) {
     if (!(stage.replica(broker) instanceof PartitionFollower follower)
         || follower.leaderId() <= 0) {
-      throw new Mistake("broker " + broker + " follows nobody now");
+      throw new InvalidScenarioException("broker " + broker + " follows nobody now");
     }
     if (!stage.isHeld(broker, follower.leaderId())) {
-      throw new Mistake(
+      throw new InvalidScenarioException(
           "broker " + broker + " fetches by itself; say 'hold replication' before it is told to");
     }
     return follower.leaderId();

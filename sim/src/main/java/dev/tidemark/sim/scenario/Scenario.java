@@ -3,7 +3,10 @@ package dev.tidemark.sim.scenario;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A parsed scenario file. Prose starts at the margin, steps are indented by four spaces, and the picture of their result follows, indented by eight. */
+/**
+ * A parsed scenario file. Prose starts at the margin, steps are indented by four spaces, and the
+ * picture of their result follows, indented by eight.
+ */
 public final class Scenario {
   private static final String STEP = " ".repeat(4);
   private static final String PICTURE = " ".repeat(8);
@@ -32,11 +35,11 @@ public final class Scenario {
   }
 
   /**
- * Parses a scenario.
- *
- * @param file the file name for error messages
- * @throws Mistake if the text has a syntax error
- */
+   * Parses a scenario.
+   *
+   * @param file the file name for error messages
+   * @throws InvalidScenarioException if the text has a syntax error
+   */
   public static Scenario parse(String file, String text) {
     List<Passage> passages = new ArrayList<>();
     String title = "";
@@ -63,12 +66,13 @@ public final class Scenario {
           passages.add(new Prose(line));
           title = title.isEmpty() && line.startsWith(TITLE) ? line.substring(2) : title;
         }
-      } catch (Mistake e) {
+      } catch (InvalidScenarioException e) {
         throw e.at(file, number);
       }
     }
     if (title.isEmpty()) {
-      throw new Mistake("a story begins with its title, as in '# The safe prefix'").at(file, 1);
+      throw new InvalidScenarioException("a story begins with its title, as in '# The safe prefix'")
+          .at(file, 1);
     }
     return new Scenario(file, title, passages);
   }
@@ -83,13 +87,14 @@ public final class Scenario {
         break;
       }
     }
-    throw new Mistake("a picture (eight blanks) belongs below a step (four blanks)");
+    throw new InvalidScenarioException(
+        "a picture (eight blanks) belongs below a step (four blanks)");
   }
 
   private static Sentence step(int number, String line) {
     String text = line.substring(STEP.length());
     if (text.startsWith(" ")) {
-      throw new Mistake("a step is indented by four blanks, a picture by eight");
+      throw new InvalidScenarioException("a step is indented by four blanks, a picture by eight");
     }
     return Vocabulary.read(number, text);
   }

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 public final class ScenarioRun {
   private final Scenario scenario;
   private final Consumer<String> lines;
-  private final Play play = new Play();
+  private final ScenarioContext context = new ScenarioContext();
   private final List<String> differences = new ArrayList<>();
   private List<String> lastPicture = List.of();
 
   /**
- * The result of a run.
- *
- * @param failure the first failed step, with file and line; null if none failed
- * @param differences the pictures that differ from those in the file
- */
+   * The result of a run.
+   *
+   * @param failure the first failed step, with file and line; null if none failed
+   * @param differences the pictures that differ from those in the file
+   */
   public record Outcome(@Nullable String failure, List<String> differences) {
-    public boolean held() {
+    public boolean passed() {
       return failure == null && differences.isEmpty();
     }
   }
@@ -33,16 +33,16 @@ public final class ScenarioRun {
   }
 
   /**
- * Runs the scenario to its end, or until a step fails.
- *
- * @throws Mistake if a step cannot be executed
- */
+   * Runs the scenario to its end, or until a step fails.
+   *
+   * @throws InvalidScenarioException if a step cannot be executed
+   */
   public Outcome run() throws IOException {
     for (Scenario.Passage passage : scenario.passages()) {
       if (passage instanceof Scenario.Prose prose) {
         lines.accept(prose.line());
       } else {
-        String failure = play((Scenario.Scene) passage);
+        String failure = runScene((Scenario.Scene) passage);
         if (failure != null) {
           return new Outcome(failure, differences);
         }
@@ -51,12 +51,12 @@ public final class ScenarioRun {
     return new Outcome(null, differences);
   }
 
-  private @Nullable String play(Scenario.Scene scene) throws IOException {
+  private @Nullable String runScene(Scenario.Scene scene) throws IOException {
     for (Sentence sentence : scene.sentences()) {
       lines.accept(Scenario.step(sentence));
       try {
-        sentence.play(play);
-      } catch (Mistake e) {
+        sentence.run(context);
+      } catch (InvalidScenarioException e) {
         throw e.at(scenario.file(), sentence.line());
       } catch (AssertionError e) {
         draw().forEach(line -> lines.accept(Scenario.picture(line)));
@@ -81,11 +81,11 @@ public final class ScenarioRun {
 
   /** Returns the new events, and the picture if it has changed. */
   private List<String> draw() throws IOException {
-    if (!play.hasStage()) {
+    if (!context.hasStage()) {
       return List.of();
     }
-    List<String> drawn = new ArrayList<>(play.takeNews());
-    List<String> picture = ReplicaPicture.of(play.stage());
+    List<String> drawn = new ArrayList<>(context.takeEvents());
+    List<String> picture = ReplicaPicture.of(context.stage());
     if (!picture.equals(lastPicture)) {
       drawn.addAll(picture);
       lastPicture = picture;

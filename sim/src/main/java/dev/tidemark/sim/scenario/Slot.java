@@ -51,12 +51,12 @@ enum Slot {
     return label;
   }
 
-  boolean takes(String candidate) {
+  boolean accepts(String candidate) {
     return word.matcher(candidate).matches();
   }
 
   /** Whether the slot accepts more than one word. */
-  boolean takesSeveral() {
+  boolean acceptsSeveral() {
     return several;
   }
 }

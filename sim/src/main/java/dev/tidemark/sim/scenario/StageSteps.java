@@ -15,27 +15,29 @@ final class StageSteps {
       List.of(
           Step.of(
               "brokers|broker BROKERS [in rack NAME] [with SETTINGS]",
-              (play, said) -> {
-                Map<String, String> settings = settings(said);
-                if (said.has(NAME)) {
-                  settings.put("broker.rack", said.one(NAME));
+              (context, args) -> {
+                Map<String, String> configs = configs(args);
+                if (args.has(NAME)) {
+                  configs.put("broker.rack", args.one(NAME));
                 }
-                play.addBrokers(said.numbers(BROKERS), settings);
+                context.addBrokers(args.numbers(BROKERS), configs);
               }),
-          Step.of("controller with SETTINGS", (play, said) -> play.setController(settings(said))),
-          Step.of("seed NUMBER", (play, said) -> play.setSeed(said.number(NUMBER))),
+          Step.of(
+              "controller with SETTINGS", (context, args) -> context.setController(configs(args))),
+          Step.of("seed NUMBER", (context, args) -> context.setSeed(args.number(NUMBER))),
           Step.of(
               "topic NAME on BROKERS [with SETTINGS]",
-              (play, said) -> play.raise(said.one(NAME), said.numbers(BROKERS), settings(said))));
+              (context, args) ->
+                  context.createStage(args.one(NAME), args.numbers(BROKERS), configs(args))));
 
   private StageSteps() {}
 
-  static Map<String, String> settings(Phrase.Said said) {
-    Map<String, String> settings = new TreeMap<>();
-    for (String one : said.all(SETTINGS)) {
+  static Map<String, String> configs(Phrase.Args args) {
+    Map<String, String> configs = new TreeMap<>();
+    for (String one : args.all(SETTINGS)) {
       int equals = one.indexOf('=');
-      settings.put(one.substring(0, equals), one.substring(equals + 1));
+      configs.put(one.substring(0, equals), one.substring(equals + 1));
     }
-    return settings;
+    return configs;
   }
 }

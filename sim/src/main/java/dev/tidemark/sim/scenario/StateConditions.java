@@ -23,99 +23,104 @@ final class StateConditions {
       List.of(
           new Condition(
               "BROKER leads [in epoch EPOCH]",
-              (play, said) ->
-                  said.has(EPOCH)
+              (context, args) ->
+                  args.has(EPOCH)
                       ? Finding.of(
-                          said.number(BROKER) + " leads in epoch " + said.number(EPOCH),
-                          leader(play) + " leads in epoch " + play.stage().partition().leaderEpoch)
-                      : Finding.of(said.number(BROKER) + " leads", leader(play) + " leads")),
+                          args.number(BROKER) + " leads in epoch " + args.number(EPOCH),
+                          leader(context)
+                              + " leads in epoch "
+                              + context.stage().partition().leaderEpoch)
+                      : Finding.of(args.number(BROKER) + " leads", leader(context) + " leads")),
           new Condition(
-              "nobody leads", (play, said) -> Finding.of("nobody leads", leader(play) + " leads")),
+              "nobody leads",
+              (context, args) -> Finding.of("nobody leads", leader(context) + " leads")),
           new Condition(
               "ISR is BROKERS",
-              (play, said) ->
-                  Finding.of(sorted(said.numbers(BROKERS)), text(play.stage().partition().isr))),
+              (context, args) ->
+                  Finding.of(sorted(args.numbers(BROKERS)), text(context.stage().partition().isr))),
           new Condition(
               "ISR is empty",
-              (play, said) -> Finding.of(NOTHING, text(play.stage().partition().isr))),
+              (context, args) -> Finding.of(NOTHING, text(context.stage().partition().isr))),
           new Condition(
               "ELR is BROKERS",
-              (play, said) ->
-                  Finding.of(sorted(said.numbers(BROKERS)), text(play.stage().partition().elr))),
+              (context, args) ->
+                  Finding.of(sorted(args.numbers(BROKERS)), text(context.stage().partition().elr))),
           new Condition(
               "ELR is empty",
-              (play, said) -> Finding.of(NOTHING, text(play.stage().partition().elr))),
+              (context, args) -> Finding.of(NOTHING, text(context.stage().partition().elr))),
           new Condition(
               "replicas are BROKERS",
-              (play, said) ->
+              (context, args) ->
                   Finding.of(
-                      sorted(said.numbers(BROKERS)), text(play.stage().partition().replicas))),
+                      sorted(args.numbers(BROKERS)), text(context.stage().partition().replicas))),
           new Condition(
               "LEO of BROKER is OFFSET",
-              (play, said) ->
-                  Finding.of(said.number(OFFSET), replica(play, said).log().logEndOffset())),
+              (context, args) ->
+                  Finding.of(args.number(OFFSET), replica(context, args).log().logEndOffset())),
           new Condition(
               "HW of BROKER is OFFSET",
-              (play, said) -> Finding.of(said.number(OFFSET), replica(play, said).highWatermark())),
+              (context, args) ->
+                  Finding.of(args.number(OFFSET), replica(context, args).highWatermark())),
           new Condition(
               "log start of BROKER is OFFSET",
-              (play, said) ->
-                  Finding.of(said.number(OFFSET), replica(play, said).log().logStartOffset())),
+              (context, args) ->
+                  Finding.of(args.number(OFFSET), replica(context, args).log().logStartOffset())),
           new Condition(
               "epochs of BROKER are MARKS",
-              (play, said) ->
+              (context, args) ->
                   Finding.of(
-                      String.join(" ", said.all(MARKS)),
+                      String.join(" ", args.all(MARKS)),
                       text(
-                          replica(play, said).log().epochStarts().stream()
+                          replica(context, args).log().epochStarts().stream()
                               .map(start -> start.epoch() + "@" + start.startOffset())
                               .toList()))),
           new Condition(
               "log of BROKER is LOG",
-              (play, said) -> Finding.of(String.join(" ", said.all(LOG)), log(play, said))),
+              (context, args) -> Finding.of(String.join(" ", args.all(LOG)), log(context, args))),
           new Condition(
-              "log of BROKER is empty", (play, said) -> Finding.of(NOTHING, log(play, said))),
+              "log of BROKER is empty", (context, args) -> Finding.of(NOTHING, log(context, args))),
           new Condition(
               "logs of BROKERS are equal",
-              (play, said) -> Finding.of("equal bytes", compare(play, said.numbers(BROKERS)))),
+              (context, args) ->
+                  Finding.of("equal bytes", compare(context, args.numbers(BROKERS)))),
           new Condition(
               "lost tail of BROKER is LOG",
-              (play, said) -> Finding.of(String.join(" ", said.all(LOG)), lost(play, said))),
+              (context, args) -> Finding.of(String.join(" ", args.all(LOG)), lost(context, args))),
           new Condition(
               "lost tail of BROKER is empty",
-              (play, said) -> Finding.of(NOTHING, lost(play, said))));
+              (context, args) -> Finding.of(NOTHING, lost(context, args))));
 
   private StateConditions() {}
 
-  private static String leader(Play play) {
-    int leader = play.stage().partition().leader;
+  private static String leader(ScenarioContext context) {
+    int leader = context.stage().partition().leader;
     return leader < 0 ? "nobody" : String.valueOf(leader);
   }
 
-  private static String compare(Play play, List<Integer> brokers) throws IOException {
-    for (int broker : play.brokers(brokers)) {
-      if (!play.stage().logBytes(broker).equals(play.stage().logBytes(brokers.get(0)))) {
+  private static String compare(ScenarioContext context, List<Integer> brokers) throws IOException {
+    for (int broker : context.brokers(brokers)) {
+      if (!context.stage().logBytes(broker).equals(context.stage().logBytes(brokers.get(0)))) {
         return "those of " + brokers.get(0) + " and " + broker + " differ";
       }
     }
     return "equal bytes";
   }
 
-  static PartitionReplica replica(Play play, Phrase.Said said) {
-    PartitionReplica replica = play.stage().replica(play.broker(said.number(BROKER)));
+  static PartitionReplica replica(ScenarioContext context, Phrase.Args args) {
+    PartitionReplica replica = context.stage().replica(context.broker(args.number(BROKER)));
     if (replica == null) {
-      throw new AssertionError("broker " + said.number(BROKER) + " has no replica that runs");
+      throw new AssertionError("broker " + args.number(BROKER) + " has no replica that runs");
     }
     return replica;
   }
 
-  private static String log(Play play, Phrase.Said said) throws IOException {
-    return text(play.stage().log(play.broker(said.number(BROKER))));
+  private static String log(ScenarioContext context, Phrase.Args args) throws IOException {
+    return text(context.stage().log(context.broker(args.number(BROKER))));
   }
 
-  private static String lost(Play play, Phrase.Said said) throws IOException {
+  private static String lost(ScenarioContext context, Phrase.Args args) throws IOException {
     return text(
-        play.stage().lostTails(play.broker(said.number(BROKER))).stream()
+        context.stage().lostTails(context.broker(args.number(BROKER))).stream()
             .map(LostTail::records)
             .flatMap(List::stream)
             .toList());

@@ -7,7 +7,7 @@ record Step(Phrase phrase, Action action) {
   /** Executes a step. An {@link AssertionError} means that the scenario failed. */
   @FunctionalInterface
   interface Action {
-    void take(Play play, Phrase.Said said) throws IOException;
+    void run(ScenarioContext context, Phrase.Args args) throws IOException;
   }
 
   static Step of(String pattern, Action action) {

@@ -12,98 +12,109 @@ import static dev.tidemark.sim.scenario.Slot.STATE;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.scenario.Condition.Finding;
-import dev.tidemark.sim.stage.Errand;
+import dev.tidemark.sim.stage.PendingCall;
 import dev.tidemark.sim.stage.TransactionClient;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** The steps and conditions for transactional producers, their coordinator and {@code read_committed} consumers. */
+/**
+ * The steps and conditions for transactional producers, their coordinator and {@code
+ * read_committed} consumers.
+ */
 final class TransactionSteps {
   static final List<Step> ALL =
       List.of(
           Step.of("transaction log on BROKERS [with SETTINGS]", TransactionSteps::createLog),
-          Step.of("producer NAME starts [with id ID]", (play, said) -> start(play, said, true)),
+          Step.of(
+              "producer NAME starts [with id ID]", (context, args) -> start(context, args, true)),
           Step.of(
               "producer NAME starts [with id ID] using the old protocol",
-              (play, said) -> start(play, said, false)),
-          ask("producer NAME adds the partition", TransactionClient::addPartition),
+              (context, args) -> start(context, args, false)),
+          requestStep("producer NAME adds the partition", TransactionClient::addPartition),
           Step.of("producer NAME writes RECORDS to BROKER [with ACKS]", TransactionSteps::write),
-          ask("producer NAME commits", producer -> producer.end(true)),
-          ask("producer NAME aborts", producer -> producer.end(false)),
-          ask("producer NAME bumps its epoch", TransactionClient::init),
-          Step.of("hold the markers of BROKER", (play, said) -> hold(play, said, true)),
-          Step.of("release the markers of BROKER", (play, said) -> hold(play, said, false)));
+          requestStep("producer NAME commits", producer -> producer.end(true)),
+          requestStep("producer NAME aborts", producer -> producer.end(false)),
+          requestStep("producer NAME bumps its epoch", TransactionClient::init),
+          Step.of("hold the markers of BROKER", (context, args) -> hold(context, args, true)),
+          Step.of("release the markers of BROKER", (context, args) -> hold(context, args, false)));
 
   static final List<Condition> CONDITIONS =
       List.of(
           new Condition(
               "LSO of BROKER is OFFSET",
-              (play, said) ->
+              (context, args) ->
                   Finding.of(
-                      said.number(OFFSET), StateConditions.replica(play, said).lastStableOffset())),
+                      args.number(OFFSET),
+                      StateConditions.replica(context, args).lastStableOffset())),
           new Condition(
               "read_committed from BROKER [at OFFSET] gives RECORDS",
-              (play, said) -> Finding.of(String.join(" ", said.all(RECORDS)), read(play, said))),
+              (context, args) ->
+                  Finding.of(String.join(" ", args.all(RECORDS)), read(context, args))),
           new Condition(
               "BROKER coordinates",
-              (play, said) -> Finding.of(said.number(BROKER), play.stage().coordinatorOrNone())),
+              (context, args) ->
+                  Finding.of(args.number(BROKER), context.stage().coordinatorOrNone())),
           new Condition(
               "transaction ID is STATE",
-              (play, said) ->
-                  Finding.of(said.one(STATE), TransactionClient.state(play.stage(), said.one(ID)))),
+              (context, args) ->
+                  Finding.of(
+                      args.one(STATE), TransactionClient.state(context.stage(), args.one(ID)))),
           new Condition(
               "producer NAME has epoch NUMBER",
-              (play, said) ->
-                  Finding.of(said.number(NUMBER), play.producer(said.one(NAME)).epoch())));
+              (context, args) ->
+                  Finding.of(args.number(NUMBER), context.producer(args.one(NAME)).epoch())));
 
   private TransactionSteps() {}
 
-  private static Step ask(String pattern, Function<TransactionClient, Errand> request) {
+  private static Step requestStep(
+      String pattern, Function<TransactionClient, PendingCall> request) {
     return Step.of(
-        pattern, (play, said) -> play.note(request.apply(play.producer(said.one(NAME)))));
+        pattern, (context, args) -> context.track(request.apply(context.producer(args.one(NAME)))));
   }
 
-  private static void createLog(Play play, Phrase.Said said) {
+  private static void createLog(ScenarioContext context, Phrase.Args args) {
     try {
-      play.stage()
-          .createTransactionLog(play.brokers(said.numbers(BROKERS)), StageSteps.settings(said));
+      context
+          .stage()
+          .createTransactionLog(context.brokers(args.numbers(BROKERS)), StageSteps.configs(args));
     } catch (IllegalArgumentException e) {
-      throw new Mistake(String.valueOf(e.getMessage()));
+      throw new InvalidScenarioException(String.valueOf(e.getMessage()));
     }
   }
 
-  private static void start(Play play, Phrase.Said said, boolean version2) {
-    if (!play.stage().hasTransactions()) {
-      throw new Mistake("there is no coordinator yet; say 'transaction log on 1' first");
+  private static void start(ScenarioContext context, Phrase.Args args, boolean version2) {
+    if (!context.stage().hasTransactions()) {
+      throw new InvalidScenarioException(
+          "there is no coordinator yet; say 'transaction log on 1' first");
     }
     TransactionClient producer =
-        new TransactionClient(play.stage(), said.one(said.has(ID) ? ID : NAME), version2);
-    play.note(said.one(NAME), producer);
-    play.note(producer.init());
+        new TransactionClient(context.stage(), args.one(args.has(ID) ? ID : NAME), version2);
+    context.track(args.one(NAME), producer);
+    context.track(producer.init());
   }
 
-  private static void write(Play play, Phrase.Said said) {
-    SimpleRecord[] records = ClientSteps.records(play, said.all(RECORDS));
-    TransactionClient producer = play.producer(said.one(NAME));
-    int broker = play.broker(said.number(BROKER));
-    play.note(said.one(RECORDS), producer.write(broker, ClientSteps.acks(said), records));
-    play.stage().settle();
+  private static void write(ScenarioContext context, Phrase.Args args) {
+    SimpleRecord[] records = ClientSteps.records(context, args.all(RECORDS));
+    TransactionClient producer = context.producer(args.one(NAME));
+    int broker = context.broker(args.number(BROKER));
+    context.track(args.one(RECORDS), producer.write(broker, ClientSteps.acks(args), records));
+    context.stage().settle();
   }
 
-  private static void hold(Play play, Phrase.Said said, boolean held) {
-    ClusterNode node = play.stage().node(play.broker(said.number(BROKER)));
+  private static void hold(ScenarioContext context, Phrase.Args args, boolean held) {
+    ClusterNode node = context.stage().node(context.broker(args.number(BROKER)));
     NodeInsight insight = node.insight();
     if (insight == null || !node.isReady()) {
-      throw new Mistake("broker " + node.id() + " does not run");
+      throw new InvalidScenarioException("broker " + node.id() + " does not run");
     }
     node.onDataShard(() -> insight.transactions().holdMarkers(held));
-    play.stage().settle();
+    context.stage().settle();
   }
 
-  private static String read(Play play, Phrase.Said said) {
-    int broker = play.broker(said.number(BROKER));
-    return AnswerConditions.text(
-        play.stage().client().readCommitted(broker, said.number(OFFSET, 0)));
+  private static String read(ScenarioContext context, Phrase.Args args) {
+    int broker = context.broker(args.number(BROKER));
+    return ResponseConditions.text(
+        context.stage().client().readCommitted(broker, args.number(OFFSET, 0)));
   }
 }

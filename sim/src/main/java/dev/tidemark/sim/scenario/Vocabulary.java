@@ -9,7 +9,7 @@ final class Vocabulary {
   private static final List<Condition> CONDITIONS =
       Stream.of(
               StateConditions.ALL,
-              AnswerConditions.ALL,
+              ResponseConditions.ALL,
               ReadSteps.CONDITIONS,
               TransactionSteps.CONDITIONS)
           .flatMap(List::stream)
@@ -57,7 +57,7 @@ final class Vocabulary {
     try {
       Sentence unused = read(0, text);
       return true;
-    } catch (Mistake e) {
+    } catch (InvalidScenarioException e) {
       return false;
     }
   }
@@ -71,13 +71,13 @@ final class Vocabulary {
             .toList();
     Phrase.Hints hints = new Phrase.Hints();
     for (Step step : STEPS) {
-      Phrase.Said said = new Phrase.Said();
-      if (step.phrase().matches(words, said, hints)) {
-        return new Sentence(number, text, step, said);
+      Phrase.Args args = new Phrase.Args();
+      if (step.phrase().matches(words, args, hints)) {
+        return new Sentence(number, text, step, args);
       }
     }
     String read = String.join(" ", words.subList(0, hints.reached()));
-    throw new Mistake(
+    throw new InvalidScenarioException(
         (hints.reached() < words.size()
                 ? "'" + words.get(hints.reached()) + "' is not understood"
                 : "the line is not complete")

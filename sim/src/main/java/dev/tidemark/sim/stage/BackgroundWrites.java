@@ -36,7 +36,7 @@ public final class BackgroundWrites {
     sentMs.forEach(
         (write, atMs) -> {
           slowestMs = Math.max(slowestMs, elapsedMs - atMs);
-          if (!write.isPending() && !(write.isAnswered() && write.error() == Errors.NONE)) {
+          if (!write.isPending() && !(write.hasResponse() && write.error() == Errors.NONE)) {
             failed++;
           }
         });

@@ -27,16 +27,16 @@ public record LostTail(
   private static final int BELOW = 7;
 
   /** Parses a line of the partition's list of lost tails. */
-  static LostTail parse(String line, Directory folder) throws IOException {
-    String[] words = line.split(" ", -1);
-    String file = words[words.length - 1];
+  static LostTail parse(String line, Directory dir) throws IOException {
+    String[] fields = line.split(" ", -1);
+    String file = fields[fields.length - 1];
     return new LostTail(
-        Long.parseLong(words[FIRST_OFFSET]),
-        Long.parseLong(words[LAST_OFFSET]),
-        Integer.parseInt(words[FIRST_EPOCH]),
-        Integer.parseInt(words[LAST_EPOCH]),
-        Long.parseLong(words[COUNT]),
-        Long.parseLong(words[BELOW]),
-        folder.exists(file) ? StoredRecord.of(ByteBuffer.wrap(folder.readAll(file))) : List.of());
+        Long.parseLong(fields[FIRST_OFFSET]),
+        Long.parseLong(fields[LAST_OFFSET]),
+        Integer.parseInt(fields[FIRST_EPOCH]),
+        Integer.parseInt(fields[LAST_EPOCH]),
+        Long.parseLong(fields[COUNT]),
+        Long.parseLong(fields[BELOW]),
+        dir.exists(file) ? StoredRecord.of(ByteBuffer.wrap(dir.readAll(file))) : List.of());
   }
 }

@@ -25,7 +25,10 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** A test cluster with one single-partition topic and a dedicated controller. Replication is the only traffic between two brokers, so it can be held back and released frame by frame. */
+/**
+ * A test cluster with one single-partition topic and a dedicated controller. Replication is the
+ * only traffic between two brokers, so it can be held back and released frame by frame.
+ */
 public final class ReplicaStage {
   /** Long enough for all effects of a step, except those behind a timer of a second or more. */
   private static final long SETTLE_MS = 100;
@@ -67,7 +70,7 @@ public final class ReplicaStage {
         new SimulatedCluster(plan.seed(), null).formatted(roles, plan.nodes()).startAll();
     this.client = new TopicClient(cluster, plan.topic());
     this.operator = new TopicOperator(cluster, plan.topic());
-    client.create(1, plan.replicas(), plan.topicSettings());
+    client.create(1, plan.replicas(), plan.topicConfigs());
     awaitIsr(plan.replicas().stream().sorted().toList());
     settle();
   }
@@ -80,7 +83,7 @@ public final class ReplicaStage {
   public void recreateTopic() {
     int broker = anyBroker();
     cluster.delete(broker, plan.topic());
-    client.create(broker, plan.replicas(), plan.topicSettings());
+    client.create(broker, plan.replicas(), plan.topicConfigs());
     settle();
   }
 
@@ -93,9 +96,9 @@ public final class ReplicaStage {
   }
 
   /** Creates {@code __transaction_state} with one partition, whose leader coordinates all ids. */
-  public void createTransactionLog(List<Integer> replicas, Map<String, String> settings) {
+  public void createTransactionLog(List<Integer> replicas, Map<String, String> configs) {
     new TopicClient(cluster, Topic.TRANSACTION_STATE_TOPIC_NAME)
-        .create(anyBroker(), replicas, settings);
+        .create(anyBroker(), replicas, configs);
     hasTransactions = true;
     settle();
   }
@@ -144,7 +147,7 @@ public final class ReplicaStage {
     }
     delayLaterNodes(ids, TIE_BREAK_MS);
     ids.forEach(id -> node(id).kill());
-    ids.forEach(this::loseHeld);
+    ids.forEach(this::dropHeld);
     settle();
     delayLaterNodes(ids, 0);
   }
@@ -152,11 +155,11 @@ public final class ReplicaStage {
   /** Cuts the power of the machines at once. */
   public void losePower(List<Integer> ids) {
     ids.forEach(id -> node(id).powerLoss());
-    ids.forEach(this::loseHeld);
+    ids.forEach(this::dropHeld);
     settle();
   }
 
-  private void loseHeld(int id) {
+  private void dropHeld(int id) {
     for (int other = 1; other <= controller(); other++) {
       cluster.network.loseHeld(host(id), host(other));
       cluster.network.loseHeld(host(other), host(id));
@@ -172,7 +175,10 @@ public final class ReplicaStage {
     settle();
   }
 
-  /** Makes the nodes reach the controller in the given order. Otherwise the random delays would decide the leader, and any change to the broker could change a scenario's pictures. */
+  /**
+   * Makes the nodes reach the controller in the given order. Otherwise the random delays would
+   * decide the leader, and any change to the broker could change a scenario's pictures.
+   */
   private void delayLaterNodes(List<Integer> ids, long stepMs) {
     for (int i = 1; i < ids.size(); i++) {
       cluster.network.distance(host(ids.get(i)), host(controller()), i * stepMs);
@@ -212,14 +218,14 @@ public final class ReplicaStage {
   }
 
   /** Advances time until a condition holds, for at most a minute. */
-  public void await(String what, BooleanSupplier condition) {
-    if (!reaches(condition)) {
-      throw new AssertionError("waited a minute in vain for " + what);
+  public void await(String description, BooleanSupplier condition) {
+    if (!tryAwait(condition)) {
+      throw new AssertionError("waited a minute in vain for " + description);
     }
   }
 
   /** Like {@link #await}, but returns false on a timeout. */
-  public boolean reaches(BooleanSupplier condition) {
+  public boolean tryAwait(BooleanSupplier condition) {
     for (long ms = 0; ms < AWAIT_MS; ms += FRAME_MS) {
       if (condition.getAsBoolean()) {
         return true;
@@ -240,7 +246,10 @@ public final class ReplicaStage {
     }
   }
 
-  /** Holds each frame between two brokers until it is released. If one follows the other, this returns with its next Fetch held, and none waiting at the leader. */
+  /**
+   * Holds each frame between two brokers until it is released. If one follows the other, this
+   * returns with its next Fetch held, and none waiting at the leader.
+   */
   public void hold(int one, int other) {
     onHold.add(new Link(one, other));
     cluster.network.step(host(one), host(other));
@@ -307,12 +316,12 @@ public final class ReplicaStage {
   }
 
   /** Delivers the leader's next response to the follower. */
-  public void passAnswer(int leader, int follower) {
+  public void passResponse(int leader, int follower) {
     pass("an answer of broker " + leader + " to broker " + follower, leader, follower);
   }
 
-  private void pass(String what, int from, int to) {
-    await(what, () -> held(from, to) > 0);
+  private void pass(String description, int from, int to) {
+    await(description, () -> held(from, to) > 0);
     cluster.network.passFrame(host(from), host(to));
     settle();
   }
@@ -379,7 +388,7 @@ public final class ReplicaStage {
   }
 
   public ByteBuffer logBytes(int broker) throws IOException {
-    return look(broker, folder -> ReplicaLog.read(folder, plan.topic(), 0));
+    return readDisk(broker, dir -> ReplicaLog.read(dir, plan.topic(), 0));
   }
 
   /** Makes all of a broker's operations on its replica's files fail, or work again. */
@@ -399,33 +408,35 @@ public final class ReplicaStage {
         .disk()
         .faults()
         .failUnder(
-            broken.contains(broker) ? node(broker).folder().path() + "/" + folderName() : null);
+            broken.contains(broker)
+                ? node(broker).metadataLogDir().path() + "/" + dirName()
+                : null);
   }
 
   /** Reads from a log directory. */
   @FunctionalInterface
-  private interface Look<T> {
-    T at(Directory dataFolder) throws IOException;
+  private interface DiskRead<T> {
+    T from(Directory logDir) throws IOException;
   }
 
   /** Reads from a broker's disk with its faults suspended. */
-  private <T> T look(int broker, Look<T> look) throws IOException {
+  private <T> T readDisk(int broker, DiskRead<T> read) throws IOException {
     node(broker).machine().disk().faults().failUnder(null);
     try {
-      return look.at(node(broker).folder());
+      return read.from(node(broker).metadataLogDir());
     } finally {
       applyFaults(broker);
     }
   }
 
-  public String folderName() {
+  public String dirName() {
     return plan.topic() + "-0";
   }
 
   /** Removes the last bytes of a file of a broker's replica; its process must not run. */
   public void tear(int broker, String file, int bytes) throws IOException {
-    Directory folder = node(broker).folder().directory(folderName());
-    try (LogFile torn = folder.open(file, Directory.OpenMode.READ_WRITE)) {
+    Directory dir = node(broker).metadataLogDir().directory(dirName());
+    try (LogFile torn = dir.open(file, Directory.OpenMode.READ_WRITE)) {
       torn.truncate(Math.max(0, torn.size() - bytes));
     }
   }
@@ -435,34 +446,34 @@ public final class ReplicaStage {
     if (!logBytes(broker).hasRemaining()) {
       throw new AssertionError("broker " + broker + " has no record");
     }
-    Directory folder = node(broker).folder().directory(folderName());
+    Directory dir = node(broker).metadataLogDir().directory(dirName());
     String first =
-        Collections.min(folder.list().stream().filter(name -> name.endsWith(".log")).toList());
-    node(broker).machine().disk().rot(folder.path() + "/" + first, BatchHeader.SIZE + 1);
+        Collections.min(dir.list().stream().filter(name -> name.endsWith(".log")).toList());
+    node(broker).machine().disk().rot(dir.path() + "/" + first, BatchHeader.SIZE + 1);
   }
 
   /** Deletes the partition directory of a broker's replica; its process must not run. */
   public void remove(int broker) throws IOException {
-    node(broker).folder().delete(folderName());
+    node(broker).metadataLogDir().delete(dirName());
   }
 
   /** The tails that a broker truncated because they diverged from its leader's log. */
   public List<LostTail> lostTails(int broker) throws IOException {
-    return look(broker, this::lostTails);
+    return readDisk(broker, this::lostTails);
   }
 
-  private List<LostTail> lostTails(Directory dataFolder) throws IOException {
-    if (!dataFolder.list().contains(folderName())) {
+  private List<LostTail> lostTails(Directory logDir) throws IOException {
+    if (!logDir.list().contains(dirName())) {
       return List.of();
     }
-    Directory folder = dataFolder.directory(folderName());
-    if (!folder.exists(TailCopy.LIST)) {
+    Directory dir = logDir.directory(dirName());
+    if (!dir.exists(TailCopy.LIST)) {
       return List.of();
     }
-    String list = new String(folder.readAll(TailCopy.LIST), StandardCharsets.UTF_8);
+    String list = new String(dir.readAll(TailCopy.LIST), StandardCharsets.UTF_8);
     List<LostTail> tails = new ArrayList<>();
     for (String line : list.lines().skip(2).toList()) {
-      tails.add(LostTail.parse(line, folder));
+      tails.add(LostTail.parse(line, dir));
     }
     return tails;
   }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param controller the configs of the dedicated controller
  * @param topic the name of the topic, which has one partition
  * @param replicas the assigned brokers; the first is the initial leader
- * @param topicSettings the topic's configs
+ * @param topicConfigs the topic's configs
  */
 public record StagePlan(
     long seed,
@@ -22,7 +22,7 @@ public record StagePlan(
     Map<String, String> controller,
     String topic,
     List<Integer> replicas,
-    Map<String, String> topicSettings) {
+    Map<String, String> topicConfigs) {
 
   /** A plan with the topic {@code events} on all {@code brokers} brokers. */
   public static StagePlan of(int brokers, int minIsr) {

@@ -22,7 +22,10 @@ public record StoredRecord(long offset, int epoch, String value) {
     return of(records, batch -> true);
   }
 
-  /** Decodes the control batches, and the data batches that pass a filter. The filter sees every batch. */
+  /**
+   * Decodes the control batches, and the data batches that pass a filter. The filter sees every
+   * batch.
+   */
   static List<StoredRecord> of(MemoryRecords records, Predicate<RecordBatch> filter) {
     List<StoredRecord> all = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {

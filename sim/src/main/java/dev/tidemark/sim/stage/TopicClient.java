@@ -21,7 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** A producer and consumer of a topic's only partition. The caller chooses the broker for each request. */
+/**
+ * A producer and consumer of a topic's only partition. The caller chooses the broker for each
+ * request.
+ */
 public final class TopicClient {
   private static final int WAIT_MS = 30_000;
   private static final int FETCH_VERSION = 12;
@@ -53,7 +56,7 @@ public final class TopicClient {
     this.topic = topic;
   }
 
-  void create(int broker, List<Integer> replicas, Map<String, String> settings) {
+  void create(int broker, List<Integer> replicas, Map<String, String> configs) {
     CreateTopicsRequestData.CreatableTopic creatable =
         new CreateTopicsRequestData.CreatableTopic()
             .setName(topic)
@@ -65,7 +68,7 @@ public final class TopicClient {
             new CreateTopicsRequestData.CreatableReplicaAssignment()
                 .setPartitionIndex(0)
                 .setBrokerIds(replicas));
-    settings.forEach(
+    configs.forEach(
         (name, value) ->
             creatable
                 .configs()
@@ -99,7 +102,7 @@ public final class TopicClient {
   @Nullable ApiMessage call(int broker, ApiKeys api, int version, ApiMessage request) {
     SimulatedCluster.Sent sent = send(broker, api, version, request);
     cluster.await("the end of " + api, () -> !sent.isPending());
-    return sent.answer();
+    return sent.response();
   }
 
   /** Sends a request without waiting. */
@@ -126,7 +129,10 @@ public final class TopicClient {
     return new Write(batch, send(broker, ApiKeys.PRODUCE, PRODUCE_VERSION, data));
   }
 
-  /** Fetches from an offset as a read_uncommitted consumer, without long polling; null if no response arrived. */
+  /**
+   * Fetches from an offset as a read_uncommitted consumer, without long polling; null if no
+   * response arrived.
+   */
   public @Nullable Read read(int broker, long offset) {
     return read(broker, offset, DEFAULT_BYTES, NO_EPOCH);
   }
@@ -136,7 +142,9 @@ public final class TopicClient {
     return read(fetch(broker, fetchRequest(offset, maxBytes, leaderEpoch)));
   }
 
-  /** Fetches as a read_committed consumer and drops aborted records; null if no response arrived. */
+  /**
+   * Fetches as a read_committed consumer and drops aborted records; null if no response arrived.
+   */
   public @Nullable Read readCommitted(int broker, long offset) {
     FetchRequestData request = fetchRequest(offset, DEFAULT_BYTES, NO_EPOCH);
     return read(fetch(broker, request.setIsolationLevel(IsolationLevel.READ_COMMITTED.id())));
@@ -182,28 +190,28 @@ public final class TopicClient {
   }
 
   private FetchResponseData.@Nullable PartitionData fetch(int broker, FetchRequestData request) {
-    ApiMessage answer = call(broker, ApiKeys.FETCH, FETCH_VERSION, request);
-    return answer == null
+    ApiMessage response = call(broker, ApiKeys.FETCH, FETCH_VERSION, request);
+    return response == null
         ? null
-        : ((FetchResponseData) answer).responses().get(0).partitions().get(0);
+        : ((FetchResponseData) response).responses().get(0).partitions().get(0);
   }
 
   /**
- * Sends ListOffsets; returns null if no response arrived.
- *
- * @param timestamp Kafka's constant for the earliest or latest offset, or a time
- */
+   * Sends ListOffsets; returns null if no response arrived.
+   *
+   * @param timestamp Kafka's constant for the earliest or latest offset, or a time
+   */
   public ListOffsetsResponseData.@Nullable ListOffsetsPartitionResponse offset(
       int broker, long timestamp, int leaderEpoch) {
-    ApiMessage answer =
+    ApiMessage response =
         call(
             broker,
             ApiKeys.LIST_OFFSETS,
             LIST_OFFSETS_VERSION,
             offsetRequest(timestamp, leaderEpoch));
-    return answer == null
+    return response == null
         ? null
-        : ((ListOffsetsResponseData) answer).topics().get(0).partitions().get(0);
+        : ((ListOffsetsResponseData) response).topics().get(0).partitions().get(0);
   }
 
   public ListOffsetsRequestData offsetRequest(long timestamp, int leaderEpoch) {
@@ -221,7 +229,10 @@ public final class TopicClient {
                                 .setTimestamp(timestamp)))));
   }
 
-  /** Sends OffsetForLeaderEpoch for {@code epoch}, with the client's current {@code leaderEpoch}; returns null if no response arrived. */
+  /**
+   * Sends OffsetForLeaderEpoch for {@code epoch}, with the client's current {@code leaderEpoch};
+   * returns null if no response arrived.
+   */
   public OffsetForLeaderEpochResponseData.@Nullable EpochEndOffset epochEnd(
       int broker, int epoch, int leaderEpoch) {
     OffsetForLeaderEpochRequestData request =
@@ -237,10 +248,10 @@ public final class TopicClient {
                             .setPartition(0)
                             .setCurrentLeaderEpoch(leaderEpoch)
                             .setLeaderEpoch(epoch))));
-    ApiMessage answer = call(broker, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_END_VERSION, request);
-    return answer == null
+    ApiMessage response = call(broker, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_END_VERSION, request);
+    return response == null
         ? null
-        : ((OffsetForLeaderEpochResponseData) answer)
+        : ((OffsetForLeaderEpochResponseData) response)
             .topics()
             .iterator()
             .next()

@@ -36,17 +36,18 @@ public final class TopicOperator {
     this.topic = topic;
   }
 
-  private Errand ask(
+  private PendingCall send(
       int broker,
       ApiKeys api,
       int version,
       ApiMessage request,
       Function<ApiMessage, Short> errorCode) {
-    return new Errand(cluster.send(broker, ClusterNode.PORT, api, version, request), errorCode);
+    return new PendingCall(
+        cluster.send(broker, ClusterNode.PORT, api, version, request), errorCode);
   }
 
   /** Elects the preferred leader or, if {@code unclean}, any live replica. */
-  public Errand elect(int broker, boolean unclean) {
+  public PendingCall elect(int broker, boolean unclean) {
     ElectLeadersRequestData request =
         new ElectLeadersRequestData()
             .setElectionType(unclean ? UNCLEAN : PREFERRED)
@@ -57,13 +58,13 @@ public final class TopicOperator {
             new ElectLeadersRequestData.TopicPartitions()
                 .setTopic(topic)
                 .setPartitions(List.of(0)));
-    return ask(
+    return send(
         broker,
         ApiKeys.ELECT_LEADERS,
         ELECT_VERSION,
         request,
-        answer ->
-            ((ElectLeadersResponseData) answer)
+        response ->
+            ((ElectLeadersResponseData) response)
                 .replicaElectionResults()
                 .get(0)
                 .partitionResult()
@@ -72,11 +73,11 @@ public final class TopicOperator {
   }
 
   /**
- * Reassigns the partition.
- *
- * @param replicas the preferred leader first; null cancels the reassignment
- */
-  public Errand reassign(int broker, @Nullable List<Integer> replicas) {
+   * Reassigns the partition.
+   *
+   * @param replicas the preferred leader first; null cancels the reassignment
+   */
+  public PendingCall reassign(int broker, @Nullable List<Integer> replicas) {
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs(WAIT_MS)
@@ -89,13 +90,13 @@ public final class TopicOperator {
                                 new AlterPartitionReassignmentsRequestData.ReassignablePartition()
                                     .setPartitionIndex(0)
                                     .setReplicas(replicas)))));
-    return ask(
+    return send(
         broker,
         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
         REASSIGN_VERSION,
         request,
-        answer ->
-            ((AlterPartitionReassignmentsResponseData) answer)
+        response ->
+            ((AlterPartitionReassignmentsResponseData) response)
                 .responses()
                 .get(0)
                 .partitions()
@@ -104,22 +105,22 @@ public final class TopicOperator {
   }
 
   /** Changes configs of the topic. */
-  public Errand configureTopic(int broker, Map<String, String> settings) {
-    return configure(broker, ConfigResource.Type.TOPIC, topic, settings);
+  public PendingCall configureTopic(int broker, Map<String, String> configs) {
+    return configure(broker, ConfigResource.Type.TOPIC, topic, configs);
   }
 
   /** Changes dynamic configs of a broker. */
-  public Errand configureBroker(int broker, int changed, Map<String, String> settings) {
-    return configure(broker, ConfigResource.Type.BROKER, String.valueOf(changed), settings);
+  public PendingCall configureBroker(int broker, int changed, Map<String, String> configs) {
+    return configure(broker, ConfigResource.Type.BROKER, String.valueOf(changed), configs);
   }
 
-  private Errand configure(
-      int broker, ConfigResource.Type type, String name, Map<String, String> settings) {
+  private PendingCall configure(
+      int broker, ConfigResource.Type type, String name, Map<String, String> configs) {
     IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(type.id())
             .setResourceName(name);
-    settings.forEach(
+    configs.forEach(
         (key, value) ->
             resource
                 .configs()
@@ -129,16 +130,17 @@ public final class TopicOperator {
                         .setValue(value)));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
-    return ask(
+    return send(
         broker,
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         CONFIGS_VERSION,
         request,
-        answer -> ((IncrementalAlterConfigsResponseData) answer).responses().get(0).errorCode());
+        response ->
+            ((IncrementalAlterConfigsResponseData) response).responses().get(0).errorCode());
   }
 
   /** Deletes the records before an offset. */
-  public Errand deleteRecords(int broker, long beforeOffset) {
+  public PendingCall deleteRecords(int broker, long beforeOffset) {
     DeleteRecordsRequestData request =
         new DeleteRecordsRequestData()
             .setTimeoutMs(WAIT_MS)
@@ -151,13 +153,13 @@ public final class TopicOperator {
                                 new DeleteRecordsRequestData.DeleteRecordsPartition()
                                     .setPartitionIndex(0)
                                     .setOffset(beforeOffset)))));
-    return ask(
+    return send(
         broker,
         ApiKeys.DELETE_RECORDS,
         DELETE_VERSION,
         request,
-        answer ->
-            ((DeleteRecordsResponseData) answer)
+        response ->
+            ((DeleteRecordsResponseData) response)
                 .topics()
                 .iterator()
                 .next()

@@ -13,7 +13,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A transactional producer for a {@link ReplicaStage}. It sends each request once, without waiting. */
+/**
+ * A transactional producer for a {@link ReplicaStage}. It sends each request once, without waiting.
+ */
 public final class TransactionClient {
   private static final int TIMEOUT_MS = 60_000;
 
@@ -28,7 +30,7 @@ public final class TransactionClient {
 
   /** Returns the request builder, updated with the producer id and epoch of the last response. */
   private TransactionRequests requests() {
-    ApiMessage response = unapplied == null ? null : unapplied.answer();
+    ApiMessage response = unapplied == null ? null : unapplied.response();
     if (response != null && TransactionRequests.errorOf(response) == Errors.NONE) {
       requests.onSuccess(response);
       unapplied = null;
@@ -41,17 +43,17 @@ public final class TransactionClient {
   }
 
   /** InitProducerId; after the first one it bumps the epoch. */
-  public Errand init() {
-    return askCoordinator(requests().init(TIMEOUT_MS));
+  public PendingCall init() {
+    return sendToCoordinator(requests().init(TIMEOUT_MS));
   }
 
   /** AddPartitionsToTxn, which only the old protocol needs. */
-  public Errand addPartition() {
-    return askCoordinator(requests().addPartition(0));
+  public PendingCall addPartition() {
+    return sendToCoordinator(requests().addPartition(0));
   }
 
-  public Errand end(boolean commit) {
-    return askCoordinator(requests().end(commit));
+  public PendingCall end(boolean commit) {
+    return sendToCoordinator(requests().end(commit));
   }
 
   public Write write(int broker, short acks, SimpleRecord... records) {
@@ -59,9 +61,9 @@ public final class TransactionClient {
     return new Write(batch, send(broker, requests.produce(0, acks, batch)));
   }
 
-  private Errand askCoordinator(Call call) {
+  private PendingCall sendToCoordinator(Call call) {
     unapplied = send(stage.coordinator(), call);
-    return new Errand(unapplied, response -> TransactionRequests.errorOf(response).code());
+    return new PendingCall(unapplied, response -> TransactionRequests.errorOf(response).code());
   }
 
   private SimulatedCluster.Sent send(int broker, Call call) {

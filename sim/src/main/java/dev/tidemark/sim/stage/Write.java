@@ -26,8 +26,8 @@ public final class Write {
   }
 
   /** Whether a response has arrived. A write can also end without one. */
-  public boolean isAnswered() {
-    return sent.answer() != null;
+  public boolean hasResponse() {
+    return sent.response() != null;
   }
 
   public Errors error() {
@@ -45,7 +45,7 @@ public final class Write {
   }
 
   private ProduceResponseData.PartitionProduceResponse partition() {
-    ProduceResponseData data = (ProduceResponseData) sent.answer();
+    ProduceResponseData data = (ProduceResponseData) sent.response();
     if (data == null) {
       throw new AssertionError("the write has no answer");
     }

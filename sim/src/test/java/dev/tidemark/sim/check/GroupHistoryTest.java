@@ -9,17 +9,17 @@ class GroupHistoryTest {
   private final GroupHistory history = new GroupHistory(violations);
 
   @Test
-  void aCommittedOffsetIsThereForWhoeverAsksNext() {
+  void aLaterOffsetFetchMustReturnTheCommittedOffset() {
     history.committed("m1", 0, 10, history.known(0));
-    history.told("m2", 0, 10, history.known(0));
+    history.onOffsetFetched("m2", 0, 10, history.known(0));
     assertThat(violations.all()).isEmpty();
 
-    history.told("m2", 0, 9, history.known(0));
+    history.onOffsetFetched("m2", 0, 9, history.known(0));
     assertThat(violations.all()).singleElement().asString().contains("committed-offsets-stay");
   }
 
   @Test
-  void aCommitThatWasUnderWayMeanwhileMayBeOlder() {
+  void aConcurrentCommitMayHaveALowerOffset() {
     long knownToTheSlowOne = history.known(0);
     history.committed("m1", 0, 10, history.known(0));
     history.committed("m2", 0, 5, knownToTheSlowOne);
@@ -29,7 +29,7 @@ class GroupHistoryTest {
   }
 
   @Test
-  void aMemberThatReadsOnIsGivenTheNextRecord() {
+  void aMemberThatKeepsReadingGetsTheNextRecord() {
     history.read("m1", 0, 7, 7);
     assertThat(violations.all()).isEmpty();
 
@@ -38,12 +38,12 @@ class GroupHistoryTest {
   }
 
   @Test
-  void onlyACommitThatWasGivenUpMayTakeEffectAfterLaterOnes() {
-    history.gaveUp(0, 23);
+  void onlyAnAbandonedCommitMayTakeEffectAfterLaterOnes() {
+    history.onNoResponse(0, 23);
     history.committed("m1", 0, 41, history.known(0));
-    history.told("watch", 0, 23, history.known(0));
+    history.onOffsetFetched("watch", 0, 23, history.known(0));
     assertThat(violations.all()).isEmpty();
-    history.told("watch", 0, 22, history.known(0));
+    history.onOffsetFetched("watch", 0, 22, history.known(0));
     assertThat(violations.all()).hasSize(1);
   }
 }

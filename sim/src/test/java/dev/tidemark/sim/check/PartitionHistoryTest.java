@@ -26,7 +26,7 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void aLogThatHasWhatWasToldIsFine() {
+  void aLogThatMatchesTheClientsResultsIsValid() {
     history.acknowledged(0, "a-0");
     history.acknowledged(1, "a-1");
     history.epochStarts(1, 4, 0);
@@ -46,7 +46,7 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void anAcknowledgedRecordThatIsNotThereIsALostWrite() {
+  void aMissingAcknowledgedRecordIsALostWrite() {
     history.acknowledged(1, "a-1");
 
     assertThat(history.verify(log("a-0"))).singleElement().asString().contains("lost-write");
@@ -59,7 +59,7 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void aReaderIsGivenTheNextRecordAndNoOther() {
+  void aReaderMustGetTheNextRecord() {
     history.read(3, 3);
     assertThat(history.anomalies()).isEmpty();
 
@@ -70,14 +70,14 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void recordsOfAWriterAreStoredInItsOrder() {
+  void aWritersRecordsMustBeStoredInOrder() {
     assertThat(history.verify(log("a-1", "a-0"))).isNotEmpty();
     assertThat(history.anomalies()).isEqualTo(Map.of(Anomaly.NONMONOTONIC_SEND, 1));
   }
 
   /** Of several batches in flight, the first may be acknowledged last. */
   @Test
-  void aWriterMayHearOfItsRecordsInAnyOrder() {
+  void acknowledgmentsMayArriveInAnyOrder() {
     history.acknowledged(1, "a-1");
     history.acknowledged(0, "a-0");
 
@@ -85,7 +85,7 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void aRecordThatNoReaderWasGivenIsUnseen() {
+  void aRecordThatNoReaderReceivedIsUnseen() {
     history.seen(0, "a-0");
 
     assertThat(history.verify(log("a-0", "a-1"), NOTHING_LOST)).hasSize(1);
@@ -93,7 +93,7 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void whatALeaderAloneHadMayBeLostOnlyIfSomethingSaysSo() {
+  void anAcksOneRecordMayBeLostOnlyIfALostTailReportsIt() {
     List<StoredRecord> records = log("a-0");
     readAll(records);
     history.epochStarts(1, 4, 0);
@@ -109,13 +109,13 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void whatWasDeletedByRequestIsNoLoss() {
+  void recordsDeletedByRequestAreNotALoss() {
     history.acknowledged(0, "a-0");
     history.acknowledged(1, "a-1");
     history.mayDeleteBelow(1);
     history.seen(1, "a-1");
 
-    history.beginsAt(1);
+    history.setFinalStartOffset(1);
 
     assertThat(history.mayBeDeleted(0)).isTrue();
     assertThat(history.mayBeDeleted(1)).isFalse();
@@ -124,16 +124,19 @@ class PartitionHistoryTest {
   }
 
   @Test
-  void aPartitionBeginsNoLaterThanSomebodyAskedFor() {
+  void theLogStartMayNotExceedTheRequestedDeletion() {
     history.mayDeleteBelow(1);
 
-    history.beginsAt(2);
+    history.setFinalStartOffset(2);
 
-    assertThat(history.verify(List.of())).singleElement().asString().contains("starts at 2, but deletion");
+    assertThat(history.verify(List.of()))
+        .singleElement()
+        .asString()
+        .contains("starts at 2, but deletion");
   }
 
   @Test
-  void aLossOfAnotherBrokerOrEpochExcusesNothing() {
+  void aLostTailOfAnotherBrokerOrEpochExplainsNoLoss() {
     PartitionHistory own = new PartitionHistory(0);
     own.epochStarts(1, 4, 0);
     own.acknowledgedByLeader(1, 0, "b-0");

@@ -38,7 +38,7 @@ class ScenarioCommandTest {
   }
 
   @Test
-  void aStoryThatHoldsIsToldAndIsZero() throws IOException {
+  void aPassingScenarioIsPrintedAndExitsWithZero() throws IOException {
     Path story = file("story.md", STORY.formatted(0));
     assertThat(run("run", story.toString())).isZero();
     assertThat(told.toString())
@@ -58,7 +58,7 @@ class ScenarioCommandTest {
   }
 
   @Test
-  void aStoryThatDoesNotHoldIsOneAndIsNotRewritten() throws IOException {
+  void aFailingScenarioExitsWithOneAndIsNotRewritten() throws IOException {
     Path story = file("story.md", STORY.formatted(7));
     assertThat(run("run", "--rewrite", story.toString())).isEqualTo(1);
     assertThat(complaints.toString()).contains("story.md:6: expect LEO of 1 is 7");
@@ -66,7 +66,7 @@ class ScenarioCommandTest {
   }
 
   @Test
-  void whatCannotBeReadOrUnderstoodIsTwo() throws IOException {
+  void anUnreadableOrInvalidScenarioExitsWithTwo() throws IOException {
     assertThat(run("run", "no-such-story")).isEqualTo(2);
     assertThat(run("run", file("bad.md", "# t\n    dance").toString())).isEqualTo(2);
     assertThat(run()).isEqualTo(2);
@@ -74,7 +74,7 @@ class ScenarioCommandTest {
   }
 
   @Test
-  void theListHasNamesAndTitlesAndANameWillDoToRunOne() throws IOException {
+  void theListHasNamesAndTitlesAndANameIsEnoughToRunOne() throws IOException {
     file("short.md", STORY.formatted(0));
     assertThat(run("list", "--folder", folder.toString())).isZero();
     assertThat(told.toString()).contains("short  A story");
@@ -103,7 +103,7 @@ class ScenarioCommandTest {
   }
 
   @Test
-  void aScenarioHoldsHoweverAnEditorSavedIt() throws IOException {
+  void aScenarioPassesHoweverAnEditorSavedIt() throws IOException {
     Path story = file("story.md", STORY.formatted(0).replace("A story", "Marée"));
     assertThat(run("run", "--rewrite", story.toString())).isZero();
     String text = Files.readString(story);

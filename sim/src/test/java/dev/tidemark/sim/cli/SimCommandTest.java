@@ -20,38 +20,39 @@ class SimCommandTest {
     return new CommandLine(new SimCommand()).setErr(new PrintWriter(told, true)).execute(args);
   }
 
-  private void isRefused(String why, String... args) {
+  private void assertRejected(String why, String... args) {
     assertThat(run(args)).isEqualTo(2);
     assertThat(told.toString()).contains(why);
   }
 
   @Test
-  void mistakesAreTwoAndSayWhatIsPossible() {
-    isRefused("from 3 to 5", "--seed", "1", "--nodes", "9");
-    isRefused("at least 1", "--seed", "1", "--seconds", "0");
-    isRefused("--minutes 0: must be at least 1", "--minutes", "0");
-    isRefused("1..200", "--seeds", "5..1");
-    isRefused("1..200", "--seeds", "1..2..3");
-    isRefused("from 3 to 100", "--seed", "1", "--partitions", "2");
-    isRefused("--rate 0", "--seed", "1", "--rate", "0");
-    isRefused("like kill, kill:3", "--seed", "1", "--faults", "kill:often");
-    isRefused("1 to 30000", "--seed", "1", "--faults", "kill:1:30001");
-    isRefused("exclude", "--seed", "1", "--seeds", "1..2");
-    isRefused("give --seed", "--trace", "file");
-    isRefused("cannot be written", "--seed", "1", "--trace", "/no/such/folder/file");
-    isRefused("unknown fault 'flood'; choose from kill", "--seed", "1", "--faults", "kill,flood");
+  void invalidArgumentsExitWithTwoAndListTheValidOnes() {
+    assertRejected("from 3 to 5", "--seed", "1", "--nodes", "9");
+    assertRejected("at least 1", "--seed", "1", "--seconds", "0");
+    assertRejected("--minutes 0: must be at least 1", "--minutes", "0");
+    assertRejected("1..200", "--seeds", "5..1");
+    assertRejected("1..200", "--seeds", "1..2..3");
+    assertRejected("from 3 to 100", "--seed", "1", "--partitions", "2");
+    assertRejected("--rate 0", "--seed", "1", "--rate", "0");
+    assertRejected("like kill, kill:3", "--seed", "1", "--faults", "kill:often");
+    assertRejected("1 to 30000", "--seed", "1", "--faults", "kill:1:30001");
+    assertRejected("exclude", "--seed", "1", "--seeds", "1..2");
+    assertRejected("give --seed", "--trace", "file");
+    assertRejected("cannot be written", "--seed", "1", "--trace", "/no/such/folder/file");
+    assertRejected(
+        "unknown fault 'flood'; choose from kill", "--seed", "1", "--faults", "kill,flood");
   }
 
   @Test
-  void aRunThatHoldsIsZero() {
+  void aPassingRunExitsWithZero() {
     assertThat(run("--seeds", "1..2", "--seconds", "1", "--faults", "none")).isZero();
   }
 
   @Test
-  void namedFaultsComeAsOftenAsTheyAreNamed() {
+  void namedFaultsOccurAsOftenAsTheyAreNamed() {
     var faults = FaultList.parse("cut-two:1:10, isolate:0, slow-link:9:10");
     var came =
-        new Simulation(1, new Simulation.Plan(Layout.USUAL, 40, faults, Set.of()), null)
+        new Simulation(1, new Simulation.Plan(Layout.DEFAULT, 40, faults, Set.of()), null)
             .run()
             .faults();
     assertThat(came).doesNotContainKey(FaultKind.ISOLATE);

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Injects a fault that makes a replica diverge, and checks that all replicas are equal in the end. Loaded with the classes of a planted bug.
+ * Injects a fault that makes a replica diverge, and checks that all replicas are equal in the end.
+ * Loaded with the classes of a planted bug.
  *
  * @param story a scenario with {@code %s} for the brokers' configs; empty for a log directory move
  */
@@ -23,7 +24,7 @@ public record DivergenceRun(String story) implements Function<Long, String> {
 
   @Override
   public String apply(Long intervalMs) {
-    Probe.forgetAll();
+    Probe.resetAll();
     try {
       String failure = story.isEmpty() ? move(intervalMs) : play(intervalMs);
       if (failure != null) {

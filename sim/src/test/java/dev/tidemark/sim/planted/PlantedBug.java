@@ -13,7 +13,8 @@ import javax.tools.ToolProvider;
  *
  * @param name a short description of the bug
  * @param files the changed files
- * @param scenarios the shipped scenarios that must each fail with the bug; if empty, the simulator must catch it
+ * @param scenarios the shipped scenarios that must each fail with the bug; if empty, the simulator
+ *     must catch it
  * @param needsTransactions whether seeds without transactions can be skipped
  */
 record PlantedBug(
@@ -26,17 +27,21 @@ record PlantedBug(
   private static final Path CORE = Path.of("..", "core", "src", "main", "java", "dev", "tidemark");
 
   /**
- * A changed source file of the core.
- *
- * @param source its path below the core's root package
- * @param changes its changes, each of which must match in exactly one place
- */
+   * A changed source file of the core.
+   *
+   * @param source its path below the core's root package
+   * @param changes its changes, each of which must match in exactly one place
+   */
   record ChangedFile(String source, List<Change> changes) {}
 
   /** The lines to remove and their replacement. Surrounding whitespace is ignored. */
   record Change(List<String> taken, List<String> put) {}
 
-  /** Reads a file of planted bugs: {@code # name}, optionally {@code caught by scenario-name}, {@code in file}, then {@code -} lines to remove and {@code +} lines to insert. All other lines are prose. */
+  /**
+   * Reads a file of planted bugs: {@code # name}, optionally {@code caught by scenario-name},
+   * {@code in file}, then {@code -} lines to remove and {@code +} lines to insert. All other lines
+   * are prose.
+   */
   static List<PlantedBug> read(Path file) throws IOException {
     List<PlantedBug> bugs = new ArrayList<>();
     String last = "";

@@ -17,7 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Checks that the simulator catches planted bugs. Each build tries a few, and the nightly profile all. {@code -Dtidemark.planted.seeds=200} sets the seeds per bug, and {@code -Dtidemark.planted.only=REGEX} selects bugs by name. With {@code -Dtidemark.planted.unaided=true}, seeds must find them without scenarios and without replica comparison. */
+/**
+ * Checks that the simulator catches planted bugs. Each build tries a few, and the nightly profile
+ * all. {@code -Dtidemark.planted.seeds=200} sets the seeds per bug, and {@code
+ * -Dtidemark.planted.only=REGEX} selects bugs by name. With {@code
+ * -Dtidemark.planted.unaided=true}, seeds must find them without scenarios and without replica
+ * comparison.
+ */
 @Tag("slow")
 class PlantedBugsTest {
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
@@ -57,7 +63,7 @@ class PlantedBugsTest {
         .orElseThrow();
   }
 
-  private static boolean isLookedFor(PlantedBug bug) {
+  private static boolean isSelected(PlantedBug bug) {
     if (ONLY != null) {
       return bug.name().matches(ONLY);
     }
@@ -65,7 +71,7 @@ class PlantedBugsTest {
   }
 
   @Test
-  void eachFitsTheCodeOfToday(@TempDir Path folder) throws IOException {
+  void eachBugAppliesToTheCurrentCode(@TempDir Path folder) throws IOException {
     List<PlantedBug> bugs = allWithReleased();
     List<String> faults = new ArrayList<>();
     for (int i = 0; i < bugs.size(); i++) {
@@ -80,11 +86,11 @@ class PlantedBugsTest {
   }
 
   @Test
-  void eachIsCaught(@TempDir Path folder) throws Exception {
+  void eachBugIsCaught(@TempDir Path folder) throws Exception {
     List<String> missed = new ArrayList<>();
     List<PlantedBug> bugs =
         (ONLY == null ? all() : allWithReleased())
-            .stream().filter(PlantedBugsTest::isLookedFor).toList();
+            .stream().filter(PlantedBugsTest::isSelected).toList();
     assertThat(bugs).isNotEmpty();
     for (int i = 0; i < bugs.size(); i++) {
       PlantedBug bug = bugs.get(i);
@@ -102,7 +108,7 @@ class PlantedBugsTest {
   }
 
   @Test
-  void theCommandTellsWhatBrokeAndHowToRepeatIt(@TempDir Path classes) throws Exception {
+  void theCommandReportsTheViolationAndHowToReproduceIt(@TempDir Path classes) throws Exception {
     named("the high watermark is the leader's log end").compileInto(classes);
     Object command =
         new PlantedClasses(classes)

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/** Loads a second copy of Tidemark's classes, some of them with a bug. Libraries are shared with the test, so that they are already compiled for each bug. */
+/**
+ * Loads a second copy of Tidemark's classes, some of them with a bug. Libraries are shared with the
+ * test, so that they are already compiled for each bug.
+ */
 final class PlantedClasses extends ClassLoader {
   private final Path changed;
 

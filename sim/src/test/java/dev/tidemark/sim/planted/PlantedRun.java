@@ -11,7 +11,7 @@ public record PlantedRun(boolean needsTransactions, boolean comparesReplicas)
   static final String CAUGHT = "caught by ";
 
   /** The runs that pass in {@code SimulationTest} without the bug. */
-  private static final Simulation.Plan PLAN = new Simulation.Plan(Layout.USUAL, 60);
+  private static final Simulation.Plan PLAN = new Simulation.Plan(Layout.DEFAULT, 60);
 
   /** Only in this layout does a replaced disk get a new directory id. */
   private static final Simulation.Plan VOTERS_APART =

@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** With a bug that lets a replica diverge, replica comparison alone finds and repairs the divergence. */
+/**
+ * With a bug that lets a replica diverge, replica comparison alone finds and repairs the
+ * divergence.
+ */
 @Tag("slow")
 class SecondDefenceTest {
 

@@ -18,16 +18,16 @@ class ScenarioRunTest {
   }
 
   @Test
-  void whatIsNotAsExpectedIsToldWithItsPlaceAndWhatIsThere() throws IOException {
+  void aFailedExpectationIsReportedWithItsLineAndTheActualState() throws IOException {
     ScenarioRun.Outcome outcome = run(STAGE + "\n    expect LEO of 1 is 5\n\nNever told.");
-    assertThat(outcome.held()).isFalse();
+    assertThat(outcome.passed()).isFalse();
     assertThat(outcome.failure())
         .isEqualTo("story.md:5: expect LEO of 1 is 5\n  expected: 5\n     there: 0");
     assertThat(told).doesNotContain("Never told.");
   }
 
   @Test
-  void aPictureThatIsAnotherOneNowIsToldWithItsPlace() throws IOException {
+  void aChangedPictureIsReportedWithItsLine() throws IOException {
     ScenarioRun.Outcome outcome = run(STAGE + "        1 leads e0  HW 7  LEO 7\n");
     assertThat(outcome.failure()).isNull();
     assertThat(outcome.differences()).hasSize(1).allMatch(line -> line.startsWith("story.md:4:"));
@@ -52,7 +52,7 @@ class ScenarioRunTest {
   }
 
   @Test
-  void whatCannotBeIsAMistakeInTheFile() {
+  void anImpossibleStepIsAnErrorInTheFile() {
     assertThatThrownBy(() -> run("# t\n    kill 1"))
         .hasMessageContaining("story.md:2: there is no");
     assertThatThrownBy(() -> run(STAGE + "    kill 4")).hasMessageContaining("no broker 4, but 1");

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The shipped scenarios pass, and their pictures are up to date. */
 class ShippedScenariosTest {
-  private static final Path FOLDER = Path.of("..", "scenarios");
+  private static final Path DIR = Path.of("..", "scenarios");
 
   @TestFactory
   List<DynamicTest> holds() throws IOException {
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(DIR)) {
       return files
           .sorted()
           .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> holds(file)))

@@ -12,35 +12,36 @@ import org.junit.jupiter.api.Test;
 
 /** The scenario language, and its errors for invalid lines. */
 class VocabularyTest {
-  private static void isRefused(String text, String... why) {
+  private static void assertRejected(String text, String... why) {
     assertThatThrownBy(() -> Scenario.parse("story.md", text)).hasMessageContainingAll(why);
   }
 
   @Test
-  void aLineThatIsNotUnderstoodIsAnsweredWithWhatCouldStandThere() {
-    isRefused("# t\n\n    2 fetchs", "story.md:3", "'fetchs'", "after '2'", "'fetch' or 'fetches'");
-    isRefused("# t\n    kill", "story.md:2", "not complete after 'kill'", "brokers' numbers");
-    isRefused("# t\n    wait 5 weeks", "'weeks'", "ms, s, min or h");
-    isRefused("# t\n    expect HW of 1 was 5", "'was'", "'is'");
+  void anUnknownLineIsReportedWithSuggestions() {
+    assertRejected(
+        "# t\n\n    2 fetchs", "story.md:3", "'fetchs'", "after '2'", "'fetch' or 'fetches'");
+    assertRejected("# t\n    kill", "story.md:2", "not complete after 'kill'", "brokers' numbers");
+    assertRejected("# t\n    wait 5 weeks", "'weeks'", "ms, s, min or h");
+    assertRejected("# t\n    expect HW of 1 was 5", "'was'", "'is'");
   }
 
   @Test
-  void aFileWithoutTitleOrWithAMisplacedLineIsRefused() {
-    isRefused("    kill 1", "story.md:1", "title");
-    isRefused("# t\n\n        1 leads", "story.md:3", "below a step");
-    isRefused("# t\n      kill 1", "story.md:2", "four blanks");
+  void aFileWithoutATitleOrWithAMisplacedLineIsRejected() {
+    assertRejected("    kill 1", "story.md:1", "title");
+    assertRejected("# t\n\n        1 leads", "story.md:3", "below a step");
+    assertRejected("# t\n      kill 1", "story.md:2", "four blanks");
   }
 
   @Test
-  void commasAndSmallLettersAreAsOneLikes() {
-    assertThat(Vocabulary.read(1, "expect isr is 1, 2 and 3").said().numbers(Slot.BROKERS))
+  void commasAndLowercaseKeywordsAreAccepted() {
+    assertThat(Vocabulary.read(1, "expect isr is 1, 2 and 3").args().numbers(Slot.BROKERS))
         .isEqualTo(List.of(1, 2, 3));
-    assertThat(Vocabulary.read(1, "produce a b to 1, with acks=1").said().all(Slot.RECORDS))
+    assertThat(Vocabulary.read(1, "produce a b to 1, with acks=1").args().all(Slot.RECORDS))
         .isEqualTo(List.of("a", "b"));
   }
 
   @Test
-  void theReferenceHasAllOfIt() throws IOException {
+  void theReferenceListsEveryPattern() throws IOException {
     String reference = Files.readString(Path.of("..", "docs", "scenarios.md"));
     List<String> missing =
         Vocabulary.patterns().stream()
@@ -51,7 +52,7 @@ class VocabularyTest {
   }
 
   @Test
-  void whatTheReferenceShowsStandsInTheScenarios() throws IOException {
+  void theExamplesInTheReferenceComeFromShippedScenarios() throws IOException {
     StringBuilder shipped = new StringBuilder();
     try (Stream<Path> files = Files.list(Path.of("..", "scenarios"))) {
       for (Path file : files.toList()) {

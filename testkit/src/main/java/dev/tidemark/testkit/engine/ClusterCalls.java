@@ -36,7 +36,10 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
-/** Sends admin requests directly to one node. Starting Kafka's admin client would take longer than the request. */
+/**
+ * Sends admin requests directly to one node. Starting Kafka's admin client would take longer than
+ * the request.
+ */
 final class ClusterCalls {
   private static final String HOST = "127.0.0.1";
   static final String CLIENT_ID = "tidemark-testkit";
@@ -55,10 +58,10 @@ final class ClusterCalls {
 
   void createTopic(String name, int partitions, int replicas, Map<String, String> configs)
       throws IOException {
-    var wanted = new CreateTopicsRequestData.CreatableTopicConfigCollection();
+    var topicConfigs = new CreateTopicsRequestData.CreatableTopicConfigCollection();
     configs.forEach(
         (key, value) ->
-            wanted.add(
+            topicConfigs.add(
                 new CreateTopicsRequestData.CreatableTopicConfig().setName(key).setValue(value)));
     var topics = new CreateTopicsRequestData.CreatableTopicCollection();
     topics.add(
@@ -66,9 +69,9 @@ final class ClusterCalls {
             .setName(name)
             .setNumPartitions(partitions)
             .setReplicationFactor((short) replicas)
-            .setConfigs(wanted));
+            .setConfigs(topicConfigs));
     var request = new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS);
-    var response = (CreateTopicsResponseData) ask(ApiKeys.CREATE_TOPICS, (short) 7, request);
+    var response = (CreateTopicsResponseData) send(ApiKeys.CREATE_TOPICS, (short) 7, request);
     for (CreatableTopicResult result : response.topics()) {
       require("topic " + name + " cannot be created", result.errorCode(), result.errorMessage());
     }
@@ -82,7 +85,7 @@ final class ClusterCalls {
                     .map(name -> new DeleteTopicsRequestData.DeleteTopicState().setName(name))
                     .toList())
             .setTimeoutMs(TIMEOUT_MS);
-    var response = (DeleteTopicsResponseData) ask(ApiKeys.DELETE_TOPICS, (short) 6, request);
+    var response = (DeleteTopicsResponseData) send(ApiKeys.DELETE_TOPICS, (short) 6, request);
     for (DeletableTopicResult result : response.responses()) {
       require(
           "topic " + result.name() + " cannot be deleted",
@@ -107,7 +110,7 @@ final class ClusterCalls {
     var request = new IncrementalAlterConfigsRequestData().setResources(resources);
     var response =
         (IncrementalAlterConfigsResponseData)
-            ask(ApiKeys.INCREMENTAL_ALTER_CONFIGS, (short) 1, request);
+            send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, (short) 1, request);
     for (AlterConfigsResourceResponse result : response.responses()) {
       require(key + "=" + value + " was rejected", result.errorCode(), result.errorMessage());
     }
@@ -116,20 +119,23 @@ final class ClusterCalls {
   void unregisterBroker(int id) throws IOException {
     var request = new UnregisterBrokerRequestData().setBrokerId(id);
     var response =
-        (UnregisterBrokerResponseData) ask(ApiKeys.UNREGISTER_BROKER, (short) 0, request);
+        (UnregisterBrokerResponseData) send(ApiKeys.UNREGISTER_BROKER, (short) 0, request);
     require(
         "broker " + id + " cannot be unregistered", response.errorCode(), response.errorMessage());
   }
 
   void findCoordinator(String key, CoordinatorType type) throws IOException {
     var request = new FindCoordinatorRequestData().setKey(key).setKeyType(type.id());
-    ApiMessage unused = ask(ApiKeys.FIND_COORDINATOR, (short) 3, request);
+    ApiMessage unused = send(ApiKeys.FIND_COORDINATOR, (short) 3, request);
   }
 
-  /** Returns the epoch in which this controller leads the metadata quorum, or -1 if it does not lead. */
+  /**
+   * Returns the epoch in which this controller leads the metadata quorum, or -1 if it does not
+   * lead.
+   */
   int quorumEpoch(int nodeId) throws IOException {
     var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
-    var response = (DescribeQuorumResponseData) ask(ApiKeys.DESCRIBE_QUORUM, (short) 1, request);
+    var response = (DescribeQuorumResponseData) send(ApiKeys.DESCRIBE_QUORUM, (short) 1, request);
     return response.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .filter(quorum -> quorum.errorCode() == Errors.NONE.code() && quorum.leaderId() == nodeId)
@@ -138,20 +144,20 @@ final class ClusterCalls {
         .orElse(-1);
   }
 
-  static void require(String what, short code, @Nullable String why) {
+  static void require(String failure, short code, @Nullable String message) {
     Errors error = Errors.forCode(code);
     if (error != Errors.NONE) {
       throw new IllegalArgumentException(
-          what + ": " + (why == null || why.isEmpty() ? error.message() : why));
+          failure + ": " + (message == null || message.isEmpty() ? error.message() : message));
     }
   }
 
   /** Sends one request and waits for the response. */
-  ApiMessage ask(ApiKeys api, short version, ApiMessage request) throws IOException {
+  ApiMessage send(ApiKeys api, short version, ApiMessage request) throws IOException {
     OutboundFrame frame = RequestEncoder.encode(api, version, CORRELATION_ID, CLIENT_ID, request);
-    ByteBuffer answer =
+    ByteBuffer reply =
         caller.send(HOST, port, ((OutboundFrame.Bytes) frame.parts().get(0)).buffer());
-    return Frames.response(api, version, answer);
+    return Frames.response(api, version, reply);
   }
 
   List<LostTail> lostTails() throws IOException {
@@ -172,28 +178,28 @@ final class ClusterCalls {
   void dropLostTails() throws IOException {
     for (LostTailEntry entry : lostTailEntries().toList()) {
       String unused =
-          ask(
+          send(
               LostTailField.Call.CHANGE,
               "drop %s %d %s".formatted(entry.topic(), entry.partition(), entry.name()));
     }
   }
 
   private Stream<LostTailEntry> lostTailEntries() throws IOException {
-    return ask(LostTailField.Call.READ, "list")
+    return send(LostTailField.Call.READ, "list")
         .lines()
         .skip(1) // the count
         .filter(line -> !line.startsWith(LostTailAccess.UNREAD))
         .map(LostTailEntry::parse);
   }
 
-  private String ask(LostTailField.Call call, String question) throws IOException {
-    LostTailField.Answer answer =
-        call.parseResult(caller.send(HOST, port, call.frame(question, CLIENT_ID, CORRELATION_ID)));
-    if (answer == null || !answer.done()) {
+  private String send(LostTailField.Call call, String command) throws IOException {
+    LostTailField.Result reply =
+        call.parseResult(caller.send(HOST, port, call.frame(command, CLIENT_ID, CORRELATION_ID)));
+    if (reply == null || !reply.succeeded()) {
       throw new IOException(
           "the broker rejected the lost tail request '%s': %s"
-              .formatted(question, answer == null ? "no result in the response" : answer.text()));
+              .formatted(command, reply == null ? "no result in the response" : reply.text()));
     }
-    return answer.text();
+    return reply.text();
   }
 }

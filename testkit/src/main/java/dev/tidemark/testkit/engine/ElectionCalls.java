@@ -38,12 +38,13 @@ final class ElectionCalls {
                                     .setReplicas(replicas)))));
     var response =
         (AlterPartitionReassignmentsResponseData)
-            calls.ask(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, (short) 0, request);
-    String what = "the replicas of %s-%d cannot be set to %s".formatted(topic, partition, replicas);
-    ClusterCalls.require(what, response.errorCode(), response.errorMessage());
+            calls.send(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, (short) 0, request);
+    String failure =
+        "the replicas of %s-%d cannot be set to %s".formatted(topic, partition, replicas);
+    ClusterCalls.require(failure, response.errorCode(), response.errorMessage());
     for (var one : response.responses()) {
       for (var result : one.partitions()) {
-        ClusterCalls.require(what, result.errorCode(), result.errorMessage());
+        ClusterCalls.require(failure, result.errorCode(), result.errorMessage());
       }
     }
   }
@@ -60,13 +61,13 @@ final class ElectionCalls {
             .setElectionType(type.value)
             .setTopicPartitions(topics)
             .setTimeoutMs(TIMEOUT_MS);
-    var response = (ElectLeadersResponseData) calls.ask(ApiKeys.ELECT_LEADERS, (short) 2, request);
-    String what = "no leader could be elected for %s-%d".formatted(topic, partition);
-    ClusterCalls.require(what, response.errorCode(), null);
+    var response = (ElectLeadersResponseData) calls.send(ApiKeys.ELECT_LEADERS, (short) 2, request);
+    String failure = "no leader could be elected for %s-%d".formatted(topic, partition);
+    ClusterCalls.require(failure, response.errorCode(), null);
     for (var one : response.replicaElectionResults()) {
       for (var result : one.partitionResult()) {
         if (result.errorCode() != Errors.ELECTION_NOT_NEEDED.code()) {
-          ClusterCalls.require(what, result.errorCode(), result.errorMessage());
+          ClusterCalls.require(failure, result.errorCode(), result.errorMessage());
         }
       }
     }

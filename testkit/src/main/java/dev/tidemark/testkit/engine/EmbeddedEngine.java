@@ -32,10 +32,13 @@ public final class EmbeddedEngine implements Engine {
     return LogDirectories.newClusterId(new SecureRandomness());
   }
 
-  /** Sets the context class loader to the engine's during startup, because libraries load classes through it and new threads inherit it. */
+  /**
+   * Sets the context class loader to the engine's during startup, because libraries load classes
+   * through it and new threads inherit it.
+   */
   @Override
   public EngineNode start(
-      Map<String, String> settings,
+      Map<String, String> nodeConfigs,
       String clusterId,
       String voters,
       BiConsumer<String, String> onInitProducer)
@@ -47,21 +50,21 @@ public final class EmbeddedEngine implements Engine {
             voters);
     LocalSecurity security =
         secured.get(
-            Path.of(settings.getOrDefault("ssl.truststore.location", "")).resolveSibling(""));
-    if (security != null && settings.getOrDefault("process.roles", "").contains("controller")) {
+            Path.of(nodeConfigs.getOrDefault("ssl.truststore.location", "")).resolveSibling(""));
+    if (security != null && nodeConfigs.getOrDefault("process.roles", "").contains("controller")) {
       format = security.withUsers(format);
     }
-    NodeSurroundings around =
-        new NodeSurroundings(
-            Integer.parseInt(settings.getOrDefault("node.id", "0")),
-            controllerPorts(settings),
-            disk(Path.of(settings.get("log.dirs"))),
+    NodeHooks hooks =
+        new NodeHooks(
+            Integer.parseInt(nodeConfigs.getOrDefault("node.id", "0")),
+            controllerPorts(nodeConfigs),
+            disk(Path.of(nodeConfigs.get("log.dirs"))),
             onInitProducer);
     Thread caller = Thread.currentThread();
     ClassLoader before = caller.getContextClassLoader();
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
-      return new EmbeddedNode(BrokerProcess.start(settings, format, around), around);
+      return new EmbeddedNode(BrokerProcess.start(nodeConfigs, format, hooks), hooks);
     } catch (InvalidConfigException e) { // that class is not visible to tests
       throw new IllegalArgumentException(e.getMessage(), e);
     } finally {
@@ -86,12 +89,12 @@ public final class EmbeddedEngine implements Engine {
   }
 
   @Override
-  public List<String> unknownKeys(Map<String, String> settings) {
+  public List<String> unknownKeys(Map<String, String> nodeConfigs) {
     Thread caller = Thread.currentThread();
     ClassLoader before = caller.getContextClassLoader();
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
-      return BrokerConfig.parse(settings).warnings().stream()
+      return BrokerConfig.parse(nodeConfigs).warnings().stream()
           .filter(warning -> warning.startsWith("Unknown key"))
           .toList();
     } finally {
@@ -99,27 +102,27 @@ public final class EmbeddedEngine implements Engine {
     }
   }
 
-  private static Set<Integer> controllerPorts(Map<String, String> settings) {
-    String controllers = settings.getOrDefault("controller.quorum.bootstrap.servers", "");
+  private static Set<Integer> controllerPorts(Map<String, String> nodeConfigs) {
+    String controllers = nodeConfigs.getOrDefault("controller.quorum.bootstrap.servers", "");
     return Arrays.stream(controllers.split(","))
         .filter(address -> !address.isEmpty())
         .map(address -> Integer.valueOf(address.substring(address.lastIndexOf(':') + 1)))
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private UnsyncedDisk disk(Path folder) {
-    return disks.computeIfAbsent(folder, UnsyncedDisk::new);
+  private UnsyncedDisk disk(Path dir) {
+    return disks.computeIfAbsent(dir, UnsyncedDisk::new);
   }
 
   @Override
-  public void losePower(Path folder) throws IOException {
-    disk(folder).losePower();
+  public void losePower(Path dir) throws IOException {
+    disk(dir).losePower();
   }
 
   @Override
-  public void delete(Path folder) throws IOException {
-    disks.keySet().removeIf(disk -> disk.startsWith(folder));
-    secured.keySet().removeIf(directory -> directory.startsWith(folder.toAbsolutePath()));
-    FileDirectory.deleteAll(folder);
+  public void delete(Path dir) throws IOException {
+    disks.keySet().removeIf(disk -> disk.startsWith(dir));
+    secured.keySet().removeIf(directory -> directory.startsWith(dir.toAbsolutePath()));
+    FileDirectory.deleteAll(dir);
   }
 }

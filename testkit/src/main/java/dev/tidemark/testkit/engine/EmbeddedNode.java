@@ -1,7 +1,7 @@
 package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -36,12 +36,12 @@ final class EmbeddedNode implements EngineNode {
   private static final long TIMEOUT_MS = 10_000;
 
   private final BrokerProcess process;
-  private final NodeSurroundings around;
+  private final NodeHooks hooks;
   private volatile @Nullable Freeze freeze;
 
-  EmbeddedNode(BrokerProcess process, NodeSurroundings around) {
+  EmbeddedNode(BrokerProcess process, NodeHooks hooks) {
     this.process = process;
-    this.around = around;
+    this.hooks = hooks;
   }
 
   @Override
@@ -56,7 +56,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void leave() throws IOException, InterruptedException {
-    process.leave();
+    process.controlledShutdown();
   }
 
   @Override
@@ -80,7 +80,7 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void freeze() throws InterruptedException {
     if (freeze == null) {
-      freeze = Freeze.of(around.shards());
+      freeze = Freeze.of(hooks.shards());
     }
   }
 
@@ -102,11 +102,11 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void holdReplication(boolean holds) throws IOException, InterruptedException {
-    onData(
+    onDataShard(
         () -> {
-          around.dataLinks().holdLeaders(holds);
+          hooks.dataLinks().holdLeaders(holds);
           if (!holds) {
-            around.dataLinks().partitions().releaseAll();
+            hooks.dataLinks().partitions().releaseAll();
           }
         });
   }
@@ -118,7 +118,7 @@ final class EmbeddedNode implements EngineNode {
         topic,
         partition,
         key -> {
-          HeldPartitions held = around.dataLinks().partitions();
+          HeldPartitions held = hooks.dataLinks().partitions();
           if (holds) {
             held.hold(key);
           } else {
@@ -130,19 +130,19 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public boolean stepReplication() throws IOException, InterruptedException {
-    return process.ask(insight -> around.dataLinks().step());
+    return process.query(insight -> hooks.dataLinks().step());
   }
 
   @Override
   public boolean stepPartition(String topic, int partition)
       throws IOException, InterruptedException {
-    return onPartition(topic, partition, around.dataLinks().partitions()::step);
+    return onPartition(topic, partition, hooks.dataLinks().partitions()::step);
   }
 
   /** Applies the action on the data shard. Returns false if this node has no replica. */
   private boolean onPartition(String topic, int partition, Predicate<PartitionId> action)
       throws IOException, InterruptedException {
-    return process.ask(
+    return process.query(
         insight -> {
           PartitionReplica replica = insight.replica(topic, partition);
           return replica != null
@@ -152,29 +152,29 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void dropHeldFrom(int port) throws IOException, InterruptedException {
-    onData(() -> around.dataLinks().dropFrom(port));
+    onDataShard(() -> hooks.dataLinks().dropFrom(port));
   }
 
   @Override
   public void links(Set<Integer> ports, LinkState state) throws IOException, InterruptedException {
-    for (OutgoingLinks links : around.links()) {
-      on(links.shard(), () -> links.set(ports, state));
+    for (OutgoingLinks links : hooks.links()) {
+      runOn(links.shard(), () -> links.set(ports, state));
     }
   }
 
   @Override
   public void clientLinks(LinkState state) throws IOException, InterruptedException {
-    onData(() -> around.served().clientLinks(state));
+    onDataShard(() -> hooks.served().clientLinks(state));
   }
 
   @Override
   public void intercept(Interception all) throws IOException, InterruptedException {
     boolean unused =
-        process.ask(
+        process.query(
             insight -> {
               TopicNames names = TopicNames.knownTo(insight);
-              around.dataLinks().news().set(all.holds(), names);
-              around.served().intercept(all, names);
+              hooks.dataLinks().requestFilter().set(all.holds(), names);
+              hooks.served().intercept(all, names);
               return true;
             });
   }
@@ -182,7 +182,7 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void holdMarkers(boolean holds) throws IOException, InterruptedException {
     boolean unused =
-        process.ask(
+        process.query(
             insight -> {
               insight.transactions().holdMarkers(holds);
               return true;
@@ -191,25 +191,25 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void advanceTime(long ms) throws IOException, InterruptedException {
-    onData(() -> around.time().advance(ms));
-    onData(() -> {}); // runs after the timers that became due
+    onDataShard(() -> hooks.time().advance(ms));
+    onDataShard(() -> {}); // runs after the timers that became due
   }
 
   @Override
   public void resetTime() {
-    around.time().resetWallClock();
+    hooks.time().resetWallClock();
   }
 
   @Override
   public void advanceReplicaLag(long ms) throws IOException, InterruptedException {
     boolean unused =
-        process.ask(
+        process.query(
             insight -> {
-              around.replicaTime().advance(ms);
+              hooks.replicaTime().advance(ms);
               insight.forEachReplica(
                   replica -> {
                     if (replica.role() instanceof PartitionLeader leader) {
-                      leader.checkInSync();
+                      leader.checkIsr();
                     }
                   });
               return true;
@@ -218,7 +218,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void moveControlClock(long ms) {
-    for (MovableTime time : around.ownTimes()) {
+    for (MovableTime time : hooks.controlTimes()) {
       time.moveClock(ms);
       time.shard().execute(time::catchUp);
     }
@@ -226,7 +226,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void catchUpWithControlClock() throws IOException, InterruptedException {
-    for (Shard shard : around.shards()) {
+    for (Shard shard : hooks.shards()) {
       // A timer runs in the next iteration of the event loop, which polls its sockets first.
       CountDownLatch done = new CountDownLatch(1);
       shard.execute(() -> shard.timers().schedule(0, done::countDown));
@@ -234,11 +234,11 @@ final class EmbeddedNode implements EngineNode {
     }
   }
 
-  private void onData(Runnable action) throws IOException, InterruptedException {
-    on(around.dataLinks().shard(), action);
+  private void onDataShard(Runnable action) throws IOException, InterruptedException {
+    runOn(hooks.dataLinks().shard(), action);
   }
 
-  private static void on(Shard shard, Runnable action) throws IOException, InterruptedException {
+  private static void runOn(Shard shard, Runnable action) throws IOException, InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
     shard.execute(
         () -> {
@@ -273,7 +273,7 @@ final class EmbeddedNode implements EngineNode {
   public @Nullable KnownPartition partition(String topic, int partition)
       throws IOException, InterruptedException {
     return process
-        .ask(insight -> Optional.ofNullable(known(insight, topic, partition)))
+        .query(insight -> Optional.ofNullable(known(insight, topic, partition)))
         .orElse(null);
   }
 
@@ -308,7 +308,7 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public List<WithContent<StoredRecord>> records(String topic, int partition, long startOffset)
       throws IOException, InterruptedException {
-    return process.ask(
+    return process.query(
         insight -> {
           PartitionReplica replica = insight.replica(topic, partition);
           try {
@@ -317,7 +317,7 @@ final class EmbeddedNode implements EngineNode {
                 : StoredRecords.read(replica.log(), startOffset);
           } catch (IOException e) {
             throw new UncheckedIOException(e);
-          } catch (OffsetOutOfRange e) {
+          } catch (LogOffsetOutOfRangeException e) {
             return List.of(); // truncated meanwhile
           }
         });
@@ -325,7 +325,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public List<ApiTraffic> traffic() throws IOException, InterruptedException {
-    return process.ask(insight -> around.served().traffic());
+    return process.query(insight -> hooks.served().traffic());
   }
 
   @Override
@@ -335,7 +335,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public Set<String> topics() throws IOException, InterruptedException {
-    return process.ask(insight -> Set.copyOf(insight.applied().topics().topicsByName().keySet()));
+    return process.query(insight -> Set.copyOf(insight.applied().topics().topicsByName().keySet()));
   }
 
   @Override
@@ -357,7 +357,7 @@ final class EmbeddedNode implements EngineNode {
   public @Nullable TransactionIndex transactionIndex(String topic, int partition)
       throws IOException, InterruptedException {
     return process
-        .ask(
+        .query(
             insight ->
                 Optional.ofNullable(insight.replica(topic, partition))
                     .map(

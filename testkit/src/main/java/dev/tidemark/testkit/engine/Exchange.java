@@ -28,7 +28,7 @@ final class Exchange {
   private static final int VERSION_AT = 2;
   private static final int ID_AT = 4;
   private static final int CLIENT_AT = 8;
-  private static final Set<Errors> OF_FETCH_SESSIONS =
+  private static final Set<Errors> FETCH_SESSION_ERRORS =
       Set.of(
           Errors.FETCH_SESSION_ID_NOT_FOUND,
           Errors.INVALID_FETCH_SESSION_EPOCH,
@@ -45,8 +45,8 @@ final class Exchange {
   private @Nullable RequestFault fault;
   private @Nullable RequestFault heldBy;
   private @Nullable OutboundFrame error;
-  private @Nullable OutboundFrame answer;
-  private boolean waits;
+  private @Nullable OutboundFrame responseFrame;
+  private boolean isTimerSet;
   private boolean due;
 
   private Exchange(ServedRequests served, ApiKeys api, short version, int id, String clientId) {
@@ -58,7 +58,7 @@ final class Exchange {
   }
 
   /** Parses only the header. A frame without a valid header is left for the node to reject. */
-  static Exchange begin(InboundFrame frame, ServedRequests served) {
+  static Exchange parseHeader(InboundFrame frame, ServedRequests served) {
     ByteBuffer bytes = frame.buffer();
     int at = bytes.position();
     boolean hasHeader =
@@ -77,8 +77,8 @@ final class Exchange {
         new String(name, StandardCharsets.UTF_8));
   }
 
-  static int idOf(OutboundFrame answer) {
-    ByteBuffer bytes = ((OutboundFrame.Bytes) answer.parts().get(0)).buffer();
+  static int idOf(OutboundFrame responseFrame) {
+    ByteBuffer bytes = ((OutboundFrame.Bytes) responseFrame.parts().get(0)).buffer();
     return bytes.getInt(bytes.position() + LENGTH_BYTES);
   }
 
@@ -97,11 +97,12 @@ final class Exchange {
   // ---- the request
 
   /**
- * Extracts what may be needed later, before the request's buffer is released. Every Fetch is parsed, since incremental ones build on it.
- *
- * @param fetched the partitions of the connection's fetch session
- * @return the session's partitions after this request
- */
+   * Extracts what may be needed later, before the request's buffer is released. Every Fetch is
+   * parsed, since incremental ones build on it.
+   *
+   * @param fetched the partitions of the connection's fetch session
+   * @return the session's partitions after this request
+   */
   NamedPartitions read(InboundFrame frame, NamedPartitions fetched) {
     boolean isRecorded = api == ApiKeys.PRODUCE && served.recordsWrites();
     if (api != ApiKeys.FETCH
@@ -138,47 +139,51 @@ final class Exchange {
   }
 
   /** Finds the fault that applies to this request. */
-  void meet() {
+  void matchFault() {
     ReceivedRequest received = request;
-    if (received == null || !hasAnswer()) {
+    if (received == null || !expectsResponse()) {
       return;
     }
     for (RequestFault one : served.faults()) {
-      if (fault == null && one.kind() != Kind.HOLD && concerns(one) && one.take()) {
+      if (fault == null && one.kind() != Kind.HOLD && matches(one) && one.take()) {
         fault = one;
         if (!one.error().isEmpty()) {
           error = error(received, Errors.valueOf(one.error()), one.filter());
         }
       }
     }
-    if (isRefused()) {
-      answer = error;
+    if (isRejected()) {
+      responseFrame = error;
     }
   }
 
-  private boolean concerns(RequestFault one) {
+  private boolean matches(RequestFault one) {
     RequestFault.Filter filter = one.filter();
     return filter.api().equals(api.name())
         && (filter.clientId() == null || filter.clientId().equals(clientId))
         && (filter.topic() == null
-            || partitions.have(filter.topic(), filter.partition(), served.topicNames()));
+            || partitions.contains(filter.topic(), filter.partition(), served.topicNames()));
   }
 
-  private OutboundFrame error(ReceivedRequest received, Errors what, RequestFault.Filter filter) {
+  private OutboundFrame error(
+      ReceivedRequest received, Errors injected, RequestFault.Filter filter) {
     ApiMessage response =
-        api == ApiKeys.FETCH && !OF_FETCH_SESSIONS.contains(what)
-            ? fetchError(what, filter)
-            : received.body().getErrorResponse(0, what.exception()).data();
+        api == ApiKeys.FETCH && !FETCH_SESSION_ERRORS.contains(injected)
+            ? fetchError(injected, filter)
+            : received.body().getErrorResponse(0, injected.exception()).data();
     return ResponseEncoder.encode(api, version, id, response);
   }
 
-  /** A consumer acts only on partition-level errors. The response has no session id, so the consumer starts a new session. */
-  private FetchResponseData fetchError(Errors what, RequestFault.Filter filter) {
+  /**
+   * A consumer acts only on partition-level errors. The response has no session id, so the consumer
+   * starts a new session.
+   */
+  private FetchResponseData fetchError(Errors injected, RequestFault.Filter filter) {
     FetchResponseData response = new FetchResponseData();
     for (NamedPartitions.Named one : partitions.all()) {
       boolean fails =
           filter.topic() == null || one.is(filter.topic(), filter.partition(), served.topicNames());
-      var data = FetchResponse.partitionResponse(one.partition(), fails ? what : Errors.NONE);
+      var data = FetchResponse.partitionResponse(one.partition(), fails ? injected : Errors.NONE);
       response
           .responses()
           .add(
@@ -191,13 +196,13 @@ final class Exchange {
   }
 
   /** False for a Produce with acks=0, if the request was parsed. */
-  boolean hasAnswer() {
+  boolean expectsResponse() {
     return request == null
         || !(request.body() instanceof ProduceRequest produce)
         || produce.acks() != 0;
   }
 
-  boolean isRefused() {
+  boolean isRejected() {
     return fault != null && fault.kind() == Kind.REFUSE;
   }
 
@@ -207,29 +212,29 @@ final class Exchange {
 
   // ---- the response
 
-  void answer(OutboundFrame frame) {
-    OutboundFrame instead = error;
-    if (instead != null) {
+  void setResponse(OutboundFrame frame) {
+    OutboundFrame replacement = error;
+    if (replacement != null) {
       frame.release();
     }
-    answer = instead == null ? frame : instead;
+    responseFrame = replacement == null ? frame : replacement;
   }
 
-  boolean isAnswered() {
-    return answer != null;
+  boolean hasResponse() {
+    return responseFrame != null;
   }
 
   OutboundFrame frame() {
-    if (answer == null) {
+    if (responseFrame == null) {
       throw new IllegalStateException("request " + id + " has no response yet");
     }
-    return answer;
+    return responseFrame;
   }
 
   /** Whether one of the faults currently holds the response. */
   boolean isHeldBy(List<RequestFault> faults) {
     for (RequestFault one : faults) {
-      if (one.kind() == Kind.HOLD && concerns(one)) {
+      if (one.kind() == Kind.HOLD && matches(one)) {
         if (!one.equals(heldBy)) {
           heldBy = one;
           int unused = one.times().incrementAndGet();
@@ -245,8 +250,8 @@ final class Exchange {
   }
 
   void awaitDue(Timers timers, long delayMs, Runnable then) {
-    if (!waits) {
-      waits = true;
+    if (!isTimerSet) {
+      isTimerSet = true;
       timers.schedule(
           delayMs,
           () -> {
@@ -257,7 +262,7 @@ final class Exchange {
   }
 
   /** Counts the fault's occurrence when the response leaves the queue. */
-  void happened() {
+  void countFault() {
     if (fault != null) {
       int unused = fault.times().incrementAndGet();
     }

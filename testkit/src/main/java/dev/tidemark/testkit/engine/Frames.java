@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Converts between frames and messages, for requests and responses that the testkit inspects or changes. */
+/**
+ * Converts between frames and messages, for requests and responses that the testkit inspects or
+ * changes.
+ */
 final class Frames {
   private static final int LENGTH_BYTES = 4;
   private static final int CLIENT_ID_POSITION = 12;
@@ -30,7 +33,7 @@ final class Frames {
   }
 
   /** Whether a request belongs to this API. */
-  static boolean asks(OutboundFrame request, ApiKeys api) {
+  static boolean isApi(OutboundFrame request, ApiKeys api) {
     ByteBuffer bytes = ((OutboundFrame.Bytes) request.parts().get(0)).buffer();
     return bytes.getShort(bytes.position() + LENGTH_BYTES) == api.id;
   }
@@ -54,8 +57,8 @@ final class Frames {
   }
 
   /** Encodes a response as a received frame. */
-  static InboundFrame arrived(ApiKeys api, short version, int correlationId, ApiMessage answer) {
-    return new HeapFrame(body(ResponseEncoder.encode(api, version, correlationId, answer)));
+  static InboundFrame inbound(ApiKeys api, short version, int correlationId, ApiMessage body) {
+    return new HeapFrame(body(ResponseEncoder.encode(api, version, correlationId, body)));
   }
 
   /** Parses a response, starting at its header. */

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Blocks a node's shard threads, as a long machine or GC pause would. Its sockets stay open, and the operating system buffers incoming data. */
+/**
+ * Blocks a node's shard threads, as a long machine or GC pause would. Its sockets stay open, and
+ * the operating system buffers incoming data.
+ */
 final class Freeze {
   private static final long TIMEOUT_MS = 10_000;
 
@@ -14,15 +17,15 @@ final class Freeze {
   /** Returns once all shards are blocked. */
   static Freeze of(List<Shard> shards) throws InterruptedException {
     Freeze freeze = new Freeze();
-    CountDownLatch standing = new CountDownLatch(shards.size());
+    CountDownLatch blocked = new CountDownLatch(shards.size());
     for (Shard shard : shards) {
       shard.execute(
           () -> {
-            standing.countDown();
-            freeze.standStill();
+            blocked.countDown();
+            freeze.block();
           });
     }
-    if (!standing.await(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+    if (!blocked.await(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       freeze.end();
       throw new IllegalStateException(
           "the broker was still busy after " + TIMEOUT_MS + " ms, so it is not frozen");
@@ -30,7 +33,7 @@ final class Freeze {
     return freeze;
   }
 
-  private void standStill() {
+  private void block() {
     boolean interrupted = false;
     while (end.getCount() > 0) {
       try {

@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends group requests to one broker, for both the classic and the consumer protocol (KIP-848). */
 final class GroupCalls {
-  private static final int LEAVES = -1;
+  private static final int LEAVE_GROUP_EPOCH = -1;
 
-  /** The session timeout of the temporary member. It is the consumer default, so brokers accept it. */
+  /**
+   * The session timeout of the temporary member. It is the consumer default, so brokers accept it.
+   */
   private static final int SESSION_MS = 45_000;
 
   private final ClusterCalls calls;
@@ -36,27 +38,28 @@ final class GroupCalls {
 
   /** Returns the group, or null if this broker is not its coordinator. */
   @Nullable GroupState describe(String groupId) throws IOException {
-    var newer = newer(groupId);
-    if (newer.errorCode() == Errors.NONE.code()) {
-      return state(newer);
+    var consumerGroup = describeConsumerGroup(groupId);
+    if (consumerGroup.errorCode() == Errors.NONE.code()) {
+      return state(consumerGroup);
     }
-    var group = classic(groupId);
+    var group = describeClassicGroup(groupId);
     return group.errorCode() == Errors.NONE.code() ? state(group) : null;
   }
 
-  private DescribeGroupsResponseData.DescribedGroup classic(String groupId) throws IOException {
+  private DescribeGroupsResponseData.DescribedGroup describeClassicGroup(String groupId)
+      throws IOException {
     var request = new DescribeGroupsRequestData().setGroups(List.of(groupId));
     var response =
-        (DescribeGroupsResponseData) calls.ask(ApiKeys.DESCRIBE_GROUPS, (short) 5, request);
+        (DescribeGroupsResponseData) calls.send(ApiKeys.DESCRIBE_GROUPS, (short) 5, request);
     return response.groups().get(0);
   }
 
-  private ConsumerGroupDescribeResponseData.DescribedGroup newer(String groupId)
+  private ConsumerGroupDescribeResponseData.DescribedGroup describeConsumerGroup(String groupId)
       throws IOException {
     var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId));
     var response =
         (ConsumerGroupDescribeResponseData)
-            calls.ask(ApiKeys.CONSUMER_GROUP_DESCRIBE, (short) 0, request);
+            calls.send(ApiKeys.CONSUMER_GROUP_DESCRIBE, (short) 0, request);
     return response.groups().get(0);
   }
 
@@ -100,26 +103,26 @@ final class GroupCalls {
   }
 
   long committedOffset(String groupId, String topic, int partition) throws IOException {
-    var wanted =
+    var requestTopic =
         new OffsetFetchRequestData.OffsetFetchRequestTopic()
             .setName(topic)
             .setPartitionIndexes(List.of(partition));
-    var request = new OffsetFetchRequestData().setGroupId(groupId).setTopics(List.of(wanted));
-    var response = (OffsetFetchResponseData) calls.ask(ApiKeys.OFFSET_FETCH, (short) 7, request);
-    String refused = "the offsets of group " + groupId + " cannot be read";
-    ClusterCalls.require(refused, response.errorCode(), null);
+    var request = new OffsetFetchRequestData().setGroupId(groupId).setTopics(List.of(requestTopic));
+    var response = (OffsetFetchResponseData) calls.send(ApiKeys.OFFSET_FETCH, (short) 7, request);
+    String failure = "the offsets of group " + groupId + " cannot be read";
+    ClusterCalls.require(failure, response.errorCode(), null);
     var found = response.topics().get(0).partitions().get(0);
-    ClusterCalls.require(refused, found.errorCode(), null);
+    ClusterCalls.require(failure, found.errorCode(), null);
     return found.committedOffset();
   }
 
   /** Adds a member and removes it before it gets an assignment. */
   void rebalance(String groupId) throws IOException {
-    boolean isNewer = newer(groupId).errorCode() == Errors.NONE.code();
-    remove(groupId, isNewer ? joinNewer(groupId) : joinClassic(groupId));
+    boolean isConsumerGroup = describeConsumerGroup(groupId).errorCode() == Errors.NONE.code();
+    remove(groupId, isConsumerGroup ? joinConsumerGroup(groupId) : joinClassicGroup(groupId));
   }
 
-  private String joinNewer(String groupId) throws IOException {
+  private String joinConsumerGroup(String groupId) throws IOException {
     var request =
         new ConsumerGroupHeartbeatRequestData()
             .setGroupId(groupId)
@@ -128,7 +131,7 @@ final class GroupCalls {
             .setTopicPartitions(List.of());
     var response =
         (ConsumerGroupHeartbeatResponseData)
-            calls.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
+            calls.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
     ClusterCalls.require(
         "group " + groupId + " cannot be rebalanced",
         response.errorCode(),
@@ -136,9 +139,12 @@ final class GroupCalls {
     return response.memberId();
   }
 
-  /** Sends only the first JoinGroup, which returns a member id without waiting for other members (KIP-394). */
-  private String joinClassic(String groupId) throws IOException {
-    var group = classic(groupId);
+  /**
+   * Sends only the first JoinGroup, which returns a member id without waiting for other members
+   * (KIP-394).
+   */
+  private String joinClassicGroup(String groupId) throws IOException {
+    var group = describeClassicGroup(groupId);
     var request =
         new JoinGroupRequestData()
             .setGroupId(groupId)
@@ -148,7 +154,7 @@ final class GroupCalls {
     request
         .protocols()
         .add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName(group.protocolData()));
-    var response = (JoinGroupResponseData) calls.ask(ApiKeys.JOIN_GROUP, (short) 9, request);
+    var response = (JoinGroupResponseData) calls.send(ApiKeys.JOIN_GROUP, (short) 9, request);
     if (response.errorCode() != Errors.MEMBER_ID_REQUIRED.code()) {
       ClusterCalls.require(
           "group " + groupId + " cannot be rebalanced", response.errorCode(), null);
@@ -158,27 +164,27 @@ final class GroupCalls {
 
   /** Removes a member from the group. */
   void remove(String groupId, String memberId) throws IOException {
-    String refused = memberId + " cannot be removed from group " + groupId;
-    if (newer(groupId).errorCode() == Errors.NONE.code()) {
+    String failure = memberId + " cannot be removed from group " + groupId;
+    if (describeConsumerGroup(groupId).errorCode() == Errors.NONE.code()) {
       var request =
           new ConsumerGroupHeartbeatRequestData()
               .setGroupId(groupId)
               .setMemberId(memberId)
-              .setMemberEpoch(LEAVES);
+              .setMemberEpoch(LEAVE_GROUP_EPOCH);
       var response =
           (ConsumerGroupHeartbeatResponseData)
-              calls.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
-      ClusterCalls.require(refused, response.errorCode(), response.errorMessage());
+              calls.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
+      ClusterCalls.require(failure, response.errorCode(), response.errorMessage());
       return;
     }
     var request =
         new LeaveGroupRequestData()
             .setGroupId(groupId)
             .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(memberId)));
-    var response = (LeaveGroupResponseData) calls.ask(ApiKeys.LEAVE_GROUP, (short) 5, request);
-    ClusterCalls.require(refused, response.errorCode(), null);
+    var response = (LeaveGroupResponseData) calls.send(ApiKeys.LEAVE_GROUP, (short) 5, request);
+    ClusterCalls.require(failure, response.errorCode(), null);
     for (var member : response.members()) {
-      ClusterCalls.require(refused, member.errorCode(), null);
+      ClusterCalls.require(failure, member.errorCode(), null);
     }
   }
 }

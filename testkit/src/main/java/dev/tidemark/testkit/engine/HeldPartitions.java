@@ -19,9 +19,17 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Holds replication of individual partitions on this node's followers. A held partition's data is removed from the leader's Fetch response and stored. It is added to a later response on release, or only its first batch on a step. The leader resends nothing until the follower sends a new fetch offset, so nothing else has to change. Used on the data shard. */
+/**
+ * Holds replication of individual partitions on this node's followers. A held partition's data is
+ * removed from the leader's Fetch response and stored. It is added to a later response on release,
+ * or only its first batch on a step. The leader resends nothing until the follower sends a new
+ * fetch offset, so nothing else has to change. Used on the data shard.
+ */
 final class HeldPartitions {
-  /** Caps a Fetch's wait time while a partition is held, because a release takes effect with the next response. */
+  /**
+   * Caps a Fetch's wait time while a partition is held, because a release takes effect with the
+   * next response.
+   */
   static final int MAX_WAIT_MS = 20;
 
   private static final int LENGTH_BYTES = 4;
@@ -85,7 +93,9 @@ final class HeldPartitions {
     private int fetchId = -1;
     private short version;
 
-    /** Returns the request to send. It is unchanged unless it is a Fetch while a partition is held. */
+    /**
+     * Returns the request to send. It is unchanged unless it is a Fetch while a partition is held.
+     */
     OutboundFrame onRequest(OutboundFrame frame) {
       ByteBuffer bytes = ((OutboundFrame.Bytes) frame.parts().get(0)).buffer().duplicate();
       bytes.position(bytes.position() + LENGTH_BYTES);
@@ -105,13 +115,17 @@ final class HeldPartitions {
               topic ->
                   topic
                       .partitions()
-                      .forEach(one -> onTold(new PartitionId(topic.topicId(), one.partition()))));
+                      .forEach(
+                          one -> onFetchOffset(new PartitionId(topic.topicId(), one.partition()))));
       fetch.setMaxWaitMs(Math.min(MAX_WAIT_MS, fetch.maxWaitMs()));
       return Frames.of(request);
     }
 
-    /** Drops the stored data when the follower sends a fetch offset, since the leader then sends it again. */
-    private void onTold(PartitionId key) {
+    /**
+     * Drops the stored data when the follower sends a fetch offset, since the leader then sends it
+     * again.
+     */
+    private void onFetchOffset(PartitionId key) {
       Held one = held.get(key);
       if (one != null) {
         one.forget();
@@ -120,21 +134,21 @@ final class HeldPartitions {
     }
 
     /** Returns the response to deliver. */
-    InboundFrame onAnswer(InboundFrame frame) {
+    InboundFrame onResponse(InboundFrame frame) {
       ByteBuffer bytes = frame.buffer().duplicate();
       if (held.isEmpty() || bytes.getInt(bytes.position()) != fetchId) {
         return frame;
       }
-      var answer = (FetchResponseData) Frames.response(ApiKeys.FETCH, version, bytes);
-      keep(answer);
-      putBack(answer);
-      InboundFrame changed = Frames.arrived(ApiKeys.FETCH, version, fetchId, answer);
+      var response = (FetchResponseData) Frames.response(ApiKeys.FETCH, version, bytes);
+      keep(response);
+      putBack(response);
+      InboundFrame changed = Frames.inbound(ApiKeys.FETCH, version, fetchId, response);
       frame.release();
       return changed;
     }
 
-    private void keep(FetchResponseData answer) {
-      for (FetchableTopicResponse topic : answer.responses()) {
+    private void keep(FetchResponseData response) {
+      for (FetchableTopicResponse topic : response.responses()) {
         List<PartitionData> others = new ArrayList<>();
         for (PartitionData data : topic.partitions()) {
           Held one = held.get(new PartitionId(topic.topicId(), data.partitionIndex()));
@@ -149,10 +163,10 @@ final class HeldPartitions {
         }
         topic.setPartitions(others);
       }
-      answer.responses().removeIf(topic -> topic.partitions().isEmpty());
+      response.responses().removeIf(topic -> topic.partitions().isEmpty());
     }
 
-    private void putBack(FetchResponseData answer) {
+    private void putBack(FetchResponseData response) {
       held.forEach(
           (key, one) -> {
             PartitionData kept = one.kept;
@@ -161,7 +175,7 @@ final class HeldPartitions {
             }
             boolean steps = one.steps > 0 && FetchResponse.recordsSize(kept) > 0;
             if (one.released || steps) {
-              add(answer, key, one.released ? kept : firstBatch(kept));
+              add(response, key, one.released ? kept : firstBatch(kept));
               one.steps = Math.max(0, one.steps - 1);
               one.forget();
             }
@@ -170,8 +184,8 @@ final class HeldPartitions {
     }
   }
 
-  private static void add(FetchResponseData answer, PartitionId key, PartitionData data) {
-    answer
+  private static void add(FetchResponseData response, PartitionId key, PartitionData data) {
+    response
         .responses()
         .add(
             new FetchableTopicResponse()

@@ -28,7 +28,7 @@ final class HeldReadPoints {
   }
 
   void onRequest(OutboundFrame frame) {
-    if (!Frames.asks(frame, ApiKeys.LIST_OFFSETS)) {
+    if (!Frames.isApi(frame, ApiKeys.LIST_OFFSETS)) {
       return;
     }
     ReceivedRequest request = ReceivedRequest.parse(Frames.body(frame));
@@ -68,6 +68,6 @@ final class HeldReadPoints {
               });
     }
     frame.release();
-    return Frames.arrived(ApiKeys.LIST_OFFSETS, request.version, correlationId, response);
+    return Frames.inbound(ApiKeys.LIST_OFFSETS, request.version, correlationId, response);
   }
 }

@@ -7,7 +7,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** One direction of a connection. Frames pass immediately, after a delay, or when the lane reopens. */
+/**
+ * One direction of a connection. Frames pass immediately, after a delay, or when the lane reopens.
+ */
 final class Lane {
   private static final long NS_PER_MS = 1_000_000;
   private static final long NS_PER_SECOND = 1_000_000_000;
@@ -29,7 +31,9 @@ final class Lane {
     this.freeNs = shard.clock().monotonicNs();
   }
 
-  /** Changes the state. This delivers all waiting frames, unless the link is cut or {@code held}. */
+  /**
+   * Changes the state. This delivers all waiting frames, unless the link is cut or {@code held}.
+   */
   void set(LinkState newState, boolean held) {
     boolean closes = newState.cut() || held;
     if (closes == closed && newState.equals(state)) {
@@ -44,7 +48,9 @@ final class Lane {
     }
   }
 
-  /** Delivers the first waiting frame even if the lane is closed. Returns false if there is none. */
+  /**
+   * Delivers the first waiting frame even if the lane is closed. Returns false if there is none.
+   */
   boolean step() {
     Waiting first = waiting.poll();
     if (first != null) {
@@ -64,9 +70,9 @@ final class Lane {
   private void passDue() {
     while (!closed && !waiting.isEmpty()) {
       cancelTimer();
-      long leftNs = waiting.element().dueNs - shard.clock().monotonicNs();
-      if (leftNs > 0) {
-        next = shard.timers().schedule(leftNs / NS_PER_MS + 1, this::passDue);
+      long remainingNs = waiting.element().dueNs - shard.clock().monotonicNs();
+      if (remainingNs > 0) {
+        next = shard.timers().schedule(remainingNs / NS_PER_MS + 1, this::passDue);
         return;
       }
       waiting.remove().pass.run();

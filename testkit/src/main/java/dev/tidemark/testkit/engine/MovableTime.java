@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A shard's clock and timers, which a test can advance. Any thread may read the clock; other methods run on the shard unless noted. */
+/**
+ * A shard's clock and timers, which a test can advance. Any thread may read the clock; other
+ * methods run on the shard unless noted.
+ */
 final class MovableTime implements Clock, Timers {
   private static final long NS_PER_MS = 1_000_000;
 

@@ -32,7 +32,9 @@ final class NamedPartitions {
 
   private NamedPartitions() {}
 
-  /** Returns the partitions of any request except Fetch. {@code ClientRequests} lists the same APIs. */
+  /**
+   * Returns the partitions of any request except Fetch. {@code ClientRequests} lists the same APIs.
+   */
   static NamedPartitions of(ApiMessage request) {
     NamedPartitions named = new NamedPartitions();
     if (request instanceof ProduceRequestData data) {
@@ -57,7 +59,10 @@ final class NamedPartitions {
     return named;
   }
 
-  /** Returns the partitions after the next Fetch. An incremental Fetch lists only the changes (KIP-227). */
+  /**
+   * Returns the partitions after the next Fetch. An incremental Fetch lists only the changes
+   * (KIP-227).
+   */
   NamedPartitions followedBy(FetchRequestData fetch) {
     NamedPartitions next = new NamedPartitions();
     if (fetch.sessionEpoch() > 0) {
@@ -98,7 +103,7 @@ final class NamedPartitions {
     return List.copyOf(all);
   }
 
-  boolean have(String topic, int partition, TopicNames names) {
+  boolean contains(String topic, int partition, TopicNames names) {
     return all.stream().anyMatch(one -> one.is(topic, partition, names));
   }
 }

@@ -13,12 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The connections from one shard to other nodes, on which frames can be held or delayed in both directions. While this node's followers are held, only responses from leaders wait. Controller responses pass, so the broker stays unfenced. Used on that shard. */
+/**
+ * The connections from one shard to other nodes, on which frames can be held or delayed in both
+ * directions. While this node's followers are held, only responses from leaders wait. Controller
+ * responses pass, so the broker stays unfenced. Used on that shard.
+ */
 final class OutgoingLinks {
   private final Shard shard;
   private final Set<Integer> controllerPorts;
   private final HeldPartitions partitions = new HeldPartitions();
-  private final WithheldNews news = new WithheldNews();
+  private final RequestFilter requestFilter = new RequestFilter();
   private final Set<Link> links = new LinkedHashSet<>();
   private final Map<Integer, LinkState> states = new HashMap<>();
   private boolean holdsLeaders;
@@ -36,22 +40,22 @@ final class OutgoingLinks {
     return partitions;
   }
 
-  WithheldNews news() {
-    return news;
+  RequestFilter requestFilter() {
+    return requestFilter;
   }
 
   /** Wraps a dialer, so that its connections are intercepted. */
-  Dialer over(Dialer dialer) {
+  Dialer wrap(Dialer dialer) {
     return (host, port, timeoutMs, attempt) -> {
-      Call call = new Call(port, attempt);
+      ConnectAttempt call = new ConnectAttempt(port, attempt);
       dialer.connect(host, port, timeoutMs, call);
-      shard.timers().schedule(timeoutMs, call::giveUp);
+      shard.timers().schedule(timeoutMs, call::onTimeout);
     };
   }
 
   void holdLeaders(boolean holds) {
     holdsLeaders = holds;
-    List.copyOf(links).forEach(Link::adapt);
+    List.copyOf(links).forEach(Link::applyState);
   }
 
   /** Delivers one held response from each leader. Returns false if none is waiting. */
@@ -59,7 +63,7 @@ final class OutgoingLinks {
     boolean any = false;
     for (Link link : List.copyOf(links)) {
       if (holdsLeaders && !controllerPorts.contains(link.port)) {
-        any |= link.back.step();
+        any |= link.inbound.step();
       }
     }
     return any;
@@ -70,7 +74,7 @@ final class OutgoingLinks {
     ports.forEach(port -> states.put(port, state));
     for (Link link : List.copyOf(links)) {
       if (ports.contains(link.port)) {
-        link.adapt();
+        link.applyState();
       }
     }
   }
@@ -89,12 +93,12 @@ final class OutgoingLinks {
   }
 
   /** A connection attempt. Over a cut link, it gets no result until it times out. */
-  private final class Call implements Dialer.Attempt {
+  private final class ConnectAttempt implements Dialer.Attempt {
     private final int port;
     private final Dialer.Attempt attempt;
-    private boolean over;
+    private boolean done;
 
-    Call(int port, Dialer.Attempt attempt) {
+    ConnectAttempt(int port, Dialer.Attempt attempt) {
       this.port = port;
       this.attempt = attempt;
     }
@@ -103,51 +107,53 @@ final class OutgoingLinks {
     public Connection.Listener onConnected(Connection connection) {
       LinkState state = state(port);
       if (!state.cut() && !state.refuses()) {
-        over = true;
+        done = true;
         Link link = new Link(port, connection);
         links.add(link);
         link.listener(attempt.onConnected(link));
-        link.adapt();
+        link.applyState();
         return link;
       }
       connection.close();
       if (state.refuses()) {
         onRefused();
       }
-      return Connection.Listener.DEAF;
+      return Connection.Listener.DISCARDING;
     }
 
     @Override
     public void onRefused() {
-      if (!over && !state(port).cut()) {
-        over = true;
+      if (!done && !state(port).cut()) {
+        done = true;
         attempt.onRefused();
       }
     }
 
     @Override
-    public void onUnreachable(String why) {
-      if (!over) {
-        over = true;
-        attempt.onUnreachable(why);
+    public void onUnreachable(String reason) {
+      if (!done) {
+        done = true;
+        attempt.onUnreachable(reason);
       }
     }
 
-    void giveUp() {
+    void onTimeout() {
       onUnreachable("connection timed out");
     }
   }
 
   /** A connection to another node. */
-  private final class Link extends PassedConnection {
+  private final class Link extends ForwardingConnection {
     private final int port;
-    private final Lane there = new Lane(shard);
-    private final Lane back = new Lane(shard);
+    private final Lane outbound = new Lane(shard);
+    private final Lane inbound = new Lane(shard);
     private final HeldPartitions.Session session = partitions.newSession();
-    private final WithheldNews.Session withheld = news.newSession();
+    private final RequestFilter.Session filterSession = requestFilter.newSession();
     private final HeldReadPoints readPoints = new HeldReadPoints(partitions::isHeld);
 
-    /** The leader compares replicas over this connection, so a follower hold does not apply to it. */
+    /**
+     * The leader compares replicas over this connection, so a follower hold does not apply to it.
+     */
     private boolean isComparing;
 
     Link(int port, Connection connection) {
@@ -155,41 +161,41 @@ final class OutgoingLinks {
       this.port = port;
     }
 
-    void adapt() {
+    void applyState() {
       LinkState state = state(port);
       if (state.refuses()) {
         close();
         return;
       }
       boolean held = holdsLeaders && !controllerPorts.contains(port) && !isComparing;
-      there.set(state, false);
-      back.set(state, held);
+      outbound.set(state, false);
+      inbound.set(state, held);
     }
 
     @Override
     public void send(OutboundFrame frame) {
       if (!isComparing && Frames.clientId(frame).endsWith(CompareField.CLIENT_ID_SUFFIX)) {
         isComparing = true;
-        adapt();
+        applyState();
       }
       readPoints.onRequest(frame);
-      OutboundFrame sent = withheld.onRequest(session.onRequest(frame));
-      there.pass(sent.length(), () -> connection.send(sent), sent::release);
+      OutboundFrame sent = filterSession.onRequest(session.onRequest(frame));
+      outbound.pass(sent.length(), () -> connection.send(sent), sent::release);
     }
 
     @Override
     public void onFrame(Connection from, InboundFrame frame) {
-      back.pass(
+      inbound.pass(
           frame.buffer().remaining(),
-          () -> deliver(session.onAnswer(withheld.onAnswer(readPoints.onResponse(frame)))),
+          () -> deliver(session.onResponse(filterSession.onResponse(readPoints.onResponse(frame)))),
           frame::release);
     }
 
     @Override
     public void onClosed(Connection from) {
       links.remove(this);
-      there.drop();
-      back.drop();
+      outbound.drop();
+      inbound.drop();
       super.onClosed(from);
     }
   }

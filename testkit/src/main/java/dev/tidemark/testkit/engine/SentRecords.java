@@ -51,9 +51,9 @@ final class SentRecords {
   }
 
   /** Combines each record with its result in the response. */
-  List<WithContent<Write>> answered(int brokerId, OutboundFrame answer) {
+  List<WithContent<Write>> toWrites(int brokerId, OutboundFrame frame) {
     var response =
-        (ProduceResponseData) Frames.response(ApiKeys.PRODUCE, version, Frames.body(answer));
+        (ProduceResponseData) Frames.response(ApiKeys.PRODUCE, version, Frames.body(frame));
     List<WithContent<Write>> writes = new ArrayList<>();
     for (var topic : response.responses()) {
       String name = names.of(topic.name(), topic.topicId());

@@ -10,36 +10,39 @@ import java.util.List;
 import java.util.Queue;
 import java.util.regex.Pattern;
 
-/** An accepted connection. It forwards requests and responses in order, and applies faults to those of clients. Requests of other nodes and of the testkit are only counted. */
-final class ServedConnection extends PassedConnection {
+/**
+ * An accepted connection. It forwards requests and responses in order, and applies faults to those
+ * of clients. Requests of other nodes and of the testkit are only counted.
+ */
+final class ServedConnection extends ForwardingConnection {
   private static final Pattern INTERNAL = Pattern.compile("(broker|raft)-\\d+(-.*)?");
 
   private final ServedRequests served;
-  private final Lane there;
-  private final Lane back;
+  private final Lane inbound;
+  private final Lane outbound;
   private final Queue<Exchange> exchanges = new ArrayDeque<>();
   private NamedPartitions fetched = NamedPartitions.NONE;
-  private boolean isKnown;
+  private boolean isIdentified;
   private boolean isClient;
-  private boolean ending;
+  private boolean closing;
 
   ServedConnection(Connection connection, ServedRequests served) {
     super(connection);
     this.served = served;
-    this.there = new Lane(served.shard());
-    this.back = new Lane(served.shard());
+    this.inbound = new Lane(served.shard());
+    this.outbound = new Lane(served.shard());
   }
 
   /** Applies the current state of the client link. */
-  void adapt() {
+  void applyState() {
     if (isClient) {
       LinkState state = served.clientLinks();
       if (state.refuses()) {
         close();
         return;
       }
-      there.set(state, false);
-      back.set(state, false);
+      inbound.set(state, false);
+      outbound.set(state, false);
     }
   }
 
@@ -47,18 +50,18 @@ final class ServedConnection extends PassedConnection {
 
   @Override
   public void onFrame(Connection from, InboundFrame frame) {
-    Exchange exchange = Exchange.begin(frame, served);
-    if (!isKnown) { // the first request's client id identifies the peer
-      isKnown = true;
+    Exchange exchange = Exchange.parseHeader(frame, served);
+    if (!isIdentified) { // the first request's client id identifies the peer
+      isIdentified = true;
       isClient =
           !INTERNAL.matcher(exchange.clientId()).matches()
               && !exchange.clientId().equals(ClusterCalls.CLIENT_ID);
-      adapt();
+      applyState();
     }
     if (isClient && served.clientLinks().refuses()) {
       frame.release();
     } else {
-      there.pass(frame.buffer().remaining(), () -> serve(exchange, frame), frame::release);
+      inbound.pass(frame.buffer().remaining(), () -> serve(exchange, frame), frame::release);
     }
   }
 
@@ -66,14 +69,14 @@ final class ServedConnection extends PassedConnection {
     served.countRequest(exchange.api(), exchange.clientId());
     if (isClient) {
       fetched = exchange.read(frame, fetched);
-      exchange.meet();
+      exchange.matchFault();
     }
-    if (exchange.hasAnswer()) {
+    if (exchange.expectsResponse()) {
       exchanges.add(exchange);
     }
-    if (exchange.isRefused()) {
+    if (exchange.isRejected()) {
       frame.release();
-      answer();
+      sendResponses();
     } else {
       deliver(frame);
     }
@@ -86,44 +89,44 @@ final class ServedConnection extends PassedConnection {
     int id = Exchange.idOf(frame);
     for (Exchange exchange : List.copyOf(exchanges)) {
       if (exchange.id() == id) {
-        exchange.answer(frame);
-        answer();
+        exchange.setResponse(frame);
+        sendResponses();
         return;
       }
-      if (!exchange.isAnswered()) {
+      if (!exchange.hasResponse()) {
         exchanges.remove(exchange); // responses are in order, so this request gets none: acks=0
       }
     }
-    back.pass(frame.length(), () -> connection.send(frame), frame::release);
+    outbound.pass(frame.length(), () -> connection.send(frame), frame::release);
   }
 
   /** Sends the responses that are ready, oldest first. */
-  void answer() {
-    while (!exchanges.isEmpty() && exchanges.element().isAnswered()) {
+  void sendResponses() {
+    while (!exchanges.isEmpty() && exchanges.element().hasResponse()) {
       Exchange oldest = exchanges.element();
       RequestFault fault = oldest.fault();
       if (isClient && oldest.isHeldBy(served.faults())) {
         return;
       }
       if (fault != null && fault.kind() == RequestFault.Kind.DELAY && !oldest.isDue()) {
-        oldest.awaitDue(served.shard().timers(), fault.delayMs(), this::answer);
+        oldest.awaitDue(served.shard().timers(), fault.delayMs(), this::sendResponses);
         return;
       }
       exchanges.remove();
-      oldest.happened();
+      oldest.countFault();
       OutboundFrame frame = oldest.frame();
       if (fault != null && fault.kind() == RequestFault.Kind.DROP) {
         frame.release();
         close();
         return;
       }
-      served.countAnswer(oldest.api(), oldest.clientId());
-      back.pass(frame.length(), () -> leave(oldest), frame::release);
+      served.countResponse(oldest.api(), oldest.clientId());
+      outbound.pass(frame.length(), () -> transmit(oldest), frame::release);
     }
-    endIfDone();
+    closeIfDrained();
   }
 
-  private void leave(Exchange exchange) {
+  private void transmit(Exchange exchange) {
     SentRecords sent = exchange.sent();
     if (sent != null) {
       served.record(sent, exchange.frame());
@@ -133,23 +136,23 @@ final class ServedConnection extends PassedConnection {
 
   @Override
   public void closeAfterSending() {
-    ending = true;
-    exchanges.removeIf(exchange -> !exchange.isAnswered());
-    endIfDone();
+    closing = true;
+    exchanges.removeIf(exchange -> !exchange.hasResponse());
+    closeIfDrained();
   }
 
-  private void endIfDone() {
-    if (ending && exchanges.isEmpty()) {
-      back.pass(0, connection::closeAfterSending, () -> {});
+  private void closeIfDrained() {
+    if (closing && exchanges.isEmpty()) {
+      outbound.pass(0, connection::closeAfterSending, () -> {});
     }
   }
 
   @Override
   public void onClosed(Connection from) {
-    served.ended(this);
-    there.drop();
-    back.drop();
-    exchanges.stream().filter(Exchange::isAnswered).forEach(one -> one.frame().release());
+    served.onClosed(this);
+    inbound.drop();
+    outbound.drop();
+    exchanges.stream().filter(Exchange::hasResponse).forEach(one -> one.frame().release());
     exchanges.clear();
     super.onClosed(from);
   }

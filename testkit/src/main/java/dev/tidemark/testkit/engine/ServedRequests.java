@@ -16,18 +16,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Counts the requests that this node receives, and applies faults to those of clients. Used on the data shard. */
+/**
+ * Counts the requests that this node receives, and applies faults to those of clients. Used on the
+ * data shard.
+ */
 final class ServedRequests {
   private final int brokerId;
   private final Shard shard;
   private final BiConsumer<String, String> onInitProducer;
   private final Set<ServedConnection> connections = new LinkedHashSet<>();
-  private final Map<Asker, long[]> counts = new LinkedHashMap<>();
+  private final Map<CountKey, long[]> counts = new LinkedHashMap<>();
   private Interception interception = Interception.NONE;
   private TopicNames topicNames = TopicNames.NONE;
   private LinkState clients = LinkState.SOUND;
 
-  private record Asker(String api, String clientId) {}
+  private record CountKey(String api, String clientId) {}
 
   ServedRequests(int brokerId, Shard shard, BiConsumer<String, String> onInitProducer) {
     this.onInitProducer = onInitProducer;
@@ -36,7 +39,7 @@ final class ServedRequests {
   }
 
   /** Wraps an acceptor, so that its connections are intercepted. */
-  Connection.Acceptor over(Connection.Acceptor acceptor) {
+  Connection.Acceptor wrap(Connection.Acceptor acceptor) {
     return connection -> {
       ServedConnection served = new ServedConnection(connection, this);
       connections.add(served);
@@ -45,7 +48,7 @@ final class ServedRequests {
     };
   }
 
-  void ended(ServedConnection connection) {
+  void onClosed(ServedConnection connection) {
     connections.remove(connection);
   }
 
@@ -57,7 +60,7 @@ final class ServedRequests {
   void intercept(Interception all, TopicNames names) {
     interception = all;
     topicNames = names;
-    List.copyOf(connections).forEach(ServedConnection::answer);
+    List.copyOf(connections).forEach(ServedConnection::sendResponses);
   }
 
   List<RequestFault> faults() {
@@ -77,14 +80,14 @@ final class ServedRequests {
   }
 
   /** Adds these records to the histories when their response is sent. */
-  void record(SentRecords sent, OutboundFrame answer) {
-    List<WithContent<Write>> writes = sent.answered(brokerId, answer);
+  void record(SentRecords sent, OutboundFrame response) {
+    List<WithContent<Write>> writes = sent.toWrites(brokerId, response);
     interception.histories().forEach(writes::forEach);
   }
 
   void clientLinks(LinkState state) {
     clients = state;
-    List.copyOf(connections).forEach(ServedConnection::adapt);
+    List.copyOf(connections).forEach(ServedConnection::applyState);
   }
 
   LinkState clientLinks() {
@@ -95,12 +98,12 @@ final class ServedRequests {
     count(api, clientId)[0]++;
   }
 
-  void countAnswer(String api, String clientId) {
+  void countResponse(String api, String clientId) {
     count(api, clientId)[1]++;
   }
 
   private long[] count(String api, String clientId) {
-    return counts.computeIfAbsent(new Asker(api, clientId), one -> new long[2]);
+    return counts.computeIfAbsent(new CountKey(api, clientId), one -> new long[2]);
   }
 
   List<ApiTraffic> traffic() {

@@ -1,8 +1,8 @@
 package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.FileSlice;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.testkit.RecordContent;
 import dev.tidemark.testkit.StoredRecord;
@@ -29,7 +29,7 @@ final class StoredRecords {
 
   /** Returns some records from this offset on; empty at the log end. */
   static List<WithContent<StoredRecord>> read(PartitionLog log, long startOffset)
-      throws IOException, OffsetOutOfRange {
+      throws IOException, LogOffsetOutOfRangeException {
     long from = Math.max(startOffset, log.logStartOffset());
     List<WithContent<StoredRecord>> found = new ArrayList<>();
     while (found.isEmpty() && from < log.logEndOffset()) {

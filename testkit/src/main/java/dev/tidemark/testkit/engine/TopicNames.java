@@ -5,7 +5,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves topic ids to names, since newer request versions carry only ids. Used on the data shard. */
+/**
+ * Resolves topic ids to names, since newer request versions carry only ids. Used on the data shard.
+ */
 @FunctionalInterface
 interface TopicNames {
   /** Used until the first interception is set. */
@@ -15,8 +17,8 @@ interface TopicNames {
   String of(Uuid id);
 
   /** Returns the name for a message that has either a name or an id. */
-  default String of(@Nullable String told, Uuid id) {
-    return told == null || told.isEmpty() ? of(id) : told;
+  default String of(@Nullable String name, Uuid id) {
+    return name == null || name.isEmpty() ? of(id) : name;
   }
 
   /** Resolves ids in the node's current metadata image. */

@@ -36,7 +36,7 @@ final class TransactionCalls {
     var request = new DescribeTransactionsRequestData().setTransactionalIds(List.of(id));
     var response =
         (DescribeTransactionsResponseData)
-            calls.ask(ApiKeys.DESCRIBE_TRANSACTIONS, (short) 0, request);
+            calls.send(ApiKeys.DESCRIBE_TRANSACTIONS, (short) 0, request);
     return response.transactionStates().get(0);
   }
 
@@ -45,7 +45,7 @@ final class TransactionCalls {
     var request =
         new ListTransactionsRequestData().setStateFilters(List.of("PrepareCommit", "PrepareAbort"));
     var response =
-        (ListTransactionsResponseData) calls.ask(ApiKeys.LIST_TRANSACTIONS, (short) 0, request);
+        (ListTransactionsResponseData) calls.send(ApiKeys.LIST_TRANSACTIONS, (short) 0, request);
     return response.errorCode() != Errors.NONE.code()
         ? null
         : response.transactionStates().stream()
@@ -64,7 +64,7 @@ final class TransactionCalls {
             .setTransactionalId(transactionalId)
             .setTransactionTimeoutMs(known.transactionTimeoutMs());
     var response =
-        (InitProducerIdResponseData) calls.ask(ApiKeys.INIT_PRODUCER_ID, (short) 4, request);
+        (InitProducerIdResponseData) calls.send(ApiKeys.INIT_PRODUCER_ID, (short) 4, request);
     return Errors.forCode(response.errorCode());
   }
 }

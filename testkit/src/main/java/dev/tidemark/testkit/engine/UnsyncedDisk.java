@@ -13,16 +13,19 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** A directory whose syncs take no time, because they only record each file's length. A power loss truncates the files to those lengths; directory entries always survive. Thread-safe. */
+/**
+ * A directory whose syncs take no time, because they only record each file's length. A power loss
+ * truncates the files to those lengths; directory entries always survive. Thread-safe.
+ */
 final class UnsyncedDisk {
-  private final Path folder;
+  private final Path dir;
   private final AtomicInteger losses = new AtomicInteger();
 
   /** Each file's length at its last sync. By path, because Windows has no file keys. */
   private final NavigableMap<String, Long> synced = new TreeMap<>();
 
-  UnsyncedDisk(Path folder) {
-    this.folder = folder;
+  UnsyncedDisk(Path dir) {
+    this.dir = dir;
   }
 
   /** Returns an id that changes with each power loss, as a reboot's would. */
@@ -31,9 +34,9 @@ final class UnsyncedDisk {
   }
 
   synchronized void sync(Path file) throws IOException {
-    BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-    if (now.isRegularFile()) {
-      synced.put(key(file), now.size());
+    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+    if (attributes.isRegularFile()) {
+      synced.put(key(file), attributes.size());
     }
   }
 
@@ -62,7 +65,7 @@ final class UnsyncedDisk {
   synchronized void losePower() throws IOException {
     int unused = losses.incrementAndGet();
     List<Path> files;
-    try (Stream<Path> all = Files.walk(folder.toAbsolutePath())) {
+    try (Stream<Path> all = Files.walk(dir.toAbsolutePath())) {
       files = all.filter(Files::isRegularFile).toList();
     }
     for (Path file : files) {

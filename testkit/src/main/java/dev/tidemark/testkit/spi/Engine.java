@@ -15,26 +15,29 @@ public interface Engine {
   String newId();
 
   /**
- * Starts a node, and returns when it is ready.
- *
- * @param settings the keys of server.properties
- * @param clusterId the cluster id for formatting an empty log directory
- * @param voters the initial voters, {@code ID@HOST:PORT:DIRECTORY_ID,...}; empty for a standalone node or one that is not a voter
- * @param onInitProducer called on the broker's thread with the transactional id and client id of each transactional producer that initializes
- */
+   * Starts a node, and returns when it is ready.
+   *
+   * @param configs the keys of server.properties
+   * @param clusterId the cluster id for formatting an empty log directory
+   * @param voters the initial voters, {@code ID@HOST:PORT:DIRECTORY_ID,...}; empty for a standalone
+   *     node or one that is not a voter
+   * @param onInitProducer called on the broker's thread with the transactional id and client id of
+   *     each transactional producer that initializes
+   */
   EngineNode start(
-      Map<String, String> settings,
+      Map<String, String> configs,
       String clusterId,
       String voters,
       BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException;
 
   /**
- * Creates a certificate and users in a directory, unless it has them. Nodes whose configs include the result are formatted with those users.
- *
- * @param listeners the names of the SASL_SSL listeners
- * @return keys of server.properties
- */
+   * Creates a certificate and users in a directory, unless it has them. Nodes whose configs include
+   * the result are formatted with those users.
+   *
+   * @param listeners the names of the SASL_SSL listeners
+   * @return keys of server.properties
+   */
   Map<String, String> secure(Path directory, List<String> users, List<String> listeners)
       throws IOException;
 
@@ -42,11 +45,11 @@ public interface Engine {
   Map<String, String> clientConfigs(Path directory, String user);
 
   /** One warning for each key that neither Tidemark nor Kafka has. */
-  List<String> unknownKeys(Map<String, String> settings);
+  List<String> unknownKeys(Map<String, String> configs);
 
   /** Discards the unsynced data in a stopped node's log directory. */
-  void losePower(Path folder) throws IOException;
+  void losePower(Path dir) throws IOException;
 
   /** Deletes a directory and its contents. */
-  void delete(Path folder) throws IOException;
+  void delete(Path dir) throws IOException;
 }

@@ -18,7 +18,10 @@ public interface EngineNode {
   /** The port of its HTTP listener; 0 without one. */
   int httpPort();
 
-  /** Runs the controlled shutdown, the first part of {@link #stop}, while the controller is still running. */
+  /**
+   * Runs the controlled shutdown, the first part of {@link #stop}, while the controller is still
+   * running.
+   */
   void leave() throws IOException, InterruptedException;
 
   /** Shuts down cleanly and waits for it. */
@@ -62,7 +65,10 @@ public interface EngineNode {
   /** Sets the state of this node's client connections, in both directions. */
   void clientLinks(LinkState state) throws IOException, InterruptedException;
 
-  /** Replaces the current faults, holds and histories. Responses that are not held any more are sent. */
+  /**
+   * Replaces the current faults, holds and histories. Responses that are not held any more are
+   * sent.
+   */
   void intercept(Interception all) throws IOException, InterruptedException;
 
   /** While held, its transaction coordinator sends no markers. */
@@ -80,7 +86,10 @@ public interface EngineNode {
   /** Advances the clock of heartbeats, leases and elections, even on a frozen node. */
   void moveControlClock(long ms);
 
-  /** Waits until the timers that are due by the control clock have run, and received data has been read. */
+  /**
+   * Waits until the timers that are due by the control clock have run, and received data has been
+   * read.
+   */
   void catchUpWithControlClock() throws IOException, InterruptedException;
 
   /** Returns Kafka's spelling of an API name. Rejects an unknown name. */

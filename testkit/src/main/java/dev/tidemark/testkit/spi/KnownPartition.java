@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 public record KnownPartition(
     List<Integer> assigned, List<Integer> eligible, int electedLeader, @Nullable Replica replica) {
   /**
- * The replica on that broker.
- *
- * @param leads whether it currently serves as the leader
- * @param inSync the ISR according to the leader; empty on a follower
- * @param logEndOffset exclusive
- * @param highWatermark exclusive
- */
+   * The replica on that broker.
+   *
+   * @param leads whether it currently serves as the leader
+   * @param inSync the ISR according to the leader; empty on a follower
+   * @param logEndOffset exclusive
+   * @param highWatermark exclusive
+   */
   public record Replica(
       boolean leads,
       int leaderEpoch,

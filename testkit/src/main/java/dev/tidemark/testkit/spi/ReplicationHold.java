@@ -2,7 +2,10 @@ package dev.tidemark.testkit.spi;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A hold on replication updates between nodes. All brokers share the instance, each on its own thread. */
+/**
+ * A hold on replication updates between nodes. All brokers share the instance, each on its own
+ * thread.
+ */
 public sealed interface ReplicationHold {
   /** How often an update was withheld. */
   AtomicInteger times();

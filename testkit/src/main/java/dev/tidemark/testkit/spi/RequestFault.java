@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault for some client requests, on any broker. All brokers share the instance, each on its own thread.
+ * A fault for some client requests, on any broker. All brokers share the instance, each on its own
+ * thread.
  *
  * @param error Kafka's name of the error to return; empty for none
  * @param delayMs the delay of the response
@@ -28,12 +29,12 @@ public record RequestFault(
   }
 
   /**
- * Selects requests.
- *
- * @param api the name in Kafka's {@code ApiKeys}
- * @param topic null for any partition
- * @param clientId null for any client
- */
+   * Selects requests.
+   *
+   * @param api the name in Kafka's {@code ApiKeys}
+   * @param topic null for any partition
+   * @param clientId null for any client
+   */
   public record Filter(
       String api, @Nullable String topic, int partition, @Nullable String clientId) {}
 

@@ -6,7 +6,9 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Converts the value on the stack to another type, as a call through a functional interface does. */
+/**
+ * Converts the value on the stack to another type, as a call through a functional interface does.
+ */
 final class Adaption {
   private static final String OBJECT = "java/lang/Object";
 
@@ -49,12 +51,12 @@ final class Adaption {
   }
 
   /**
- * Adds the instructions that convert the value to {@code to}.
- *
- * @param from its type in the bytecode
- * @param really its type in the source code
- * @return false if the conversion is not supported
- */
+   * Adds the instructions that convert the value to {@code to}.
+   *
+   * @param from its type in the bytecode
+   * @param really its type in the source code
+   * @return false if the conversion is not supported
+   */
   static boolean add(MethodNode method, Type from, Type really, Type to) {
     if (isPrimitive(from)) {
       return isPrimitive(to) ? widen(method, from, to) : box(method, from, to);

@@ -21,7 +21,10 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.tree.ClassNode;
 
-/** A build step that prepares the engine's classes for a quick first start. Its JVM must log the classes that it loads: {@code -Xlog:class+load:file=LOG}. */
+/**
+ * A build step that prepares the engine's classes for a quick first start. Its JVM must log the
+ * classes that it loads: {@code -Xlog:class+load:file=LOG}.
+ */
 final class EnginePack {
   private static final String ENGINE = "tidemark-engine";
   private static final String FILE = "start.classes";
@@ -46,7 +49,11 @@ final class EnginePack {
     }
     gatherSchemas(engine);
     Files.deleteIfExists(engine.resolve(FILE)); // left by the last build, which had other classes
-    for (int brokers : List.of(1, 3)) { // one broker first, so that it does not wait for classes that only a cluster needs
+    for (int brokers :
+        List.of(
+            1,
+            3)) { // one broker first, so that it does not wait for classes that only a cluster
+                  // needs
       try (TidemarkCluster cluster =
           TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
         BareWrite.acknowledged(cluster, "orders");
@@ -74,7 +81,9 @@ final class EnginePack {
     }
   }
 
-  /** Writes the file that RareClasses reads. A later build finds that file instead of the directory. */
+  /**
+   * Writes the file that RareClasses reads. A later build finds that file instead of the directory.
+   */
   private static void gatherRare(Path engine) throws IOException {
     Path library = engine.resolve("org/bouncycastle");
     if (!Files.exists(library)) {

@@ -10,7 +10,10 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** The body of a lambda or method reference, as a method of its enclosing class, so that it has that class's access. Its parameters are the captured values, then the arguments. */
+/**
+ * The body of a lambda or method reference, as a method of its enclosing class, so that it has that
+ * class's access. Its parameters are the captured values, then the arguments.
+ */
 final class FunctionBody {
   private FunctionBody() {}
 

@@ -10,7 +10,10 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** One class for all lambdas of a class that have the same interface and captured types. A number field selects the lambda. */
+/**
+ * One class for all lambdas of a class that have the same interface and captured types. A number
+ * field selects the lambda.
+ */
 final class FunctionClass {
   private static final String NUMBER = "number";
 

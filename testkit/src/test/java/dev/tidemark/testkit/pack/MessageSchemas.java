@@ -11,7 +11,12 @@ import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Builds one class with the schemas of all of Kafka's messages. Kafka's API table takes them from the message classes, so a JVM loads and verifies hundreds of classes, of which a test uses a few. Their static initializers only build schemas. Here each initializer becomes a method, and the table reads the results. */
+/**
+ * Builds one class with the schemas of all of Kafka's messages. Kafka's API table takes them from
+ * the message classes, so a JVM loads and verifies hundreds of classes, of which a test uses a few.
+ * Their static initializers only build schemas. Here each initializer becomes a method, and the
+ * table reads the results.
+ */
 final class MessageSchemas {
   private static final String PACKAGE = "org/apache/kafka/common/message/";
   static final String TABLE = PACKAGE + "ApiMessageType";
@@ -36,10 +41,11 @@ final class MessageSchemas {
   }
 
   /**
- * Rewrites the table and returns the class that it then needs, or none if it was already rewritten.
- *
- * @param classes reads a fresh copy of a class by its internal name
- */
+   * Rewrites the table and returns the class that it then needs, or none if it was already
+   * rewritten.
+   *
+   * @param classes reads a fresh copy of a class by its internal name
+   */
   static List<ClassNode> gather(ClassNode table, Function<String, ClassNode> classes) {
     MessageSchemas schemas = new MessageSchemas(classes);
     schemas.redirect(initialiser(table));

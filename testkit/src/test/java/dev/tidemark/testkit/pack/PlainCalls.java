@@ -11,7 +11,11 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Replaces invokedynamic call sites (lambdas, string concatenation and record methods) with plain methods and classes. In a new JVM, linking them is the largest cost of starting a cluster. Unsupported forms are left unchanged. */
+/**
+ * Replaces invokedynamic call sites (lambdas, string concatenation and record methods) with plain
+ * methods and classes. In a new JVM, linking them is the largest cost of starting a cluster.
+ * Unsupported forms are left unchanged.
+ */
 final class PlainCalls {
   private final ClassNode host;
   private final Map<String, FunctionClass> functions = new LinkedHashMap<>();
@@ -57,7 +61,10 @@ final class PlainCalls {
     return (host.access & Opcodes.ACC_INTERFACE) != 0;
   }
 
-  /** Other classes of the package call the method too. An interface has only public or private methods. */
+  /**
+   * Other classes of the package call the method too. An interface has only public or private
+   * methods.
+   */
   private MethodInsnNode callTo(MethodNode method) {
     method.access =
         Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (isInterface() ? Opcodes.ACC_PUBLIC : 0);

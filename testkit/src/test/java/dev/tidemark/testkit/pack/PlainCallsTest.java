@@ -17,7 +17,7 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 
 class PlainCallsTest {
   @Test
-  void plainCallsDoWhatLinkedOnesDid() throws Exception {
+  void plainCallsBehaveLikeTheLinkedOnes() throws Exception {
     Map<String, byte[]> classes = new HashMap<>();
     for (String name : List.of("", "$Point", "$Empty", "$Greeting")) {
       ClassNode node = read(Samples.class.getName() + name);

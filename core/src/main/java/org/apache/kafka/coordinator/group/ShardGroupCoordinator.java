@@ -41,7 +41,11 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Kafka's group coordinator with Tidemark's event processor, timer and executor. This class is in Kafka's package because the constructor that accepts them is package-private. Only code that needs such access belongs here. */
+/**
+ * Kafka's group coordinator with Tidemark's event processor, timer and executor. This class is in
+ * Kafka's package because the constructor that accepts them is package-private. Only code that
+ * needs such access belongs here.
+ */
 @NullMarked
 public final class ShardGroupCoordinator {
   private static final Logger LOG = LoggerFactory.getLogger(ShardGroupCoordinator.class);
@@ -125,7 +129,11 @@ public final class ShardGroupCoordinator {
     return service;
   }
 
-  /** Passes new metadata to the coordinator. Kafka's own method would deadlock: it waits for the offsets of deleted topics to be removed, which happens on this same thread. The caller uses {@link #deleteOffsets} instead. */
+  /**
+   * Passes new metadata to the coordinator. Kafka's own method would deadlock: it waits for the
+   * offsets of deleted topics to be removed, which happens on this same thread. The caller uses
+   * {@link #deleteOffsets} instead.
+   */
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
     if (topics == null || topics.deletedTopicIds().isEmpty()) {

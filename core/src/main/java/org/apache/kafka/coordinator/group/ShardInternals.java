@@ -10,7 +10,10 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads group state that {@link ShardGroupCoordinator} needs but {@link GroupCoordinatorShard} does not expose. Must be called within an operation of the coordinator's runtime. */
+/**
+ * Reads group state that {@link ShardGroupCoordinator} needs but {@link GroupCoordinatorShard} does
+ * not expose. Must be called within an operation of the coordinator's runtime.
+ */
 @NullMarked
 final class ShardInternals {
   private static final VarHandle GROUPS = field("groupMetadataManager", GroupMetadataManager.class);
@@ -48,7 +51,10 @@ final class ShardInternals {
         .anyMatch(member -> selected.map(member.supportedProtocols()::find).isEmpty());
   }
 
-  /** Returns tombstones for the group's offsets without applying them. Throws as DeleteGroups does if the group may not be deleted. */
+  /**
+   * Returns tombstones for the group's offsets without applying them. Throws as DeleteGroups does
+   * if the group may not be deleted.
+   */
   static List<CoordinatorRecord> offsetTombstones(GroupCoordinatorShard shard, String groupId) {
     ((GroupMetadataManager) GROUPS.get(shard)).validateDeleteGroup(groupId);
     List<CoordinatorRecord> tombstones = new ArrayList<>();

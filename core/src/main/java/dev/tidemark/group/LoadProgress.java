@@ -1,0 +1,44 @@
+package dev.tidemark.group;
+
+import dev.tidemark.env.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs one summary for all offsets partitions that load concurrently. */
+final class LoadProgress {
+  // Logger names are released, so this one differs from the class name.
+  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.group.LoadCount");
+
+  private final Clock clock;
+  private int inProgress;
+  private int partitions;
+  private long records;
+  private long startMs;
+
+  LoadProgress(Clock clock) {
+    this.clock = clock;
+  }
+
+  void onStarted() {
+    if (inProgress == 0) {
+      partitions = 0;
+      records = 0;
+      startMs = clock.monotonicMs();
+    }
+    inProgress++;
+    partitions++;
+  }
+
+  /** Called when a load ends, even if it failed; the failure is logged elsewhere. */
+  void onEnded(long loadedRecords) {
+    records += loadedRecords;
+    inProgress--;
+    if (inProgress == 0) {
+      LOG.info(
+          "Loaded the groups of {} partitions of the offsets topic, {} records, in {}ms",
+          partitions,
+          records,
+          clock.monotonicMs() - startMs);
+    }
+  }
+}

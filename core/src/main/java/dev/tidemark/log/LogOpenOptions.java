@@ -1,0 +1,143 @@
+package dev.tidemark.log;
+
+/**
+ * What the broker knows about a log before opening it, which determines how it is recovered.
+ *
+ * @param cleanShutdown whether the log directory has a clean shutdown marker, so that no scan is
+ *     needed
+ * @param recoveryPoint every offset below it was synced; 0 if unknown
+ * @param logStartOffset 0 if unknown
+ * @param appendsSynced whether each append was synced before the next. Recovery then rewrites the
+ *     last batch, may truncate only that batch, and reports any earlier damage
+ * @param afterFailure whether a sync may have failed, in this process or at the end of the previous
+ *     one. The kernel may then treat unwritten pages as clean, so recovery rewrites everything from
+ *     the recovery point on
+ * @param marking which truncations first write an {@link ExpectedEndMarker}
+ * @param writesSurvived whether unsynced writes cannot be missing, as after a process kill
+ * @param maxLeaderEpoch the last epoch in which the partition can have had a leader; {@link
+ *     #ANY_EPOCH} if it is unknown or the log has no other replica
+ */
+public record LogOpenOptions(
+    boolean cleanShutdown,
+    long recoveryPoint,
+    long logStartOffset,
+    boolean appendsSynced,
+    boolean afterFailure,
+    Marking marking,
+    boolean writesSurvived,
+    int maxLeaderEpoch) {
+  public static final int ANY_EPOCH = Integer.MAX_VALUE;
+
+  /** Which truncations during recovery may remove records that other replicas rely on. */
+  public enum Marking {
+    /** The log has no other replica. */
+    NONE,
+    /** After a power loss a partial batch is expected, but a complete and invalid one is not. */
+    INVALID_BATCH,
+    /** The page cache has survived, so nothing should be missing. */
+    ALL
+  }
+
+  /** Options that write no {@link ExpectedEndMarker}. */
+  public LogOpenOptions(
+      boolean cleanShutdown,
+      long recoveryPoint,
+      long logStartOffset,
+      boolean appendsSynced,
+      boolean afterFailure) {
+    this(
+        cleanShutdown,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        Marking.NONE,
+        false,
+        ANY_EPOCH);
+  }
+
+  /** A copy for a log that had failed before its process was killed. */
+  public LogOpenOptions withRewrite() {
+    return new LogOpenOptions(
+        cleanShutdown,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        true,
+        marking,
+        false,
+        maxLeaderEpoch);
+  }
+
+  /** A copy for a log that other replicas may have to follow. */
+  public LogOpenOptions withMarking(boolean pageCacheSurvived) {
+    return new LogOpenOptions(
+        cleanShutdown,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        pageCacheSurvived ? Marking.ALL : Marking.INVALID_BATCH,
+        writesSurvived,
+        maxLeaderEpoch);
+  }
+
+  /** A copy for a replicated partition that has had no leader after this epoch. */
+  public LogOpenOptions withMaxLeaderEpoch(int leaderEpoch) {
+    return new LogOpenOptions(
+        cleanShutdown,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        marking,
+        writesSurvived,
+        leaderEpoch);
+  }
+
+  /** A copy for a log whose unsynced writes are all in the page cache or on disk. */
+  public LogOpenOptions withAllWrites() {
+    return new LogOpenOptions(
+        cleanShutdown,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        marking,
+        true,
+        maxLeaderEpoch);
+  }
+
+  /** Options for a log that does not sync every append. */
+  public LogOpenOptions(boolean cleanShutdown, long recoveryPoint, long logStartOffset) {
+    this(cleanShutdown, recoveryPoint, logStartOffset, false, false);
+  }
+
+  /** Options for a new log, or one without a checkpoint entry. */
+  public static LogOpenOptions unknown() {
+    return new LogOpenOptions(false, 0, 0);
+  }
+
+  /** Options for a log that syncs every append, and so needs no recovery point. */
+  public static LogOpenOptions ofSyncedAppends() {
+    return new LogOpenOptions(false, 0, 0, true, false);
+  }
+
+  /** Options for a log that syncs every append and was closed cleanly at {@code endOffset}. */
+  public static LogOpenOptions ofSyncedAppends(long endOffset) {
+    return new LogOpenOptions(true, endOffset, 0, true, false);
+  }
+
+  /** Options for a log that may have been open when its disk failed. */
+  public static LogOpenOptions afterFailure(long recoveryPoint, long logStartOffset) {
+    return new LogOpenOptions(false, recoveryPoint, logStartOffset, false, true);
+  }
+
+  boolean isReplicated() {
+    return marking != Marking.NONE || maxLeaderEpoch != ANY_EPOCH;
+  }
+
+  boolean marksTruncation(boolean ofCompleteBatch) {
+    return marking == Marking.ALL || (marking == Marking.INVALID_BATCH && ofCompleteBatch);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.tidemark.metadata;
+
+/**
+ * A listener failed to apply a committed metadata change. The broker's state then differs from the
+ * log, so the process must exit; the next start replays the log.
+ */
+public final class MetadataApplyException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  MetadataApplyException(MetadataListener listener, long offset, RuntimeException cause) {
+    super(
+        "%s failed to apply the metadata up to offset %d: %s"
+            .formatted(listener.getClass().getSimpleName(), offset, cause),
+        cause);
+  }
+}

@@ -1,0 +1,302 @@
+package dev.tidemark.node;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.acl.Authorization;
+import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ClusterConfig;
+import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.BrokerProbe;
+import dev.tidemark.controller.Controller;
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.controller.ControllerConfig;
+import dev.tidemark.env.Connection;
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Shard;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.membership.ActiveController;
+import dev.tidemark.membership.KnownController;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.network.ClientConnection;
+import dev.tidemark.network.ClientErrorLogLimiter;
+import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.SaslListener;
+import dev.tidemark.quorum.BootstrapRecords;
+import dev.tidemark.quorum.Leadership;
+import dev.tidemark.quorum.MetadataLog;
+import dev.tidemark.quorum.QuorumAddress;
+import dev.tidemark.quorum.QuorumNodeConfig;
+import dev.tidemark.quorum.RaftMetadataLog;
+import dev.tidemark.quorum.SingleVoterLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The components on a node's control shard: the metadata log, the controller, and the handlers of
+ * the controller listener.
+ */
+final class ControlPlane {
+  // Logger names are released, so this one differs from the class name.
+  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.node.ControlSide");
+
+  /** Longer than an election takes. */
+  private static final long ADDRESS_CHECK_MS = 5_000;
+
+  /** How long the next leader has to take over before this node's log is closed. */
+  private static final long RESIGN_MS = 200;
+
+  private final BrokerConfig config;
+  private final ClusterConfig cluster;
+  private final MetadataView view;
+  private final Shard data;
+  private final Shard control;
+  private final NodeDialers dialers;
+  private final KnownController known = new KnownController();
+  private final HandlerRegistry registry;
+  private final RequestMetrics metrics;
+  private final ClientErrorLogLimiter clientErrors;
+  private ActiveController active = ActiveController.NONE;
+  private @Nullable MetadataLog log;
+  private volatile @Nullable Controller controller;
+
+  ControlPlane(
+      BrokerConfig config, MetadataView view, Shard data, Shard control, NodeDialers dialers) {
+    this.config = config;
+    this.cluster = config.cluster();
+    this.view = view;
+    this.data = data;
+    this.control = control;
+    this.dialers = dialers;
+    this.registry =
+        new HandlerRegistry(
+            AuthorizerConfigs.isEnabled(config)
+                ? new Authorization(
+                    AuthorizerConfigs.forAuthorizer(config),
+                    this::committed,
+                    this::isCaughtUp,
+                    control.clock())
+                : null);
+    this.metrics = new RequestMetrics(control.clock());
+    this.clientErrors = new ClientErrorLogLimiter(control.clock(), control.timers());
+  }
+
+  /** The active controller; owned by the data shard. */
+  KnownController known() {
+    return known;
+  }
+
+  @Nullable Authorization authorization() {
+    return registry.authorization();
+  }
+
+  Controller controller() {
+    return requireNonNull(controller, "the control plane is not open");
+  }
+
+  /** Creates the data shard's access to the controller in this process. */
+  ControllerCalls calls(Consumer<Runnable> replies) {
+    return new ControllerCalls(controller(), control, replies);
+  }
+
+  /** The committed metadata known to this node; empty before the start. */
+  MetadataImage committed() {
+    Controller localController = controller;
+    return localController == null ? MetadataImage.EMPTY : localController.image();
+  }
+
+  /** False while the metadata may come from an old snapshot, with ACLs that were revoked since. */
+  boolean isCaughtUp() {
+    return log instanceof RaftMetadataLog raft
+        && raft.hasDeliveredCommitted()
+        && committed().features().metadataVersion().isPresent();
+  }
+
+  /**
+   * Opens the metadata log and joins the quorum; on the control shard.
+   *
+   * @param logDir the log directory that holds the metadata log
+   * @param advertised this node's controller addresses, in listener order
+   */
+  void open(Directory logDir, LogDirIdentity identity, List<BrokerIncarnation.Listener> advertised)
+      throws IOException {
+    MetadataLog opened =
+        cluster.isStandalone()
+            ? new SingleVoterLog(
+                logDir,
+                config.nodeId(),
+                identity.directoryId(),
+                control.clock(),
+                config.metadataSnapshots())
+            : new RaftMetadataLog(
+                logDir, quorumConfig(identity, advertised), control, dialers.quorum());
+    log = opened;
+    Controller localController =
+        new Controller(
+            opened,
+            view,
+            control,
+            data,
+            controllerConfig(),
+            cluster.brokerControl(identity.clusterId()),
+            cluster.isStandalone()
+                ? BrokerProbe.none()
+                : new ListenerProbe(dialers.probe(), cluster.interBrokerListener()));
+    controller = localController;
+    localController.bootstrapWith(BootstrapRecords.read(logDir));
+    localController.onLeaderChange(this::onLeaderChange);
+    if (opened instanceof RaftMetadataLog raft && cluster.isController()) {
+      ControllerHandlers.register(registry, localController, raft, config, identity, control);
+    }
+    localController.start();
+  }
+
+  /** Routes quorum failures to {@code outcome}. Call in the event that opens the log. */
+  void reportTo(NodeOutcome outcome) {
+    if (log instanceof RaftMetadataLog raft) {
+      raft.onFatalError(reason -> data.execute(() -> outcome.onFatalError(reason)));
+      control.timers().schedule(ADDRESS_CHECK_MS, () -> checkAddresses(raft, outcome));
+    }
+  }
+
+  private void checkAddresses(RaftMetadataLog raft, NodeOutcome outcome) {
+    String mismatch = raft.addressMismatch();
+    data.execute(() -> outcome.explainFailureWith(mismatch));
+    if (mismatch != null) {
+      LOG.warn("No active controller has been reached. {}", mismatch);
+      control.timers().schedule(ADDRESS_CHECK_MS, () -> checkAddresses(raft, outcome));
+    }
+  }
+
+  /** Use on the control shard, after {@link #open}. */
+  ControllerMetrics controllerMetrics() {
+    return new ControllerMetrics(this::committed, () -> active, controller()::uncleanElections);
+  }
+
+  /**
+   * Calls back with each node's progress if this node leads a Raft quorum; on the control shard.
+   */
+  void describeQuorum(Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
+    if (!active.isLocal() || !(log instanceof RaftMetadataLog raft)) {
+      callback.accept(Optional.empty());
+      return;
+    }
+    raft.handle(
+        ApiKeys.DESCRIBE_QUORUM.latestVersion(),
+        DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION),
+        response ->
+            callback.accept(
+                ((DescribeQuorumResponseData) response)
+                    .topics().stream().flatMap(topic -> topic.partitions().stream()).findFirst()));
+  }
+
+  private QuorumNodeConfig quorumConfig(
+      LogDirIdentity identity, List<BrokerIncarnation.Listener> advertised) {
+    QuorumAddress address =
+        advertised.isEmpty()
+            ? null
+            : new QuorumAddress(advertised.get(0).host(), advertised.get(0).port());
+    Map<String, QuorumAddress> others = new TreeMap<>();
+    advertised.stream()
+        .skip(1)
+        .forEach(one -> others.put(one.name(), new QuorumAddress(one.host(), one.port())));
+    return new QuorumNodeConfig(
+        config.nodeId(),
+        identity.directoryId(),
+        identity.clusterId(),
+        cluster.controllerListener(),
+        address,
+        cluster.bootstrapServers(),
+        cluster.isController(),
+        cluster.quorumTimeouts(),
+        config.metadataSnapshots(),
+        cluster.staticVoters(),
+        others);
+  }
+
+  private ControllerConfig controllerConfig() {
+    return new ControllerConfig(
+        config.nodeId(),
+        config.numPartitions(),
+        config.defaultReplicationFactor(),
+        config.deleteTopicEnable(),
+        config.texts());
+  }
+
+  private void onLeaderChange(Leadership leadership) {
+    MetadataLog current = log;
+    QuorumAddress address = current == null ? null : current.leaderAddress();
+    ActiveController leader =
+        new ActiveController(
+            leadership.leaderId(), leadership.epoch(), leadership.isActive(), address);
+    active = leader;
+    data.execute(() -> known.set(leader));
+  }
+
+  /** Accepts a connection to the controller listener; on the control shard, after {@link #open}. */
+  Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
+    return new ClientConnection(connection, control, registry, metrics, clientErrors, sasl, null);
+  }
+
+  /** A handler that passes a request to the local Raft client, and responds on the data shard. */
+  RequestHandler localQuorumHandler() {
+    return request -> {
+      short version = request.version();
+      ApiMessage body = request.body().data();
+      Consumer<ApiMessage> onResponse =
+          response -> data.execute(() -> respondUnlessAbandoned(request, response));
+      control.execute(() -> raft().handle(version, body, onResponse));
+    };
+  }
+
+  private static void respondUnlessAbandoned(Request request, ApiMessage response) {
+    if (!request.isAbandoned()) {
+      request.respond(response);
+    }
+  }
+
+  private RaftMetadataLog raft() {
+    if (log instanceof RaftMetadataLog raft) {
+      return raft;
+    }
+    throw new IllegalStateException(ApiKeys.DESCRIBE_QUORUM + " needs a Raft metadata log");
+  }
+
+  /** Resigns if this node leads the quorum, and then closes the log; on the control shard. */
+  void close(Consumer<@Nullable Throwable> done) {
+    MetadataLog open = log;
+    if (open instanceof RaftMetadataLog && open.state().leaderId() == config.nodeId()) {
+      open.resign();
+      var unused = control.timers().schedule(RESIGN_MS, () -> done.accept(closeLog(open)));
+    } else {
+      done.accept(closeLog(open));
+    }
+  }
+
+  private static @Nullable Throwable closeLog(@Nullable MetadataLog open) {
+    try {
+      if (open != null) {
+        open.close();
+      }
+      return null;
+    } catch (IOException e) {
+      return e;
+    }
+  }
+}

@@ -1,0 +1,533 @@
+package dev.tidemark.quorum;
+
+import dev.tidemark.env.Clock;
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.FileSlice;
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.AppendResult;
+import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.LogOpenOptions;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.protocol.BatchHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
+import org.apache.kafka.raft.Isolation;
+import org.apache.kafka.raft.LogAppendInfo;
+import org.apache.kafka.raft.LogFetchInfo;
+import org.apache.kafka.raft.LogOffsetMetadata;
+import org.apache.kafka.raft.RaftLog;
+import org.apache.kafka.raft.ValidOffsetAndEpoch;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.RawSnapshotReader;
+import org.apache.kafka.snapshot.RawSnapshotWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The storage of kafka-raft: a Tidemark log and its snapshots, in KRaft's file format. Followers
+ * and observers sync records before they acknowledge them. On a disk failure every method throws
+ * {@link UncheckedIOException}, and the log must be reopened. Owned by the control shard, which
+ * blocks on syncs.
+ */
+final class RaftLogStore implements RaftLog {
+  // Logger names are released, so this one differs from the class name.
+  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.quorum.MetadataRaftLog");
+
+  /** Large enough for the largest batch; longer ranges take several reads. */
+  private static final int MAX_READ_BYTES = MetadataBatches.MAX_BYTES;
+
+  private final Directory dir;
+  private final PartitionLog log;
+  private final MetadataSnapshots files;
+  private final NavigableSet<SnapshotId> snapshots;
+  private final UnsyncedMarker unsyncedMarker;
+  private final CommittedOffsetFile committed;
+  private final BatchHeader header = new BatchHeader();
+  private long highWatermark;
+
+  private RaftLogStore(
+      Directory dir,
+      PartitionLog log,
+      MetadataSnapshots files,
+      NavigableSet<SnapshotId> snapshots,
+      UnsyncedMarker unsyncedMarker,
+      CommittedOffsetFile committed) {
+    this.committed = committed;
+    this.dir = dir;
+    this.log = log;
+    this.files = files;
+    this.snapshots = snapshots;
+    this.unsyncedMarker = unsyncedMarker;
+    this.highWatermark = log.logStartOffset();
+  }
+
+  /** The state of a failed log that {@link #reopen} needs. */
+  record ReopenState(long recoveryPoint, long logStartOffset, long committedOffset) {}
+
+  /**
+   * Opens or creates the log. Blocks.
+   *
+   * @throws CorruptLogException if synced data is damaged or missing
+   */
+  static RaftLogStore open(Directory dir, Clock clock) throws IOException {
+    dir.create();
+    UnsyncedMarker unsyncedMarker = new UnsyncedMarker(dir);
+    OptionalLong unsyncedFrom = unsyncedMarker.read();
+    LogOpenOptions opening =
+        unsyncedFrom.isPresent()
+            ? LogOpenOptions.afterFailure(unsyncedFrom.getAsLong(), 0)
+            : CleanShutdownMarker.opening(dir);
+    return open(dir, unsyncedMarker, opening, 0, clock);
+  }
+
+  /** Reopens a log that has failed in this process. */
+  static RaftLogStore reopen(Directory dir, ReopenState state, Clock clock) throws IOException {
+    LogOpenOptions opening =
+        LogOpenOptions.afterFailure(state.recoveryPoint(), state.logStartOffset());
+    return open(dir, new UnsyncedMarker(dir), opening, state.committedOffset(), clock);
+  }
+
+  private static RaftLogStore open(
+      Directory dir,
+      UnsyncedMarker unsyncedMarker,
+      LogOpenOptions opening,
+      long committedOffset,
+      Clock clock)
+      throws IOException {
+    PartitionLog log = PartitionLog.open(SingleVoterLog.LOG_ID, dir, logConfig(), opening, clock);
+    try {
+      log.flushAndWait(); // a killed process may have left records in the page cache
+      dir.sync(); // and also its last vote
+      unsyncedMarker.delete();
+      CleanShutdownMarker.delete(dir);
+      MetadataSnapshots files = new MetadataSnapshots(dir);
+      NavigableSet<SnapshotId> snapshots = files.listValid();
+      if (log.logStartOffset() > 0
+          && (snapshots.isEmpty() || snapshots.last().endOffset() < log.logStartOffset())) {
+        throw new CorruptLogException(
+            "%s starts at offset %d, and no snapshot covers the earlier records: restore the directory from a backup"
+                .formatted(dir.path(), log.logStartOffset()));
+      }
+      CommittedOffsetFile committed =
+          new CommittedOffsetFile(dir, committedOffset, log.logEndOffset());
+      RaftLogStore opened = new RaftLogStore(dir, log, files, snapshots, unsyncedMarker, committed);
+      if (opened.truncateToLatestSnapshot()) {
+        LOG.info("{} continues from {}", dir.path(), snapshots.last().fileName());
+      }
+      return opened;
+    } catch (IOException | RuntimeException e) {
+      log.close(false);
+      throw e;
+    }
+  }
+
+  /** Disables retention: segments are deleted only once a snapshot covers them. */
+  private static LogConfig logConfig() {
+    return LogConfig.defaults()
+        .withDelete(false)
+        .withRetentionMs(-1)
+        .withMaxMessageBytes(MetadataBatches.MAX_BYTES);
+  }
+
+  ReopenState reopenState() {
+    return new ReopenState(log.recoveryPoint(), log.logStartOffset(), committed.offset());
+  }
+
+  @Override
+  public TopicPartition topicPartition() {
+    return new TopicPartition(SingleVoterLog.LOG_ID.topic(), SingleVoterLog.LOG_ID.partition());
+  }
+
+  @Override
+  public Uuid topicId() {
+    return SingleVoterLog.LOG_ID.topicId();
+  }
+
+  // --- appending ---
+
+  @Override
+  public LogAppendInfo appendAsLeader(Records records, int epoch) {
+    ByteBuffer batches = bytes(records);
+    header.wrap(batches, batches.position());
+    if (header.baseOffset() != log.logEndOffset()) {
+      throw new IllegalStateException(
+          "Raft appends at offset %d to a log that ends at %d"
+              .formatted(header.baseOffset(), log.logEndOffset()));
+    }
+    ControlBatches.sortVoters(batches);
+    try {
+      flushIfNeeded(); // so that a power loss never tears more than one batch
+      AppendResult result = log.append(batches, epoch, AppendOrigin.METADATA);
+      return new LogAppendInfo(result.baseOffset(), result.lastOffset());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (AppendRejectedException e) {
+      throw rejected(e);
+    }
+  }
+
+  private static ByteBuffer bytes(Records records) {
+    ByteBuffer bytes = ((MemoryRecords) records).buffer();
+    if (!bytes.hasRemaining()) {
+      throw new IllegalArgumentException("There are no records to append");
+    }
+    return bytes;
+  }
+
+  private UncheckedIOException rejected(AppendRejectedException cause) {
+    return new UncheckedIOException(
+        new IOException(
+            dir.path() + " rejected records of the quorum: " + cause.getMessage(), cause));
+  }
+
+  /** Throws {@link CorruptRecordException} for records that must be fetched again. */
+  @Override
+  public LogAppendInfo appendAsFollower(Records records, int epoch) {
+    ByteBuffer batches = bytes(records);
+    int count = limitToEpoch(batches, epoch);
+    try {
+      if (count == 1) {
+        unsyncedMarker.delete();
+      } else if (count > 1) {
+        unsyncedMarker.write(log.logEndOffset());
+      }
+      AppendResult result = log.appendReplicated(batches);
+      log.flushAndWait();
+      if (result.baseOffset() < 0) {
+        throw new CorruptRecordException("The leader sent no complete batch of epoch " + epoch);
+      }
+      return new LogAppendInfo(result.baseOffset(), result.lastOffset());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (AppendRejectedException e) {
+      if (e.error() == Errors.KAFKA_STORAGE_ERROR || e.error() == Errors.NOT_LEADER_OR_FOLLOWER) {
+        throw rejected(e);
+      }
+      throw new CorruptRecordException(e.getMessage());
+    }
+  }
+
+  /**
+   * Limits the buffer to the batches before the first one with an epoch above the leader's. Returns
+   * the number of complete batches that remain.
+   */
+  private int limitToEpoch(ByteBuffer batches, int epoch) {
+    int at = batches.position();
+    int count = 0;
+    long next = log.logEndOffset();
+    while (batches.limit() - at >= BatchHeader.SIZE) {
+      header.wrap(batches, at);
+      if (header.baseOffset() != next) {
+        throw new CorruptRecordException(
+            "The leader sent a batch at offset %d instead of %d"
+                .formatted(header.baseOffset(), next));
+      }
+      if (header.leaderEpoch() > epoch) {
+        batches.limit(at);
+        break;
+      }
+      long size = header.sizeInBytes();
+      if (size < BatchHeader.SIZE || size > batches.limit() - at) {
+        break;
+      }
+      next = header.lastOffset() + 1;
+      at += (int) size;
+      count++;
+    }
+    return count;
+  }
+
+  @Override
+  public void initializeLeaderEpoch(int epoch) {
+    log.assignEpochStart(epoch);
+  }
+
+  @Override
+  public void flush(boolean unused) {
+    try {
+      flushIfNeeded();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void flushIfNeeded() throws IOException {
+    if (log.syncedEndOffset() < log.logEndOffset()) {
+      log.flushAndWait();
+    }
+  }
+
+  // --- reading ---
+
+  @Override
+  public LogFetchInfo read(long startOffset, Isolation isolation, int maxBytes) {
+    long end = isolation == Isolation.COMMITTED ? highWatermark : log.logEndOffset();
+    try {
+      LogRead read = log.read(startOffset, Math.min(maxBytes, MAX_READ_BYTES), true, end);
+      FileSlice slice = read.slice();
+      MemoryRecords records =
+          slice == null
+              ? MemoryRecords.EMPTY
+              : MemoryRecords.readableRecords(MetadataBatches.copy(slice));
+      return new LogFetchInfo(records, new LogOffsetMetadata(startOffset));
+    } catch (LogOffsetOutOfRangeException e) {
+      throw new OffsetOutOfRangeException(e.getMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public LogOffsetMetadata endOffset() {
+    return new LogOffsetMetadata(log.logEndOffset());
+  }
+
+  @Override
+  public long startOffset() {
+    return log.logStartOffset();
+  }
+
+  @Override
+  public int lastFetchedEpoch() {
+    int latest = log.latestEpoch();
+    return latest >= 0 ? latest : latestSnapshotId().map(OffsetAndEpoch::epoch).orElse(0);
+  }
+
+  @Override
+  public OffsetAndEpoch endOffsetForEpoch(int epoch) {
+    EpochEnd end = log.endOffsetForEpoch(epoch);
+    if (end.isUndefined()) {
+      return new OffsetAndEpoch(log.logEndOffset(), lastFetchedEpoch());
+    }
+    // The log has no epochs below the earliest snapshot, but the snapshot id has its last one.
+    if (end.epoch() == epoch
+        && !snapshots.isEmpty()
+        && snapshots.first().endOffset() == end.endOffsetExclusive()) {
+      return snapshots.first().asOffsetAndEpoch();
+    }
+    return new OffsetAndEpoch(end.endOffsetExclusive(), end.epoch());
+  }
+
+  @Override
+  public LogOffsetMetadata highWatermark() {
+    return new LogOffsetMetadata(highWatermark);
+  }
+
+  @Override
+  public void updateHighWatermark(LogOffsetMetadata newHighWatermark) {
+    if (newHighWatermark.offset() > log.logEndOffset()) {
+      throw new IllegalArgumentException(
+          "The high watermark %d is above the end offset of %s, %d"
+              .formatted(newHighWatermark.offset(), dir.path(), log.logEndOffset()));
+    }
+    highWatermark = Math.max(newHighWatermark.offset(), log.logStartOffset());
+    committed.advanceTo(highWatermark);
+  }
+
+  // --- truncation ---
+
+  private void requireKeepsCommitted(long newEndOffset) {
+    long committedOffset = Math.max(highWatermark, committed.offset());
+    if (newEndOffset < committedOffset) {
+      throw new QuorumConflictException(
+          "the quorum leader lacks committed metadata: it would truncate %s to offset %d, but all records below %d are committed. Nothing was truncated. Stop the controllers that were reformatted or restored from a backup"
+              .formatted(dir.path(), newEndOffset, committedOffset));
+    }
+  }
+
+  @Override
+  public void truncateTo(long offset) {
+    requireKeepsCommitted(offset);
+    Probe.QUORUM_TRUNCATES.reached();
+    try {
+      log.truncateTo(offset);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Truncates the log fully and starts it at the latest snapshot, if that is ahead of the log. */
+  @Override
+  public boolean truncateToLatestSnapshot() {
+    if (snapshots.isEmpty()) {
+      return false;
+    }
+    SnapshotId latest = snapshots.last();
+    int epoch = Math.max(log.latestEpoch(), 0);
+    boolean isAhead =
+        latest.epoch() > epoch
+            || (latest.epoch() == epoch && latest.endOffset() > log.logEndOffset());
+    if (!isAhead) {
+      return false;
+    }
+    try {
+      log.truncateFullyAndStartAt(latest.endOffset());
+      highWatermark = latest.endOffset();
+      deleteSnapshotsBelow(latest);
+      deleteFiles();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return true;
+  }
+
+  private void deleteSnapshotsBelow(SnapshotId kept) throws IOException {
+    for (SnapshotId old : List.copyOf(snapshots.headSet(kept))) {
+      snapshots.remove(old);
+      files.delete(old);
+    }
+  }
+
+  @Override
+  public boolean deleteBeforeSnapshot(OffsetAndEpoch id) {
+    SnapshotId kept = SnapshotId.of(id);
+    if (!snapshots.contains(kept)
+        || kept.endOffset() <= log.logStartOffset()
+        || kept.endOffset() > highWatermark) {
+      return false;
+    }
+    try {
+      log.roll(); // only whole segments are deleted
+      log.flushAndWait();
+      deleteSnapshotsBelow(kept);
+      log.advanceLogStartOffset(kept.endOffset(), highWatermark);
+      int unused = log.deleteOldSegments(highWatermark);
+      deleteFiles();
+    } catch (LogOffsetOutOfRangeException e) {
+      throw new IllegalStateException(e);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return true;
+  }
+
+  private void deleteFiles() throws IOException {
+    for (String name : log.takeFilesToDelete()) {
+      dir.delete(name);
+    }
+    dir.sync();
+  }
+
+  /** Keeps two snapshots and the log from the older one on, in case the latest is damaged. */
+  @Override
+  public boolean maybeClean() {
+    if (snapshots.size() <= 1) {
+      return false;
+    }
+    SnapshotId oldestKept = snapshots.last();
+    for (int i = 1; i < MetadataSnapshots.KEPT; i++) {
+      SnapshotId lower = snapshots.lower(oldestKept);
+      oldestKept = lower == null ? oldestKept : lower;
+    }
+    return deleteBeforeSnapshot(oldestKept.asOffsetAndEpoch());
+  }
+
+  // --- snapshots ---
+
+  @Override
+  public Optional<RawSnapshotWriter> createNewSnapshot(OffsetAndEpoch id) {
+    if (id.offset() < log.logStartOffset()) {
+      return Optional.empty();
+    }
+    if (id.offset() > highWatermark) {
+      throw new IllegalArgumentException(
+          "A snapshot at %s would include uncommitted records; the high watermark is %d"
+              .formatted(id, highWatermark));
+    }
+    ValidOffsetAndEpoch valid = validateOffsetAndEpoch(id.offset(), id.epoch());
+    if (valid.kind() != ValidOffsetAndEpoch.Kind.VALID) {
+      throw new IllegalArgumentException(
+          "A snapshot at %s contradicts the log: %s".formatted(id, valid));
+    }
+    return newSnapshot(id);
+  }
+
+  @Override
+  public Optional<RawSnapshotWriter> createNewSnapshotUnchecked(OffsetAndEpoch id) {
+    requireKeepsCommitted(id.offset()); // a leader's snapshot replaces the whole log
+    return newSnapshot(id);
+  }
+
+  private Optional<RawSnapshotWriter> newSnapshot(OffsetAndEpoch id) {
+    SnapshotId snapshotId = SnapshotId.of(id);
+    if (snapshots.contains(snapshotId)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new RawSnapshotFile(dir, snapshotId, snapshots::add));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public Optional<RawSnapshotReader> readSnapshot(OffsetAndEpoch id) {
+    SnapshotId snapshotId = SnapshotId.of(id);
+    if (!snapshots.contains(snapshotId)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new StoredSnapshot(dir, snapshotId));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public Optional<RawSnapshotReader> latestSnapshot() {
+    return latestSnapshotId().flatMap(this::readSnapshot);
+  }
+
+  @Override
+  public Optional<OffsetAndEpoch> latestSnapshotId() {
+    return snapshots.isEmpty()
+        ? Optional.empty()
+        : Optional.of(snapshots.last().asOffsetAndEpoch());
+  }
+
+  @Override
+  public Optional<OffsetAndEpoch> earliestSnapshotId() {
+    return snapshots.isEmpty()
+        ? Optional.empty()
+        : Optional.of(snapshots.first().asOffsetAndEpoch());
+  }
+
+  @Override
+  public void onSnapshotFrozen(OffsetAndEpoch id) {
+    snapshots.add(SnapshotId.of(id));
+  }
+
+  // --- closing ---
+
+  /** A clean close syncs the log and writes the clean shutdown marker. */
+  void close(boolean clean) throws IOException {
+    CleanShutdownMarker.close(log, clean && log.failure() == null);
+  }
+
+  @Override
+  public void close() {
+    try {
+      close(true);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

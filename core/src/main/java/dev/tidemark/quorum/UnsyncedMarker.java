@@ -1,0 +1,57 @@
+package dev.tidemark.quorum;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+
+/**
+ * A marker file with the offset from which several batches were written with a single sync.
+ * Normally each batch is synced before the next, so damage before the last batch is a disk fault
+ * and is reported. Damage after the marked offset may be a write torn by a power loss, so the log
+ * is truncated to the last complete batch.
+ */
+final class UnsyncedMarker {
+  static final String FILE = "tidemark-written-from";
+
+  private final Directory dir;
+  private boolean exists;
+
+  UnsyncedMarker(Directory dir) throws IOException {
+    this.dir = dir;
+    this.exists = dir.exists(FILE);
+  }
+
+  /** The marked offset; empty if there is no marker. */
+  OptionalLong read() throws IOException {
+    if (!exists) {
+      return OptionalLong.empty();
+    }
+    String text = new String(dir.readAll(FILE), StandardCharsets.UTF_8).trim();
+    try {
+      return OptionalLong.of(Long.parseLong(text));
+    } catch (NumberFormatException e) {
+      throw new IOException(
+          "%s/%s is damaged: it holds no offset; restore the directory from a backup"
+              .formatted(dir.path(), FILE),
+          e);
+    }
+  }
+
+  /** Durably marks that several batches will be written from {@code offset} on. */
+  void write(long offset) throws IOException {
+    dir.writeAtomically(FILE, (offset + "\n").getBytes(StandardCharsets.UTF_8));
+    exists = true;
+  }
+
+  /**
+   * Deletes the marker once the log is synced. If a power loss restores it, the next start is only
+   * less strict.
+   */
+  void delete() throws IOException {
+    if (exists) {
+      dir.delete(FILE);
+      exists = false;
+    }
+  }
+}

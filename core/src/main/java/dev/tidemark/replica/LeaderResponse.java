@@ -1,0 +1,60 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.EpochEnd;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition of a leader's Fetch response, as the follower receives it.
+ *
+ * @param highWatermark the leader's high watermark
+ * @param logStartOffset the leader's log start offset
+ * @param logEndOffset the leader's log end offset, -1 if not reported
+ * @param diverging where the last fetched epoch ends in the leader's log, if the logs diverge
+ *     there; may also be set with OFFSET_OUT_OF_RANGE
+ * @param records the batches from position to limit, of which the last may be incomplete; null if
+ *     there are none. Valid only during the call
+ * @param epochVerified whether the leader could check the last fetched epoch although it ends at
+ *     the leader's log start offset
+ * @param finalEnd whether the leader has stopped appending in its epoch
+ * @param range what the leader has announced about the records
+ * @param purged null unless this log may have missed tombstones or markers
+ */
+public record LeaderResponse(
+    Errors error,
+    long highWatermark,
+    long logStartOffset,
+    long logEndOffset,
+    @Nullable EpochEnd diverging,
+    @Nullable ByteBuffer records,
+    boolean epochVerified,
+    boolean finalEnd,
+    AnnouncedRange range,
+    @Nullable PurgeNotice purged) {
+
+  /** A response without flags. */
+  public LeaderResponse(
+      Errors error,
+      long highWatermark,
+      long logStartOffset,
+      long logEndOffset,
+      @Nullable EpochEnd diverging,
+      @Nullable ByteBuffer records) {
+    this(
+        error,
+        highWatermark,
+        logStartOffset,
+        logEndOffset,
+        diverging,
+        records,
+        false,
+        false,
+        AnnouncedRange.NONE,
+        null);
+  }
+
+  public static LeaderResponse failed(Errors error) {
+    return new LeaderResponse(error, -1, -1, -1, null, null);
+  }
+}

@@ -1,0 +1,154 @@
+package dev.tidemark.replica.fetch;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.replica.FetchPosition;
+import dev.tidemark.replica.FollowerStep;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The follower's side of an incremental fetch session (KIP-227). The leader caches the requested
+ * partitions, so a request lists only those whose position changed or that were removed. If the
+ * leader creates no session, every request lists all partitions.
+ */
+final class FetcherSession {
+  private final int partitionMaxBytes;
+  private final Map<PartitionKey, FollowerFetchState> included = new LinkedHashMap<>();
+  private final Set<FollowerFetchState> changed = new LinkedHashSet<>();
+  private final Map<PartitionKey, LogId> removed = new LinkedHashMap<>();
+  private FetchMetadata next = FetchMetadata.INITIAL;
+  private long brokerEpoch = -1;
+
+  FetcherSession(int partitionMaxBytes) {
+    this.partitionMaxBytes = partitionMaxBytes;
+  }
+
+  boolean isEmpty() {
+    return included.isEmpty();
+  }
+
+  /** The partitions to fetch, in the order in which they were added. */
+  List<FollowerFetchState> included() {
+    return List.copyOf(included.values());
+  }
+
+  /** Whether any position has yet to be sent to the leader. */
+  boolean hasChanges() {
+    return !changed.isEmpty();
+  }
+
+  /** Adds a follower to the session, or updates its position. */
+  void include(FollowerFetchState follower) {
+    included.put(follower.key, follower);
+    removed.remove(follower.key);
+    if (follower.hasPositionChanged()) {
+      changed.add(follower);
+    }
+  }
+
+  /** Removes a follower from the session. */
+  void forget(FollowerFetchState follower) {
+    if (included.remove(follower.key) != null && follower.sentPosition != null) {
+      removed.put(follower.key, follower.follower.log().id());
+    }
+    changed.remove(follower);
+    follower.sentPosition = null;
+  }
+
+  /** The follower for a partition of a response; null if it has left the session. */
+  @Nullable FollowerFetchState find(Uuid topicId, int partition) {
+    FollowerFetchState found = included.get(new PartitionKey(topicId, partition));
+    return found == null || found.sentPosition == null ? null : found;
+  }
+
+  /** Fills in the next request. The session advances when that request completes or fails. */
+  void fill(FetchRequestData request) {
+    if (request.replicaState().replicaEpoch() != brokerEpoch) {
+      brokerEpoch = request.replicaState().replicaEpoch();
+      restart(); // positions cached under an old broker epoch cannot bring a follower into the ISR
+    }
+    request.setSessionId(next.sessionId()).setSessionEpoch(next.epoch());
+    Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
+    for (FollowerFetchState state : next.isFull() ? included.values() : changed) {
+      if (state.follower.step() != FollowerStep.FETCH) {
+        continue; // its config has changed meanwhile; its step listener will run
+      }
+      FetchPosition position = state.follower.position();
+      state.sentPosition = position;
+      topics
+          .computeIfAbsent(state.key.topicId(), id -> new FetchTopic().setTopicId(id))
+          .partitions()
+          .add(partition(state.key, position));
+    }
+    request.topics().addAll(topics.values());
+    if (!next.isFull()) {
+      request.forgottenTopicsData().addAll(forgotten().values());
+    }
+    changed.clear();
+    removed.clear();
+  }
+
+  private FetchPartition partition(PartitionKey key, FetchPosition position) {
+    FetchPartition partition =
+        new FetchPartition()
+            .setPartition(key.partition())
+            .setCurrentLeaderEpoch(position.leaderEpoch())
+            .setFetchOffset(position.fetchOffset())
+            .setLastFetchedEpoch(position.lastFetchedEpoch())
+            .setLogStartOffset(position.logStartOffset())
+            .setHighWatermark(position.highWatermark())
+            .setPartitionMaxBytes(partitionMaxBytes);
+    ReplicaFetchFields.addVerifiedOffset(partition, position.verifiedOffset());
+    return partition;
+  }
+
+  private Map<Uuid, ForgottenTopic> forgotten() {
+    Map<Uuid, ForgottenTopic> topics = new LinkedHashMap<>();
+    removed.forEach(
+        (key, id) ->
+            topics
+                .computeIfAbsent(key.topicId(), topicId -> new ForgottenTopic().setTopicId(topicId))
+                .partitions()
+                .add(key.partition()));
+    return topics;
+  }
+
+  /** Advances the session after a response without a top-level error. */
+  void onResponse(FetchResponseData response) {
+    if (response.sessionId() == FetchMetadata.INVALID_SESSION_ID) {
+      restart();
+    } else {
+      next =
+          next.isFull()
+              ? FetchMetadata.newIncremental(response.sessionId())
+              : next.nextIncremental();
+    }
+  }
+
+  /** Makes the next request a full one, because the state of the leader's session is unknown. */
+  void restart() {
+    next =
+        next.sessionId() == FetchMetadata.INVALID_SESSION_ID
+            ? FetchMetadata.INITIAL
+            : next.nextCloseExistingAttemptNew();
+    removed.clear();
+    changed.addAll(included.values());
+  }
+
+  /** The leader does not know this session. */
+  void onSessionLost() {
+    restart();
+    next = FetchMetadata.INITIAL;
+  }
+}

@@ -1,6 +1,0 @@
-package dev.tidemark.replica.fetch;
-
-import dev.tidemark.log.LogId;
-
-/** A request for a partition's log start and end offsets, sent to its leader in this epoch. */
-public record OffsetsQuestion(LogId id, int leaderEpoch) {}

@@ -1,0 +1,407 @@
+package dev.tidemark.replica.fetch;
+
+import dev.tidemark.env.Timers;
+import dev.tidemark.log.Prefetch;
+import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.ShardRouteField;
+import dev.tidemark.replica.FollowerFetch;
+import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.shard.ShardPlacement.Share;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of one follower's incremental fetch session with a shard, including the Fetch
+ * request that is waiting. A partition is read only if the follower sent a new position or the
+ * partition changed, so the cost of a fetch does not depend on the number of partitions.
+ *
+ * <p>A waiting request completes at the end of the event that appends data, so that one event's
+ * appends to many partitions share one response. A change of only the high watermark lingers
+ * briefly for data. While the quota is exceeded, a throttled partition is sent without its records,
+ * which follow when the throttle time ends. Records outside the page cache follow once they are
+ * loaded, and do not delay other partitions. Owned by the shard.
+ */
+public final class ReplicaFetchSession implements SessionPartition.Owner {
+  /** Receives a response and takes ownership of its records. */
+  @FunctionalInterface
+  public interface ResponseCallback {
+    void send(FetchResponseData response);
+  }
+
+  private record Part(SessionPartition partition, PartitionData data) {}
+
+  /** The longest wait of a Fetch request while a leader expects an update from its sender. */
+  private static final long SHORT_WAIT_MS = 20;
+
+  private final LedPartitions source;
+  private final ReplicaSessionConfig config;
+  private final ReplicationThrottle throttle;
+  private final ReplicaContext context;
+  private final Timers timers;
+  private final Map<PartitionKey, SessionPartition> partitions = new LinkedHashMap<>();
+  private final ArrayDeque<SessionPartition> changed = new ArrayDeque<>();
+  private final ThrottledPartitions throttled;
+  private final List<SessionPartition> sentFinalEnd = new ArrayList<>();
+  private int sessionId;
+  private int sessionEpoch;
+  private @Nullable FetchRequestData waiting;
+  private @Nullable ResponseCallback waitingCallback;
+  private Timers.@Nullable Timer maxWait;
+  private Timers.@Nullable Timer linger;
+  private Timers.@Nullable Timer quotaTimer;
+  private Timers.@Nullable Timer shortWait;
+  private boolean isCheckScheduled;
+  private long reads;
+
+  /**
+   * Creates an empty session, which the follower's first request fills.
+   *
+   * @param throttle the leader replication throttle
+   */
+  public ReplicaFetchSession(
+      LedPartitions source,
+      ReplicaSessionConfig config,
+      ReplicationThrottle throttle,
+      ReplicaContext context) {
+    this.source = source;
+    this.config = config;
+    this.throttle = throttle;
+    this.throttled = new ThrottledPartitions(throttle);
+    this.context = context;
+    this.timers = context.timers();
+  }
+
+  /** The number of partition reads so far. */
+  public long reads() {
+    return reads;
+  }
+
+  /**
+   * Handles a follower's Fetch request. {@code callback} receives the response once, possibly
+   * before this method returns.
+   */
+  public void onFetch(FetchRequestData request, ResponseCallback callback) {
+    endWait(); // a follower has one fetch in flight, so it has abandoned the previous one
+    Errors sessionError = open(request);
+    if (sessionError != Errors.NONE) {
+      callback.send(new FetchResponseData().setErrorCode(sessionError.code()));
+      return;
+    }
+    Share fetcher = ShardRouteField.of(request).follower();
+    context
+        .contacts()
+        .recordFetch(request.replicaState().replicaId(), fetcher, context.clock().monotonicMs());
+    // The next request of a session proves that the previous response has arrived.
+    sentFinalEnd.forEach(SessionPartition::onFinalEndReceived);
+    sentFinalEnd.clear();
+    for (ForgottenTopic topic : request.forgottenTopicsData()) {
+      topic.partitions().forEach(partition -> forget(new PartitionKey(topic.topicId(), partition)));
+    }
+    for (FetchTopic topic : request.topics()) {
+      for (FetchPartition requested : topic.partitions()) {
+        updatePartition(
+            new PartitionKey(topic.topicId(), requested.partition()), toFetch(request, requested));
+      }
+    }
+    waiting = request;
+    waitingCallback = callback;
+    if (request.maxWaitMs() <= 0) {
+      respondNow();
+    } else {
+      respondIfEnough();
+      context
+          .contacts()
+          .whenUpdateExpected(
+              request.replicaState().replicaId(),
+              fetcher,
+              context.clock().monotonicMs(),
+              this::shortenWait);
+    }
+  }
+
+  private void shortenWait() {
+    if (waiting != null && shortWait == null) {
+      shortWait = timers.schedule(SHORT_WAIT_MS, this::respondNow);
+    }
+  }
+
+  private Errors open(FetchRequestData request) {
+    if (request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH) {
+      forgetAll();
+      sessionId = Math.max(1, sessionId + 1);
+      sessionEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
+      return Errors.NONE;
+    }
+    if (request.sessionId() != sessionId || sessionId == 0) {
+      return Errors.FETCH_SESSION_ID_NOT_FOUND;
+    }
+    if (request.sessionEpoch() != sessionEpoch) {
+      return Errors.INVALID_FETCH_SESSION_EPOCH;
+    }
+    sessionEpoch = FetchMetadata.nextEpoch(sessionEpoch);
+    return Errors.NONE;
+  }
+
+  private void updatePartition(PartitionKey key, FollowerFetch fetch) {
+    SessionPartition partition =
+        partitions.computeIfAbsent(key, one -> new SessionPartition(one, fetch, source, this));
+    partition.onRequest(fetch);
+    enqueue(partition);
+  }
+
+  private static FollowerFetch toFetch(FetchRequestData request, FetchPartition requested) {
+    return new FollowerFetch(
+        request.replicaState().replicaId(),
+        request.replicaState().replicaEpoch(),
+        requested.currentLeaderEpoch(),
+        requested.fetchOffset(),
+        requested.lastFetchedEpoch(),
+        requested.logStartOffset(),
+        requested.highWatermark(),
+        requested.partitionMaxBytes(),
+        true,
+        ReplicaFetchFields.verifiedOffsetIn(requested));
+  }
+
+  private void forget(PartitionKey key) {
+    SessionPartition partition = partitions.remove(key);
+    if (partition != null) {
+      partition.detach();
+      throttled.remove(partition);
+    }
+  }
+
+  private void forgetAll() {
+    partitions.values().forEach(SessionPartition::detach);
+    partitions.clear();
+    changed.clear();
+    sentFinalEnd.clear();
+    throttled.clear();
+  }
+
+  /**
+   * The follower has started another session. A waiting or later request in this one is rejected.
+   */
+  public void supersede() {
+    ResponseCallback waits = waitingCallback;
+    close();
+    if (waits != null) {
+      waits.send(new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+    }
+  }
+
+  /** Closes the session without responding, after a disconnect or on shutdown. */
+  public void close() {
+    endWait();
+    forgetAll();
+    sessionId = 0;
+  }
+
+  // --- waiting ---
+
+  private void enqueue(SessionPartition partition) {
+    if (!partition.queued) {
+      partition.queued = true;
+      changed.add(partition);
+    }
+  }
+
+  @Override
+  public void onPartitionChanged(SessionPartition partition) {
+    enqueue(partition);
+    if (waiting != null && !isCheckScheduled) {
+      timers.schedule(
+          0,
+          () -> {
+            isCheckScheduled = false;
+            respondIfEnough();
+          });
+      isCheckScheduled = true;
+    }
+  }
+
+  @Override
+  public void onMinorChange(SessionPartition partition) {
+    enqueue(partition);
+    lingerForMore();
+  }
+
+  private void lingerForMore() {
+    if (waiting != null && linger == null) {
+      linger = timers.schedule(config.highWatermarkLingerMs(), this::respondNow);
+    }
+  }
+
+  private void endWait() {
+    waiting = null;
+    waitingCallback = null;
+    if (maxWait != null) {
+      maxWait.cancel();
+      maxWait = null;
+    }
+    if (shortWait != null) {
+      shortWait.cancel();
+      shortWait = null;
+    }
+    if (linger != null) {
+      linger.cancel();
+      linger = null;
+    }
+    if (quotaTimer != null) {
+      quotaTimer.cancel();
+      quotaTimer = null;
+    }
+  }
+
+  // --- responses ---
+
+  private void respondNow() {
+    FetchRequestData request = waiting;
+    if (request != null) {
+      send(readChanged(request));
+    }
+  }
+
+  /** Responds if there is enough data. Otherwise starts or continues the wait. */
+  private void respondIfEnough() {
+    FetchRequestData request = waiting;
+    if (request == null) {
+      return;
+    }
+    List<Part> parts = readChanged(request);
+    if (isEnough(request, parts)) {
+      send(parts);
+      return;
+    }
+    boolean minor = false;
+    for (Part part : parts) {
+      minor |= part.partition().hasMinorChange(part.data());
+      SessionPartition.release(part.data());
+      enqueue(part.partition());
+    }
+    if (minor) {
+      lingerForMore();
+    }
+    awaitQuota();
+    if (maxWait == null) {
+      maxWait = timers.schedule(request.maxWaitMs(), this::respondNow);
+    }
+  }
+
+  private void awaitQuota() {
+    if (quotaTimer == null && !throttled.isEmpty()) {
+      long throttleTimeMs = throttle.throttleTimeMs(context.clock().monotonicMs());
+      quotaTimer =
+          timers.schedule(
+              Math.max(1, throttleTimeMs),
+              () -> {
+                quotaTimer = null;
+                respondIfEnough();
+              });
+    }
+  }
+
+  private static boolean isEnough(FetchRequestData request, List<Part> parts) {
+    int bytes = 0;
+    for (Part part : parts) {
+      int size = FetchResponse.recordsSize(part.data());
+      if (size == 0 && part.partition().isUrgent(part.data())) {
+        return true;
+      }
+      bytes += size;
+    }
+    return bytes > 0 && bytes >= request.minBytes();
+  }
+
+  /**
+   * Reads the changed partitions in the order of their changes, omitting those with nothing to
+   * send.
+   */
+  private List<Part> readChanged(FetchRequestData request) {
+    List<Part> parts = new ArrayList<>();
+    long nowMs = context.clock().monotonicMs();
+    throttled.release(nowMs, this::enqueue);
+    boolean quotaExceeded = throttle.isQuotaExceeded(nowMs);
+    int bytes = 0;
+    int limit = Math.min(request.maxBytes(), config.maxBytes());
+    Prefetch prefetch = new Prefetch(limit);
+    List<SessionPartition> loading = new ArrayList<>(0);
+    for (int left = changed.size(); left > 0; left--) {
+      SessionPartition partition = changed.remove();
+      partition.queued = false;
+      if (partitions.get(partition.key) != partition) {
+        continue; // removed from the session meanwhile
+      }
+      reads++;
+      throttled.remove(partition);
+      boolean waits = quotaExceeded && partition.mustWaitFor(throttle);
+      Prefetch.Ready ready = waits ? Prefetch.Ready.LATER : partition.plan(prefetch);
+      if (ready == Prefetch.Ready.WHEN_LOADED) {
+        loading.add(partition);
+      }
+      boolean readsNow = ready == Prefetch.Ready.NOW;
+      int maxBytes = readsNow ? Math.max(0, limit - bytes) : 0;
+      PartitionData data = partition.read(maxBytes, readsNow && bytes == 0);
+      bytes += FetchResponse.recordsSize(data);
+      if (partition.isUrgent(data) || partition.hasMinorChange(data)) {
+        parts.add(new Part(partition, data));
+      } else if (waits && partition.hasUnsentRecords(data)) {
+        throttled.add(partition);
+      } else if (partition.hasUnsentRecords(data)) {
+        enqueue(partition); // the response was full, so this partition goes first next time
+      }
+    }
+    if (!prefetch.isEmpty()) {
+      prefetch.start(context.background(), () -> loading.forEach(SessionPartition::onLoaded));
+    }
+    return parts;
+  }
+
+  private void send(List<Part> parts) {
+    ResponseCallback callback = waitingCallback;
+    endWait();
+    FetchResponseData response = new FetchResponseData().setSessionId(sessionId);
+    Map<Uuid, FetchableTopicResponse> topics = new LinkedHashMap<>();
+    for (Part part : parts) {
+      topics
+          .computeIfAbsent(
+              part.partition().key.topicId(), id -> new FetchableTopicResponse().setTopicId(id))
+          .partitions()
+          .add(part.data());
+      count(part);
+      part.partition().markSent(part.data());
+      if (FetchedPartitionData.isFinalEnd(part.data())) {
+        sentFinalEnd.add(part.partition());
+      }
+      if (part.partition().hasUnsentRecords(part.data())) {
+        enqueue(part.partition());
+      }
+    }
+    response.responses().addAll(topics.values());
+    if (callback != null) {
+      callback.send(response);
+    }
+  }
+
+  private void count(Part part) {
+    int size = FetchResponse.recordsSize(part.data());
+    if (size > 0 && part.partition().isThrottledBy(throttle)) {
+      throttle.record(context.clock().monotonicMs(), size);
+    }
+  }
+}

@@ -1,0 +1,386 @@
+package dev.tidemark.replica.fetch;
+
+import dev.tidemark.env.Timers;
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.replica.FetchPosition;
+import dev.tidemark.replica.FollowerStep;
+import dev.tidemark.replica.LeaderResponse;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.ReplicaContext;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches from one leader broker for all of a shard's followers of that broker. One request is in
+ * flight at a time, and the next is sent once the response has been processed. The cost of a fetch
+ * depends on the number of changed partitions, not on the total. Owned by the shard.
+ *
+ * <p>A follower that cannot proceed leaves the session, so that the leader does not resend the same
+ * data. That applies during a backoff, a ListOffsets request, a sync or throttling. Syncs are
+ * short, and the next fetch reports their completion, so no fetch that would wait at the leader is
+ * sent while one is running.
+ */
+public final class ReplicaFetcher {
+  // Logger names are released, so this one differs from the class name.
+  private static final Logger LOG =
+      LoggerFactory.getLogger("dev.tidemark.replica.fetch.FollowerFetcher");
+
+  private final int leaderId;
+  private final ReplicaFetcherConfig config;
+  private final LeaderConnection connection;
+  private final ReplicaContext context;
+  private final FetcherSession session;
+  private final Map<PartitionKey, FollowerFetchState> followers = new LinkedHashMap<>();
+  private final Set<FollowerFetchState> syncing = new LinkedHashSet<>();
+  private final ThrottledFollowers throttled;
+  private Timers.@Nullable Timer timeout;
+
+  /** Identifies the current fetch to responses and timers. */
+  private long fetchNumber;
+
+  private boolean inFlight;
+  private boolean backingOff;
+  private boolean sessionLostBefore;
+  private boolean stopped;
+
+  /** Creates a fetcher without followers. */
+  public ReplicaFetcher(
+      int leaderId,
+      ReplicaFetcherConfig config,
+      LeaderConnection connection,
+      FollowerThrottle throttle,
+      ReplicaContext context) {
+    this.leaderId = leaderId;
+    this.config = config;
+    this.connection = connection;
+    this.context = context;
+    this.session = new FetcherSession(config.partitionMaxBytes());
+    this.throttled =
+        new ThrottledFollowers(
+            throttle, context, Math.max(1, config.backoffMs()), this::onQuotaFree);
+  }
+
+  public int leaderId() {
+    return leaderId;
+  }
+
+  public boolean isEmpty() {
+    return followers.isEmpty();
+  }
+
+  /** Starts fetching for a follower of this leader. */
+  public void add(PartitionFollower follower) {
+    add(List.of(follower));
+  }
+
+  /** Starts fetching for several followers of this leader. */
+  public void add(List<PartitionFollower> newFollowers) {
+    newFollowers.forEach(this::process);
+    maybeSend();
+  }
+
+  private void process(PartitionFollower follower) {
+    FollowerFetchState added = new FollowerFetchState(follower);
+    FollowerFetchState before = followers.put(added.key, added);
+    if (before != null) {
+      detach(before);
+    }
+    follower.setStepListener(() -> onStepChanged(added));
+    applyStep(added, follower.step());
+  }
+
+  /** Stops fetching for a follower whose leader has changed or whose role has ended. */
+  public void remove(PartitionFollower follower) {
+    FollowerFetchState found = followers.get(PartitionKey.of(follower.log().id()));
+    if (found != null && found.follower == follower) {
+      followers.remove(found.key);
+      detach(found);
+      maybeSend();
+    }
+  }
+
+  private void detach(FollowerFetchState state) {
+    session.forget(state);
+    syncing.remove(state);
+    throttled.remove(state);
+    state.follower.setStepListener(() -> {});
+  }
+
+  /** Ends all fetching. */
+  public void stop() {
+    stopped = true;
+    fetchNumber++;
+    cancelTimeout();
+    throttled.stop();
+    connection.drop();
+    followers.values().forEach(state -> state.follower.setStepListener(() -> {}));
+    followers.clear();
+  }
+
+  private boolean isActive(FollowerFetchState state) {
+    return !stopped && followers.get(state.key) == state;
+  }
+
+  private void onStepChanged(FollowerFetchState state) {
+    if (isActive(state) && !state.suspended) {
+      applyStep(state, state.follower.step());
+      maybeSend();
+    }
+  }
+
+  // --- sending ---
+
+  private void maybeSend() {
+    if (stopped || inFlight || backingOff) {
+      return;
+    }
+    applyThrottle();
+    if (!session.isEmpty() && (syncing.isEmpty() || session.hasChanges())) {
+      send();
+    }
+  }
+
+  /** Removes the throttled followers from the session when the quota is exceeded. */
+  private void applyThrottle() {
+    if (throttled.maybeStartThrottling()) {
+      session.included().stream().filter(throttled::maybeThrottle).forEach(session::forget);
+    }
+  }
+
+  private void onQuotaFree(List<FollowerFetchState> freed) {
+    freed.forEach(state -> applyStep(state, state.follower.step()));
+    maybeSend();
+  }
+
+  private void send() {
+    FetchRequestData request =
+        new FetchRequestData()
+            .setReplicaState(
+                new ReplicaState()
+                    .setReplicaId(context.brokerId())
+                    .setReplicaEpoch(context.brokers().ownEpoch()))
+            .setMaxWaitMs(syncing.isEmpty() ? config.maxWaitMs() : 0)
+            .setMinBytes(config.minBytes())
+            .setMaxBytes(config.maxBytes());
+    session.fill(request);
+    inFlight = true;
+    long number = ++fetchNumber;
+    timeout = context.timers().schedule(config.timeoutMs(), () -> onTimeout(number));
+    connection.fetch(request, (error, response) -> onReply(number, error, response));
+  }
+
+  private void onTimeout(long number) {
+    if (number == fetchNumber && inFlight) {
+      connection.drop();
+      onFailure("no response within " + config.timeoutMs() + " ms");
+    }
+  }
+
+  private void cancelTimeout() {
+    if (timeout != null) {
+      timeout.cancel();
+      timeout = null;
+    }
+  }
+
+  private void onFailure(String reason) {
+    LOG.warn(
+        "Fetch from broker {} failed: {}; retrying in {} ms", leaderId, reason, config.backoffMs());
+    endFetch();
+    session.restart();
+    backOffAll();
+  }
+
+  private void endFetch() {
+    inFlight = false;
+    fetchNumber++;
+    cancelTimeout();
+  }
+
+  private void backOffAll() {
+    backingOff = true;
+    context
+        .timers()
+        .schedule(
+            config.backoffMs(),
+            () -> {
+              backingOff = false;
+              maybeSend();
+            });
+  }
+
+  // --- responses ---
+
+  private void onReply(long number, Errors error, @Nullable FetchResponseData response) {
+    if (number != fetchNumber || !inFlight) {
+      return;
+    }
+    if (response == null) {
+      onFailure(error.message());
+      return;
+    }
+    Errors topLevelError = Errors.forCode(response.errorCode());
+    switch (topLevelError) {
+      case NONE -> onResponse(response);
+      case FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR ->
+          onSessionLost(topLevelError);
+      default -> onFailure(topLevelError.message());
+    }
+  }
+
+  private void onSessionLost(Errors error) {
+    if (sessionLostBefore) {
+      onFailure(error.message());
+      return;
+    }
+    LOG.info("Starting a new fetch session with broker {}: {}", leaderId, error);
+    sessionLostBefore = true;
+    endFetch();
+    session.onSessionLost();
+    maybeSend();
+  }
+
+  private void onResponse(FetchResponseData response) {
+    endFetch();
+    sessionLostBefore = false;
+    session.onResponse(response);
+    for (FetchableTopicResponse topic : response.responses()) {
+      for (PartitionData data : topic.partitions()) {
+        FollowerFetchState state = session.find(topic.topicId(), data.partitionIndex());
+        FetchPosition sentPosition = state == null ? null : state.sentPosition;
+        if (state != null && sentPosition != null) {
+          throttled.record(state, FetchResponse.recordsSize(data));
+          state.onResponse(Errors.forCode(data.errorCode()));
+          applyStep(state, process(state.follower, sentPosition, data));
+        }
+      }
+    }
+    maybeSend();
+  }
+
+  private FollowerStep process(
+      PartitionFollower follower, FetchPosition sentPosition, PartitionData data) {
+    EpochEnd diverging =
+        FetchResponse.isDivergingEpoch(data)
+            ? new EpochEnd(data.divergingEpoch().epoch(), data.divergingEpoch().endOffset())
+            : null;
+    LeaderResponse leaderResponse =
+        new LeaderResponse(
+            Errors.forCode(data.errorCode()),
+            data.highWatermark(),
+            data.logStartOffset(),
+            FetchedPartitionData.logEndOffsetOf(data),
+            diverging,
+            FetchedPartitionData.recordsOf(data),
+            FetchedPartitionData.isEpochVerified(data),
+            FetchedPartitionData.isFinalEnd(data),
+            ReplicaFetchFields.rangeIn(data),
+            ReplicaFetchFields.purgeNoticeIn(data));
+    try {
+      return follower.onFetchResponse(sentPosition, leaderResponse);
+    } catch (IOException e) {
+      return onDiskFailure(follower, e);
+    }
+  }
+
+  private static FollowerStep onDiskFailure(PartitionFollower follower, IOException e) {
+    LOG.error("[Partition {}] Replication failed: {}", follower.log().id(), e.getMessage());
+    FollowerStep step = follower.step();
+    return step == FollowerStep.FETCH ? FollowerStep.BACK_OFF : step;
+  }
+
+  // --- follower steps ---
+
+  private void applyStep(FollowerFetchState state, FollowerStep step) {
+    if (step != FollowerStep.AWAIT_SYNC) {
+      syncing.remove(state);
+    }
+    if (step != FollowerStep.FETCH) {
+      throttled.remove(state);
+    }
+    if (step == FollowerStep.FETCH && !throttled.maybeThrottle(state)) {
+      session.include(state);
+      return;
+    }
+    session.forget(state);
+    switch (step) {
+      case AWAIT_SYNC -> syncing.add(state);
+      case BACK_OFF -> backOff(state);
+      case LIST_OFFSETS -> listOffsets(state);
+      default -> {
+        // The follower waits for metadata or its quota, or has stopped. A callback resumes it.
+      }
+    }
+  }
+
+  private void backOff(FollowerFetchState state) {
+    state.suspended = true;
+    context.timers().schedule(state.backoffMs(config.backoffMs()), () -> resume(state));
+  }
+
+  private void resume(FollowerFetchState state) {
+    state.suspended = false;
+    if (isActive(state)) {
+      applyStep(state, state.follower.step());
+      maybeSend();
+    }
+  }
+
+  private void listOffsets(FollowerFetchState state) {
+    FetchPosition requested = state.follower.position();
+    long number = ++state.listOffsetsNumber;
+    state.suspended = true;
+    context
+        .timers()
+        .schedule(
+            config.timeoutMs(),
+            () -> onOffsets(state, number, requested, Errors.REQUEST_TIMED_OUT, -1, -1));
+    connection.fetchOffsetRange(
+        new ListOffsetsQuery(state.follower.log().id(), requested.leaderEpoch()),
+        (error, start, end) -> onOffsets(state, number, requested, error, start, end));
+  }
+
+  private void onOffsets(
+      FollowerFetchState state,
+      long number,
+      FetchPosition requested,
+      Errors error,
+      long start,
+      long end) {
+    if (number != state.listOffsetsNumber || !isActive(state)) {
+      return;
+    }
+    state.listOffsetsNumber++;
+    state.suspended = false;
+    applyStep(state, applyOffsets(state.follower, requested, error, start, end));
+    maybeSend();
+  }
+
+  private static FollowerStep applyOffsets(
+      PartitionFollower follower, FetchPosition requested, Errors error, long start, long end) {
+    if (error != Errors.NONE) {
+      follower.onListOffsetsFailed(requested);
+      return FollowerStep.BACK_OFF;
+    }
+    try {
+      return follower.onLeaderOffsets(requested, start, end);
+    } catch (IOException e) {
+      return onDiskFailure(follower, e);
+    }
+  }
+}

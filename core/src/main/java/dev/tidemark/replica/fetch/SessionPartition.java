@@ -1,0 +1,293 @@
+package dev.tidemark.replica.fetch;
+
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.Prefetch;
+import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.replica.FollowerFetch;
+import dev.tidemark.replica.LeaderObserver;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaFetchResponse;
+import java.io.IOException;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A partition in a follower's fetch session at the leader: its latest request, and the state last
+ * sent to the follower.
+ */
+final class SessionPartition implements LeaderObserver {
+  // Logger names are released, so this one differs from the class name.
+  private static final Logger LOG =
+      LoggerFactory.getLogger("dev.tidemark.replica.fetch.ServedPartition");
+
+  /** The session that sends the partition's responses. */
+  interface Owner {
+    /** The partition has a change that must be sent immediately. */
+    void onPartitionChanged(SessionPartition partition);
+
+    /** The partition has a change that can wait to be sent with others. */
+    void onMinorChange(SessionPartition partition);
+  }
+
+  final PartitionKey key;
+  private final LedPartitions source;
+  private final Owner owner;
+  private @Nullable PartitionLeader leader;
+  private FollowerFetch request;
+  private long sentHighWatermark;
+  private long sentLogStartOffset;
+  private int sentError;
+  private boolean sentFinalEnd;
+  private boolean responseRequested;
+  private boolean loading;
+  private int loads;
+
+  /** Whether the partition is in the session's queue of changed partitions. */
+  boolean queued;
+
+  /** Whether the partition's records are waiting for the quota. */
+  boolean throttled;
+
+  SessionPartition(PartitionKey key, FollowerFetch request, LedPartitions source, Owner owner) {
+    this.key = key;
+    this.request = request;
+    this.source = source;
+    this.owner = owner;
+  }
+
+  /**
+   * Applies a new request for the partition. It resets the state last sent, because a follower that
+   * has seen a new epoch may have discarded an earlier error or high watermark.
+   */
+  void onRequest(FollowerFetch newRequest) {
+    request = newRequest;
+    loads = 0;
+    sentError = Errors.NONE.code();
+    sentHighWatermark = newRequest.highWatermark();
+    sentLogStartOffset = newRequest.logStartOffset();
+    attach();
+    if (leader != null) {
+      leader.recordFetch(newRequest);
+    }
+  }
+
+  private void attach() {
+    PartitionLeader current = source.find(key.topicId(), key.partition());
+    if (current != leader) {
+      detach();
+      leader = current;
+      loading = false; // the earlier log's disk may hang
+      sentFinalEnd = false;
+      if (current != null) {
+        current.addObserver(this);
+      }
+    }
+  }
+
+  /** Stops observing the leader. */
+  void detach() {
+    if (leader != null) {
+      leader.removeObserver(this);
+      leader = null;
+    }
+  }
+
+  @Override
+  public void onLogEnd(PartitionLeader partition) {
+    owner.onPartitionChanged(this);
+  }
+
+  @Override
+  public void onHighWatermark(PartitionLeader partition) {
+    if (partition.highWatermark() != sentHighWatermark) {
+      owner.onMinorChange(this);
+    }
+  }
+
+  @Override
+  public void onLowWatermark(PartitionLeader partition) {
+    if (throttled && isInSync(partition)) {
+      owner.onPartitionChanged(this); // the follower has joined the ISR, which is never throttled
+    }
+    if (partition.log().logStartOffset() != sentLogStartOffset) {
+      owner.onMinorChange(this);
+    }
+  }
+
+  @Override
+  public void onLeadershipChanged(PartitionLeader partition) {
+    owner.onPartitionChanged(this);
+  }
+
+  @Override
+  public void onResponseRequested(int followerId) {
+    if (followerId == request.replicaId()) {
+      responseRequested = true;
+      owner.onPartitionChanged(this);
+    }
+  }
+
+  private boolean isInSync(PartitionLeader partition) {
+    return partition.inSyncReplicas().contains(request.replicaId());
+  }
+
+  // --- responses ---
+
+  /** Whether the partition's bytes count against the leader throttle. */
+  boolean isThrottledBy(ReplicationThrottle throttle) {
+    return leader != null && throttle.isThrottled(leader.log().id());
+  }
+
+  /** Whether the records must wait while the quota is exceeded. An in-sync follower never waits. */
+  boolean mustWaitFor(ReplicationThrottle throttle) {
+    attach();
+    return leader != null && throttle.isThrottled(leader.log().id()) && !isInSync(leader);
+  }
+
+  /** Whether the records can be read without waiting for the disk. If not, plans their loading. */
+  Prefetch.Ready plan(Prefetch prefetch) {
+    attach();
+    if (leader == null || loads >= Prefetch.MAX_ROUNDS) {
+      return Prefetch.Ready.NOW;
+    }
+    if (loading) {
+      prefetch.reserve(request.maxBytes());
+      return Prefetch.Ready.LATER;
+    }
+    Prefetch.Ready ready =
+        prefetch.add(leader.log(), request.fetchOffset(), request.maxBytes(), Long.MAX_VALUE);
+    loading = ready == Prefetch.Ready.WHEN_LOADED;
+    return ready;
+  }
+
+  void onLoaded() {
+    loading = false;
+    loads++;
+    owner.onPartitionChanged(this);
+  }
+
+  /**
+   * Reads the partition's current response. The caller must send or {@linkplain #release release}
+   * it.
+   */
+  PartitionData read(int maxBytes, boolean atLeastOneBatch) {
+    attach();
+    if (leader == null) {
+      return errorResponse(source.missing(key.topicId(), key.partition(), request.leaderEpoch()));
+    }
+    try {
+      ReplicaFetchResponse response = leader.read(request.limitedTo(maxBytes, atLeastOneBatch));
+      PartitionData data = toData(response);
+      if (data.errorCode() == Errors.NONE.code()) {
+        addFlags(data, leader);
+        ReplicaFetchFields.addTo(data, response);
+      }
+      return data;
+    } catch (IOException e) {
+      LOG.warn(
+          "Read of {} at {} failed: {}", leader.log().id(), request.fetchOffset(), e.getMessage());
+      return errorResponse(Errors.KAFKA_STORAGE_ERROR);
+    }
+  }
+
+  private void addFlags(PartitionData data, PartitionLeader from) {
+    long start = from.log().logStartOffset();
+    if (request.fetchOffset() == start
+        && request.lastFetchedEpoch() >= 0
+        && from.log().epochForOffset(start - 1) >= 0) {
+      FetchedPartitionData.markEpochVerified(data);
+    }
+    if (from.isDraining()) {
+      FetchedPartitionData.markFinalEnd(data);
+    }
+  }
+
+  /** The follower has received the response that marked the log end offset as final. */
+  void onFinalEndReceived() {
+    if (leader != null && leader.isDraining()) {
+      leader.drain().onFinalEndReceived(request.replicaId());
+    }
+  }
+
+  private PartitionData errorResponse(Errors error) {
+    return FetchResponse.partitionResponse(key.partition(), error).setAbortedTransactions(null);
+  }
+
+  private PartitionData toData(ReplicaFetchResponse response) {
+    if (response.error() != Errors.NONE) {
+      return withDivergence(errorResponse(response.error()), response);
+    }
+    PartitionData data =
+        new PartitionData()
+            .setPartitionIndex(key.partition())
+            .setHighWatermark(response.highWatermark())
+            .setLastStableOffset(FetchResponse.INVALID_LAST_STABLE_OFFSET)
+            .setLogStartOffset(response.logStartOffset())
+            .setAbortedTransactions(null)
+            .setRecords(ReceivedRequest.NO_RECORDS);
+    if (response.read() != null && response.read().slice() != null) {
+      data.setRecords(new FileRecords(response.read().slice()));
+    }
+    return FetchedPartitionData.withLogEndOffset(
+        withDivergence(data, response), response.logEndOffset());
+  }
+
+  private static PartitionData withDivergence(PartitionData data, ReplicaFetchResponse response) {
+    EpochEnd diverging = response.diverging();
+    return diverging == null
+        ? data
+        : data.setDivergingEpoch(
+            new EpochEndOffset()
+                .setEpoch(diverging.epoch())
+                .setEndOffset(diverging.endOffsetExclusive()));
+  }
+
+  /** Whether the response must be sent immediately, as for records, a new error or a divergence. */
+  boolean isUrgent(PartitionData data) {
+    return FetchResponse.recordsSize(data) > 0
+        || responseRequested
+        || data.errorCode() != sentError
+        || (!sentFinalEnd && FetchedPartitionData.isFinalEnd(data))
+        || FetchResponse.isDivergingEpoch(data);
+  }
+
+  /** Whether the response has a high watermark or log start offset that has not been sent yet. */
+  boolean hasMinorChange(PartitionData data) {
+    return data.errorCode() == Errors.NONE.code()
+        && (data.highWatermark() != sentHighWatermark
+            || data.logStartOffset() != sentLogStartOffset);
+  }
+
+  /** Records the state that is being sent to the follower. */
+  void markSent(PartitionData data) {
+    responseRequested = false;
+    sentError = data.errorCode();
+    sentFinalEnd = FetchedPartitionData.isFinalEnd(data);
+    if (data.errorCode() == Errors.NONE.code()) {
+      sentHighWatermark = data.highWatermark();
+      sentLogStartOffset = data.logStartOffset();
+    }
+  }
+
+  /** Whether {@code data} has no records although the log has some beyond the fetch offset. */
+  boolean hasUnsentRecords(PartitionData data) {
+    return leader != null
+        && data.errorCode() == Errors.NONE.code()
+        && !FetchResponse.isDivergingEpoch(data)
+        && FetchResponse.recordsSize(data) == 0
+        && leader.log().logEndOffset() > request.fetchOffset();
+  }
+
+  static void release(PartitionData data) {
+    if (data.records() instanceof FileRecords records) {
+      records.release();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.tidemark.sim;
+
+import dev.tidemark.virtual.NodeClock;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The parameters that a seed draws for a whole run: network latencies, sizes and timeouts. Varying
+ * them makes cases common that are rare with other values.
+ *
+ * @param syncs whether topics sync before they acknowledge
+ * @param segmentBytes the segment size of the main topic
+ * @param fetchBytes {@code replica.fetch.max.bytes}
+ * @param sessionMs {@code broker.session.timeout.ms}
+ * @param lagMs {@code replica.lag.time.max.ms}
+ * @param maxDistanceMs the maximum latency of a link
+ * @param prefersDefaults whether a short session timeout is left unset, which gives the default mix
+ *     of 3 s and 9 s
+ * @param hasDefaults whether the defaults replace the sizes and timeouts above
+ */
+record RunParameters(
+    boolean syncs,
+    int segmentBytes,
+    int fetchBytes,
+    int sessionMs,
+    int lagMs,
+    int maxDistanceMs,
+    boolean prefersDefaults,
+    boolean hasDefaults) {
+  private static final int PERCENT_SYNCS = 33;
+
+  /** The largest batch of a writer has to fit. */
+  private static final int MIN_SEGMENT_BYTES = 2_000;
+
+  private static final int MAX_SHORT_SEGMENT_BYTES = 6_000;
+  private static final int LONG_SEGMENT_BYTES = 1 << 30;
+  private static final int MAX_SMALL_FETCH_BYTES = 2_000;
+  private static final int LARGE_FETCH_BYTES = 1 << 20;
+  private static final int SHORT_SESSION_MS = 3_000;
+  private static final int SESSION_MS = 9_000;
+  private static final int SHORT_LAG_MS = 1_500;
+  private static final int LAG_MS = 5_000;
+  private static final int FAR_MS = 30;
+  private static final int MAX_OFFSET_MS = 30_000;
+  private static final int MAX_DRIFT_PPM = 1_000;
+  private static final int PERCENT_COLD_DISKS = 25;
+  private static final int MAX_CACHE_MISS_PERCENT = 40;
+  private static final int HEARTBEATS_PER_SESSION = 5;
+  private static final int PERCENT_LATE_TOPICS = 50;
+  private static final int MAX_TOPIC_DELAY_MS = 600;
+  private static final long TOPIC_DELAY_LASTS_NS = 1_000_000_000;
+
+  static RunParameters draw(SeededRandomness randomness, boolean hasDefaults, boolean mustSync) {
+    // With small Fetch responses, a distant follower would never catch up.
+    boolean isFar = randomness.chance(50);
+    return new RunParameters(
+        randomness.chance(PERCENT_SYNCS) || mustSync,
+        randomness.chance(60)
+            ? MIN_SEGMENT_BYTES + randomness.nextInt(MAX_SHORT_SEGMENT_BYTES)
+            : LONG_SEGMENT_BYTES,
+        isFar ? LARGE_FETCH_BYTES : 1 + randomness.nextInt(MAX_SMALL_FETCH_BYTES),
+        randomness.chance(50) ? SHORT_SESSION_MS : SESSION_MS,
+        randomness.chance(50) ? SHORT_LAG_MS : LAG_MS,
+        isFar ? FAR_MS : 0,
+        randomness.chance(50),
+        hasDefaults);
+  }
+
+  /** The nodes' {@code server.properties}. */
+  Map<String, String> nodeConfigs() {
+    Map<String, String> configs = new TreeMap<>(explicitConfigs());
+    if (hasDefaults) {
+      configs.remove("replica.lag.time.max.ms");
+      configs.remove("replica.fetch.max.bytes");
+    }
+    if (hasDefaults || (prefersDefaults && sessionMs == SHORT_SESSION_MS)) {
+      configs.putAll(ClusterNode.SHIPPED_TIMEOUTS);
+    }
+    return configs;
+  }
+
+  private Map<String, String> explicitConfigs() {
+    return Map.of(
+        "replica.lag.time.max.ms",
+        String.valueOf(lagMs),
+        "replica.fetch.max.bytes",
+        String.valueOf(fetchBytes),
+        "broker.session.timeout.ms",
+        String.valueOf(sessionMs),
+        "broker.heartbeat.interval.ms",
+        String.valueOf(sessionMs / HEARTBEATS_PER_SESSION),
+        "offsets.topic.num.partitions",
+        "1",
+        "tidemark.leader.isolation.timeout.ms",
+        "20000",
+        "log.flush.interval.messages",
+        syncs ? "1" : String.valueOf(Long.MAX_VALUE));
+  }
+
+  /** The configs of the main topic. */
+  Map<String, String> topicConfigs() {
+    return hasDefaults ? Map.of() : Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
+  }
+
+  /** In some runs, clients learn of a new topic before one of its leaders does. */
+  static void delayNewTopics(SimulatedCluster cluster) {
+    SeededRandomness randomness = cluster.randomness("new topics");
+    if (randomness.chance(PERCENT_LATE_TOPICS)) {
+      ClusterNode node = cluster.node(2); // topics are created through node 1
+      node.delayMetadata(1 + randomness.nextInt(MAX_TOPIC_DELAY_MS));
+      var unused =
+          cluster.scheduler.after(
+              TOPIC_DELAY_LASTS_NS,
+              node.host(),
+              "metadata comes in time",
+              () -> node.delayMetadata(0));
+    }
+  }
+
+  /**
+   * Draws a latency for each link, an error for each clock, and page cache misses for some disks.
+   */
+  void applyTo(SimulatedCluster cluster) {
+    SeededRandomness randomness = cluster.randomness("distances");
+    SeededRandomness caches = cluster.randomness("page caches");
+    for (ClusterNode from : cluster.all()) {
+      if (caches.chance(PERCENT_COLD_DISKS)) {
+        from.machine().disk().faults().cacheMissPercent(caches.nextInt(MAX_CACHE_MISS_PERCENT));
+      }
+      NodeClock clock = from.machine().clock();
+      clock.setWallOffsetMs(randomness.nextInt(2 * MAX_OFFSET_MS) - MAX_OFFSET_MS);
+      clock.drift(randomness.nextInt(2 * MAX_DRIFT_PPM) - MAX_DRIFT_PPM);
+      for (ClusterNode to : cluster.all()) {
+        if (maxDistanceMs > 0 && from != to) {
+          cluster.network.distance(from.host(), to.host(), randomness.nextInt(maxDistanceMs));
+        }
+      }
+    }
+  }
+}

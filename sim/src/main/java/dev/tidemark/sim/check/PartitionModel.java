@@ -1,0 +1,125 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The model of a partition across its replicas: the committed log, the leader that last committed,
+ * and the leader that may serve.
+ */
+final class PartitionModel {
+  final LogId id;
+  final CommittedLog committed;
+
+  /** Where leaders under quorum commit have started their epochs. */
+  final Set<EpochStart> markers = new HashSet<>();
+
+  /** By node, the log end offset of a replica that has not been opened since its process ended. */
+  final Map<Integer, Long> closedEndOffsets = new HashMap<>();
+
+  /** The leader epoch of the last election that may have lost records. */
+  private int uncleanEpoch = -1;
+
+  private boolean awaitsUncleanLeader;
+  private int committerId;
+  private int committerEpoch;
+  private int servingNode;
+  private int servingEpoch = -1;
+
+  PartitionModel(LogId id, Violations violations) {
+    this.id = id;
+    this.committed = new CommittedLog(id, violations);
+  }
+
+  /** Whether the injected faults can make this topic lose committed records. */
+  boolean mayLoseRecords() {
+    return id.topic().equals(ClusterChecks.UNSAFE_TOPIC);
+  }
+
+  /** The committed log is unknown until the winner of this election leads. */
+  void onUncleanElection(int leaderEpoch) {
+    awaitsUncleanLeader |= mayLoseRecords() && leaderEpoch > uncleanEpoch;
+    uncleanEpoch = mayLoseRecords() ? leaderEpoch : uncleanEpoch;
+  }
+
+  /**
+   * Called when a replica becomes the leader; returns the committed batches that its election lost.
+   */
+  List<CommittedBatch> onLeader(int leaderEpoch, PartitionLog log) {
+    if (!awaitsUncleanLeader || leaderEpoch < uncleanEpoch) {
+      return List.of();
+    }
+    awaitsUncleanLeader = false;
+    return committed.truncateTo(log);
+  }
+
+  /** Applies a leader's high watermark; returns true if it extends the committed log. */
+  boolean advance(int nodeId, ReplicaTracker leader, long highWatermark) {
+    if (leader.leaderEpoch() < uncleanEpoch && !awaitsUncleanLeader) {
+      // Alone in its old ISR, a deposed leader still moves its high watermark.
+      leader.commits.read(leader.log.logStartOffset(), highWatermark, committed::addAsLost);
+      return false;
+    }
+    if (highWatermark <= committed.endOffset()) {
+      return false;
+    }
+    committed.commit(leader.commits, highWatermark, leader.log.config().compact());
+    committerId = nodeId;
+    committerEpoch = leader.leaderEpoch();
+    return true;
+  }
+
+  /**
+   * Records that a node may respond as the leader. Returns its successor if one has already served,
+   * or null.
+   */
+  @Nullable String serve(int nodeId, int leaderEpoch) {
+    if (leaderEpoch > servingEpoch) {
+      servingEpoch = leaderEpoch;
+      servingNode = nodeId;
+    }
+    return servingNode == nodeId ? null : "node " + servingNode + " in epoch " + servingEpoch;
+  }
+
+  /** Describes the committed records that a log lacks; null if it has all. */
+  @Nullable String missingIn(PartitionLog log) {
+    long endOffset = committed.endOffset();
+    if (awaitsUncleanLeader || endOffset <= log.logStartOffset()) {
+      return null;
+    }
+    if (log.logEndOffset() < endOffset) {
+      return "ends at %d, but %s has committed up to %d"
+          .formatted(log.logEndOffset(), describeCommitter(), endOffset);
+    }
+    int epoch = log.epochForOffset(endOffset - 1);
+    int lastEpoch = committed.epochAt(endOffset - 1);
+    return epoch == lastEpoch
+        ? null
+        : "has a record of epoch %d at %d, where %s has committed one of epoch %d"
+            .formatted(epoch, endOffset - 1, describeCommitter(), lastEpoch);
+  }
+
+  /**
+   * Like {@link #missingIn}, for a node without an open log; also null if its end offset is
+   * unknown.
+   */
+  @Nullable String missingOn(int nodeId) {
+    long endOffset = committed.endOffset();
+    long end = closedEndOffsets.getOrDefault(nodeId, endOffset);
+    return end < endOffset && !awaitsUncleanLeader
+        ? "went down at %d, but %s has committed up to %d"
+            .formatted(end, describeCommitter(), endOffset)
+        : null;
+  }
+
+  private String describeCommitter() {
+    return "node %d in leader epoch %d".formatted(committerId, committerEpoch);
+  }
+}

@@ -1,0 +1,188 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.LostTails;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.sim.ClusterNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks a replica's state between the events of its node, and checks each change. */
+final class ReplicaTracker {
+  final int nodeId;
+  final HostedReplica replica;
+  final PartitionLog log;
+  final PartitionModel model;
+
+  /** A committed reassignment has removed the replica, so its node will delete the log. */
+  boolean isMovedAway;
+
+  final ReplicaContents contents;
+
+  /** Reads the batches that the replica commits as leader. */
+  final SegmentReader commits;
+
+  private long checkedHighWatermark = -1;
+  private @Nullable PartitionLeader leader;
+  private int leaderEpoch = -1;
+  private int partitionEpoch = -1;
+  private long highWatermark = -1;
+  private long endOffset = -1;
+
+  /** The log end offset, or the previous one if the last change was a truncation. */
+  long endBeforeTruncation = -1;
+
+  private boolean serving;
+  private boolean differed;
+  private List<EpochStart> epochs = List.of();
+  private int latestEpoch = -1;
+
+  ReplicaTracker(
+      ClusterNode node, HostedReplica replica, PartitionModel model, Violations violations) {
+    this.nodeId = node.id();
+    this.replica = replica;
+    this.log = replica.log();
+    this.model = model;
+    this.contents = new ReplicaContents(node, log, model.committed, violations);
+    this.commits = contents.reader();
+  }
+
+  /** The offset below which other replicas are sure to have this replica's records. */
+  long safeEndOffset() {
+    return model.mayLoseRecords() ? 0 : replica.highWatermark();
+  }
+
+  /** Whether the replica has a role and its log has not failed. */
+  boolean serves() {
+    return replica.role() != null && log.failure() == null;
+  }
+
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  /** Records the current state, and reports the changes to {@code checks}. */
+  void check(ClusterChecks checks, int nodeId, boolean mayServe) {
+    PartitionLeader currentLeader = replica.leader();
+    if (currentLeader != null) {
+      checkLeader(checks, nodeId, currentLeader);
+    }
+    leader = currentLeader;
+    long end = log.logEndOffset();
+    if (serves() && replica.highWatermark() > end) {
+      checks.violation(
+          Invariant.HIGH_WATERMARK_WITHIN_LOG,
+          "%s on node %d has the LEO %d, below its high watermark %d"
+              .formatted(log.id(), nodeId, end, replica.highWatermark()));
+    }
+    if (serves() && (end != endOffset || replica.highWatermark() != checkedHighWatermark)) {
+      checkedHighWatermark = replica.highWatermark();
+      contents.checkStableOffset(checkedHighWatermark);
+    }
+    contents.checkLogStart();
+    if (end != endOffset) {
+      endBeforeTruncation = Math.max(end, endOffset);
+    }
+    if (end < endOffset || endOffset < 0) {
+      contents.onTruncated();
+      checks.onOpenedOrTruncated(this);
+    }
+    // A replica that missed a tombstone is emptied without a lost tail: the others have its
+    // records.
+    boolean isCopiedAgain =
+        end < endOffset && log.sizeInBytes() == 0 && endOffset < checks.purgedEndOffset(log.id());
+    if (end < endOffset && (end == 0 || end > log.logStartOffset()) && !isCopiedAgain) {
+      requireListed(checks, nodeId, end);
+    }
+    if (end != endOffset && log.latestEpoch() != latestEpoch) {
+      latestEpoch = log.latestEpoch();
+      epochs = log.epochStarts();
+    }
+    endOffset = end;
+    differed = replica.marks().differs();
+    boolean serves = currentLeader != null && mayServe;
+    if (serves && !serving) {
+      checks.onServing(this, nodeId);
+    }
+    serving = serves;
+    String successor = serves ? model.serve(nodeId, leaderEpoch) : null;
+    if (successor != null) {
+      checks.violation(
+          Invariant.ONE_LEADER,
+          "%s: node %d may serve in leader epoch %d after %s could"
+              .formatted(log.id(), nodeId, leaderEpoch, successor));
+    }
+  }
+
+  private void requireListed(ClusterChecks checks, int nodeId, long newEndOffset) {
+    List<LostTailEntry> listed;
+    try {
+      listed =
+          LostTails.listedIn(log.dir()).stream()
+              .map(tail -> tail.entry(log.id().topic(), log.id().partition(), nodeId))
+              .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    long markers =
+        epochs.stream()
+            .filter(model.markers::contains)
+            .filter(one -> newEndOffset <= one.startOffset() && one.startOffset() < endOffset)
+            .count();
+    long records = endOffset - newEndOffset - markers;
+    // A repair reaches into compacted segments, which have fewer records than offsets.
+    boolean isRepair = differed && log.config().compact();
+    boolean isListed =
+        listed.stream()
+            .anyMatch(
+                one ->
+                    one.endOffset() == endOffset
+                        && (isRepair
+                            ? one.startOffset() >= newEndOffset && one.records() <= records
+                            : one.startOffset() == newEndOffset && one.records() == records));
+    if (!isListed && records > 0 && log.failure() == null) {
+      checks.violation(
+          Invariant.LOST_TAIL_EXACT,
+          "%s on node %d was truncated from %d to %d, but lists %s"
+              .formatted(log.id(), nodeId, endOffset, newEndOffset, listed));
+    }
+  }
+
+  private void checkLeader(ClusterChecks checks, int nodeId, PartitionLeader currentLeader) {
+    long currentHighWatermark = currentLeader.highWatermark();
+    int epoch = currentLeader.leaderEpoch();
+    if (currentLeader.partitionEpoch() < partitionEpoch && currentLeader == leader) {
+      checks.violation(
+          Invariant.MONOTONIC_EPOCHS,
+          "%s on node %d: the leader's partition epoch decreased from %d to %d"
+              .formatted(log.id(), nodeId, partitionEpoch, currentLeader.partitionEpoch()));
+    }
+    partitionEpoch = currentLeader.partitionEpoch();
+    if (currentHighWatermark == highWatermark && currentLeader == leader && epoch == leaderEpoch) {
+      return;
+    }
+    if (epoch < leaderEpoch) {
+      checks.violation(
+          Invariant.MONOTONIC_EPOCHS,
+          "%s on node %d led in epoch %d and leads in %d"
+              .formatted(log.id(), nodeId, leaderEpoch, epoch));
+    }
+    if (currentLeader == leader && currentHighWatermark < highWatermark) {
+      checks.violation(
+          Invariant.MONOTONIC_HIGH_WATERMARK,
+          "%s on node %d in leader epoch %d: from %d to %d"
+              .formatted(log.id(), nodeId, epoch, highWatermark, currentHighWatermark));
+    }
+    if (epoch != leaderEpoch) {
+      checks.onEpochStart(this, nodeId, epoch, currentLeader.epochStartOffset());
+    }
+    leaderEpoch = epoch;
+    highWatermark = currentHighWatermark;
+    checks.onHighWatermark(this, nodeId, currentHighWatermark);
+  }
+}

@@ -1,0 +1,227 @@
+package dev.tidemark.sim.fault;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.node.NodeInsight;
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.TransactionHistory;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Sends admin requests to a random broker, without waiting for the responses. */
+final class AdminOperations {
+  private static final int WAIT_MS = 5_000;
+  private static final int MAX_TOPICS = 3;
+  private static final int MAX_PARTITIONS = 4;
+  private static final short REPLICAS = 3;
+  private static final int MIN_REPLICAS = 2;
+
+  /** With min ISR 3, nothing is acknowledged while one of three replicas is down. */
+  private static final int PERCENT_ALL = 25;
+
+  private final FaultContext context;
+  private int oldestTopic;
+  private int topics;
+
+  /** The main topic is never deleted. */
+  AdminOperations(FaultContext context) {
+    this.context = context;
+  }
+
+  private void send(ApiKeys api, int version, ApiMessage request) {
+    SimulatedCluster cluster = context.cluster;
+    List<ClusterNode> nodes = cluster.brokers();
+    int brokerId = nodes.get(context.randomness.nextInt(nodes.size())).id();
+    var unused = cluster.send(brokerId, ClusterNode.PORT, api, version, request);
+  }
+
+  void unregister(ClusterNode broker) {
+    send(ApiKeys.UNREGISTER_BROKER, 0, new UnregisterBrokerRequestData().setBrokerId(broker.id()));
+  }
+
+  void elect() {
+    send(
+        ApiKeys.ELECT_LEADERS,
+        2,
+        new ElectLeadersRequestData()
+            .setElectionType((byte) 0)
+            .setTopicPartitions(null)
+            .setTimeoutMs(WAIT_MS));
+  }
+
+  /** Reassigns a random partition to two or three brokers, in random order. */
+  void reassign(boolean hasTransactions) {
+    if (!hasTransactions || context.randomness.chance(50)) {
+      reassign(context.topic, context.partitions);
+    } else if (context.randomness.chance(50)) {
+      reassign(TransactionHistory.TOPIC, TransactionHistory.PARTITIONS);
+    } else {
+      reassign(Topic.TRANSACTION_STATE_TOPIC_NAME, 1);
+    }
+  }
+
+  void reassignAndCancel(int durationMs, Runnable onDone) {
+    int partition = context.randomness.nextInt(context.partitions);
+    reassign(context.topic, partition, drawReplicas());
+    context.after(
+        context.randomness.nextInt(1 + durationMs / 10),
+        "cancel",
+        () -> {
+          reassign(context.topic, partition, null);
+          onDone.run();
+        });
+  }
+
+  /**
+   * Moves a random replica, which may be of an internal topic, on the first of {@code nodes} that
+   * has several log directories.
+   */
+  void moveLogDir(List<ClusterNode> nodes) {
+    ClusterNode node =
+        nodes.stream().filter(one -> one.logDirectories().size() > 1).findFirst().orElseThrow();
+    List<LogId> hosted = new ArrayList<>();
+    NodeInsight insight = node.insight();
+    if (insight != null) {
+      insight.forEachReplica(replica -> hosted.add(replica.log().id()));
+    }
+    if (hosted.isEmpty()) {
+      return;
+    }
+    LogId id = hosted.get(context.randomness.nextInt(hosted.size()));
+    List<Directory> targets = node.logDirectories();
+    var target =
+        new AlterReplicaLogDir()
+            .setPath(targets.get(context.randomness.nextInt(targets.size())).path());
+    target
+        .topics()
+        .add(
+            new AlterReplicaLogDirTopic()
+                .setName(id.topic())
+                .setPartitions(List.of(id.partition())));
+    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(target);
+    var unused =
+        context.cluster.send(
+            node.id(), ClusterNode.PORT, ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request);
+  }
+
+  private void reassign(String topic, int partitions) {
+    List<Integer> replicas = drawReplicas();
+    reassign(topic, context.randomness.nextInt(partitions), replicas);
+  }
+
+  private List<Integer> drawReplicas() {
+    List<Integer> replicas =
+        new ArrayList<>(
+            context.shuffled().stream()
+                .filter(ClusterNode::isBroker)
+                .map(ClusterNode::id)
+                .toList());
+    while (replicas.size() > REPLICAS
+        || (replicas.size() > MIN_REPLICAS && context.randomness.chance(40))) {
+      replicas.remove(0);
+    }
+    return replicas;
+  }
+
+  /** Null replicas cancel the reassignment. */
+  private void reassign(String topic, int index, @Nullable List<Integer> replicas) {
+    ReassignablePartition partition =
+        new ReassignablePartition().setPartitionIndex(index).setReplicas(replicas);
+    send(
+        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+        0,
+        new AlterPartitionReassignmentsRequestData()
+            .setTimeoutMs(WAIT_MS)
+            .setTopics(
+                List.of(new ReassignableTopic().setName(topic).setPartitions(List.of(partition)))));
+  }
+
+  /**
+   * Never sets 1: the leader alone could then have acknowledged records, and lose them with its
+   * unsynced writes.
+   */
+  void alterMinIsr() {
+    alter("min.insync.replicas", context.randomness.chance(PERCENT_ALL) ? "3" : "2");
+  }
+
+  void switchCommitRule() {
+    alter(CommitConfig.SLACK, context.randomness.chance(50) ? "1" : "0");
+  }
+
+  private void alter(String key, String value) {
+    var configs = new IncrementalAlterConfigsRequestData.AlterableConfigCollection();
+    configs.add(
+        new IncrementalAlterConfigsRequestData.AlterableConfig()
+            .setName(key)
+            .setConfigOperation((byte) 0)
+            .setValue(value));
+    var resources = new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection();
+    resources.add(
+        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(context.topic)
+            .setConfigs(configs));
+    send(
+        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+        1,
+        new IncrementalAlterConfigsRequestData().setResources(resources));
+  }
+
+  void changeTopics() {
+    if (topics - oldestTopic >= MAX_TOPICS) {
+      send(
+          ApiKeys.DELETE_TOPICS,
+          5,
+          new DeleteTopicsRequestData()
+              .setTopicNames(List.of(name(oldestTopic++)))
+              .setTimeoutMs(WAIT_MS));
+    } else if (topics > oldestTopic && context.randomness.chance(30)) {
+      var grown = new CreatePartitionsRequestData.CreatePartitionsTopicCollection();
+      grown.add(
+          new CreatePartitionsRequestData.CreatePartitionsTopic()
+              .setName(name(topics - 1))
+              .setCount(2 + context.randomness.nextInt(MAX_PARTITIONS - 1))
+              .setAssignments(null));
+      send(
+          ApiKeys.CREATE_PARTITIONS,
+          3,
+          new CreatePartitionsRequestData().setTopics(grown).setTimeoutMs(WAIT_MS));
+    } else {
+      var created = new CreateTopicsRequestData.CreatableTopicCollection();
+      created.add(
+          new CreateTopicsRequestData.CreatableTopic()
+              .setName(name(topics++))
+              .setNumPartitions(1 + context.randomness.nextInt(2))
+              .setReplicationFactor(REPLICAS));
+      send(
+          ApiKeys.CREATE_TOPICS,
+          7,
+          new CreateTopicsRequestData().setTopics(created).setTimeoutMs(WAIT_MS));
+    }
+  }
+
+  /** Names are reused: the next creation takes that of the topic that was just deleted. */
+  private static String name(int number) {
+    return "sand-" + number % MAX_TOPICS;
+  }
+}
