@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.MetadataImage;
@@ -31,6 +32,10 @@ final class CommittedMetadata {
   private final Listener listener;
   private final Map<LogId, PartitionRegistration> partitions = new HashMap<>();
   private final Map<LogId, List<PartitionRegistration>> states = new HashMap<>();
+
+  /** A node with old metadata may open a deleted topic's replica after its configs are gone. */
+  private final Map<Uuid, Integer> slackOfDeletedTopics = new HashMap<>();
+
   private MetadataImage newest = MetadataImage.EMPTY;
   private IntPredicate isHealthy = broker -> false;
 
@@ -55,7 +60,8 @@ final class CommittedMetadata {
   }
 
   int slack(LogId id) {
-    return CommitConfig.of(newest, id.topic()).slack();
+    Integer last = slackOfDeletedTopics.get(id.topicId());
+    return last != null ? last : CommitConfig.of(newest, id.topic()).slack();
   }
 
   String config(LogId id, String key, String defaultValue) {
@@ -89,6 +95,11 @@ final class CommittedMetadata {
           .forEach(current -> compare(before.cluster().broker(current.id()), current));
     }
     if (image.topics() != before.topics()) {
+      for (TopicImage topic : before.topics().topicsById().values()) {
+        if (image.topics().getTopic(topic.id()) == null) {
+          slackOfDeletedTopics.put(topic.id(), CommitConfig.of(before, topic.name()).slack());
+        }
+      }
       for (TopicImage topic : image.topics().topicsByName().values()) {
         if (topic != before.topics().getTopic(topic.id())) {
           topic.partitions().forEach((index, current) -> compare(topic, index, current));

@@ -69,14 +69,17 @@ final class RecoveredLogs {
     PartitionLog log = replica.log;
     List<BatchCursor.BatchId> batches = batches(log);
     if (batches != null) {
+      boolean mayUndo = mayUndoTruncation(replica, losesPower);
+      // A log that is being emptied has no segment for a moment, and its checkpoint claims nothing.
+      boolean isBeingEmptied = mayUndo && log.sizeInBytes() == 0;
       ended.put(
           new ReplicaId(nodeId, log.id()),
           new LogBeforeCrash(
               batches,
               log.logStartOffset(),
-              log.syncedEndOffset(),
+              isBeingEmptied ? 0 : log.syncedEndOffset(),
               replica.safeEndOffset(),
-              mayUndoTruncation(replica, losesPower) ? replica.endBeforeTruncation : -1,
+              mayUndo ? replica.endBeforeTruncation : -1,
               losesPower));
     }
   }
