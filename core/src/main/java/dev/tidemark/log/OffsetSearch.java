@@ -12,10 +12,9 @@ final class OffsetSearch {
   private final boolean checksOrder;
 
   /**
-   * @param checksOrder whether to throw {@link CorruptLogException} at a base offset that its
-   *     neighbours contradict. No CRC covers it, and a reader would skip records or get others in
-   *     their place. The same goes for a gap after a damaged batch. Repair has to get past such a
-   *     batch.
+   * @param checksOrder whether to throw {@link CorruptLogException} if a base offset contradicts
+   *     the neighboring batches, or a gap follows a damaged batch. A reader would otherwise skip
+   *     records or get the wrong ones. A repair does not check, since it must get past the damage.
    */
   OffsetSearch(Segment segment, long offset, boolean checksOrder) {
     this.segment = segment;

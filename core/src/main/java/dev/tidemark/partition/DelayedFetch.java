@@ -24,7 +24,7 @@ final class DelayedFetch {
   /**
    * @param read what was found so far; the bytes beyond it count
    * @param readCommitted true if records of open transactions do not count
-   * @param missingBytes what has to be added before the fetch is answered, at least 1
+   * @param missingBytes the bytes that must arrive before the fetch completes, at least 1
    * @param onComplete called once
    */
   DelayedFetch(

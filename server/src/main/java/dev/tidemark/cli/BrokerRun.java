@@ -5,7 +5,9 @@ import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.BindFailedException;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
+import dev.tidemark.server.LogDirLock;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -97,13 +99,13 @@ final class BrokerRun {
     }
     String message = FailureText.of(failure);
     String options = isDev ? " with --data-dir, or --ephemeral for a temporary one" : "";
-    if (message.endsWith("choose another folder")) {
+    if (failure instanceof LogDirLock.LockedException) {
       return options;
     }
     if (message.contains("No space left")) {
       return "; free some space on that volume";
     }
-    if (message.contains("no permission")
+    if (failure.getCause() instanceof AccessDeniedException
         || message.contains("Permission denied")
         || message.contains("Read-only file system")) {
       return "; give this user write permission there, or choose another directory" + options;

@@ -17,6 +17,18 @@ public final class LogDirLock implements AutoCloseable {
   private final FileChannel channel;
   private final FileLock lock;
 
+  /** Another process, or another broker in this one, holds the lock. */
+  public static final class LockedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private LockedException(Path logDir) {
+      super(
+          "log directory "
+              + logDir
+              + " is used by another process; stop that one or choose another directory");
+    }
+  }
+
   private LogDirLock(FileChannel channel, FileLock lock) {
     this.channel = channel;
     this.lock = lock;
@@ -46,10 +58,7 @@ public final class LogDirLock implements AutoCloseable {
       }
     }
     if (lock == null) {
-      throw new IOException(
-          "log directory "
-              + logDir
-              + " is used by another process; stop that one or choose another folder");
+      throw new LockedException(logDir);
     }
     return new LogDirLock(channel, lock);
   }

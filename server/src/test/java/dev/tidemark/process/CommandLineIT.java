@@ -215,7 +215,7 @@ class CommandLineIT {
           tidemark("dev", "--port", "0", "--brokers", "1", "--data-dir", data.toString()),
           data.toString(),
           "another process",
-          "choose another folder with --data-dir, or --ephemeral");
+          "choose another directory with --data-dir, or --ephemeral");
     }
   }
 
