@@ -17,8 +17,10 @@
     <file>
       <source>${project.basedir}/../NOTICE</source>
     </file>
+    <!-- It starts from a checkout. The release's own README.md is in src/main/dist. -->
     <file>
       <source>${project.basedir}/../README.md</source>
+      <destName>OVERVIEW.md</destName>
     </file>
     <file>
       <source>${project.basedir}/../CHANGELOG.md</source>
