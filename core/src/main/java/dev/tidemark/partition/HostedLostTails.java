@@ -5,7 +5,6 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.LostTailDirectory;
-import dev.tidemark.partition.LostTailAccess.Callback;
 import dev.tidemark.partition.LostTailAccess.TailId;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
@@ -159,16 +158,16 @@ public final class HostedLostTails {
     byte[] apply(LostTailDirectory tailDir, LostTail tail) throws IOException;
   }
 
-  void read(TailId tailId, long position, Callback callback) {
+  void read(TailId tailId, long position, LostTailAccess.Callback callback) {
     applyToFirst(
         tailId, (tailDir, tail) -> readKept(tailDir, tail, position), onlineDirs(), callback);
   }
 
-  void drop(TailId tailId, Callback callback) {
+  void drop(TailId tailId, LostTailAccess.Callback callback) {
     whenLoaded(() -> dropNow(tailId, callback));
   }
 
-  private void dropNow(TailId tailId, Callback callback) {
+  private void dropNow(TailId tailId, LostTailAccess.Callback callback) {
     if (losses != null && losses.drop(tailId.topic(), tailId.partition(), tailId.name())) {
       callback.onDone(new byte[0], null);
       return;
@@ -187,7 +186,10 @@ public final class HostedLostTails {
 
   /** Searches the log directories in turn until one lists the tail. */
   private void applyToFirst(
-      TailId tailId, Operation operation, List<LogDirStatus> left, Callback callback) {
+      TailId tailId,
+      Operation operation,
+      List<LogDirStatus> left,
+      LostTailAccess.Callback callback) {
     if (left.isEmpty()) {
       callback.onDone(null, "broker %d lists no lost tail %s".formatted(nodeId, tailId));
       return;

@@ -282,7 +282,7 @@ public final class TidemarkClusterBuilder {
         new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress()).close();
       } catch (BindException e) {
         throw new IOException(
-            ("port %d on 127.0.0.1 is in use by another cluster or program; stop that, or omit port() to use free ports")
+            "port %d on 127.0.0.1 is in use by another cluster or program; stop that, or omit port() to use free ports"
                 .formatted(candidate),
             e);
       }
