@@ -166,12 +166,12 @@ final class RaftNode {
 
   private void scheduleTurn() {
     if (!inTurn && !turnFollows && !turnQueued && !isClosed) {
-      turnQueued = true;
       shard.execute(
           () -> {
             turnQueued = false;
             turn();
           });
+      turnQueued = true;
     }
   }
 

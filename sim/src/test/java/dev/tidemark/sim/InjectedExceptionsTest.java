@@ -191,4 +191,21 @@ class InjectedExceptionsTest {
     assertThat(trap.thrown()).isNotNull();
     assertThat(cluster.heldFrames()).noneMatch(holder -> holder.contains(".log"));
   }
+
+  /** Raft takes a response in a future's callback, which swallows the exception. */
+  @Test
+  void aVoterKeepsFetchingAfterItsNextPollWasNotScheduled() throws IOException {
+    List<String> roles = List.of("broker,controller", "broker,controller", "broker,controller");
+    SimulatedCluster cluster = new SimulatedCluster(1, null).formatted(roles, Map.of()).startAll();
+    ClusterNode voter = cluster.node(cluster.controller(1) % 3 + 1);
+    ExceptionTrap trap = setTrap(voter, "RaftChannel", PortCall.EXECUTE);
+    cluster.scheduler.runForMs(5_000);
+    assertThat(trap.thrown()).isNotNull();
+
+    for (String topic : List.of("a", "b", "c")) {
+      assertThat(cluster.create(cluster.controller(1), topic, 1, 1)).isEqualTo(Errors.NONE);
+      cluster.scheduler.runForMs(20);
+      assertThat(voter.insight().committed().topics().getTopic(topic)).isNotNull();
+    }
+  }
 }
