@@ -2,8 +2,8 @@ package dev.tidemark.cli;
 
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.partition.LostTailAccess;
+import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.LostTailField.Call;
-import dev.tidemark.protocol.LostTailField.Result;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.Caller;
 import java.io.ByteArrayOutputStream;
@@ -94,15 +94,16 @@ final class LostTailCalls {
 
   /** Deletes a lost tail on its broker. */
   void drop(Node broker, LostTailId id) throws CommandException {
-    Result unused = send(broker, Call.CHANGE, "drop " + arguments(id));
+    LostTailField.Result unused = send(broker, Call.CHANGE, "drop " + arguments(id));
   }
 
   private static String arguments(LostTailId id) {
     return id.topic() + " " + id.partition() + " " + id.name();
   }
 
-  private Result send(Node broker, Call call, String request) throws CommandException {
-    Result response;
+  private LostTailField.Result send(Node broker, Call call, String request)
+      throws CommandException {
+    LostTailField.Result response;
     try {
       ByteBuffer frame = call.frame(request, CLIENT_ID, CORRELATION_ID);
       response = call.parseResult(caller.send(broker.host(), broker.port(), frame));

@@ -121,7 +121,15 @@ public final class ClientResponses implements Consumer<SentFrame> {
       }
       return false;
     }
-    return !(request.data instanceof ProduceRequestData produce) || produce.acks() < 0;
+    if (request.data instanceof ProduceRequestData produce) {
+      for (var topic : produce.topicData()) {
+        topic
+            .partitionData()
+            .forEach(one -> recordEndOffset(request, topic.name(), topic.topicId(), one.index()));
+      }
+      return produce.acks() < 0;
+    }
+    return true;
   }
 
   private void recordEndOffset(Request request, String topic, Uuid topicId, int partition) {
@@ -183,6 +191,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
       for (var result : topic.partitionResponses()) {
         request.topicData().find(topic.name(), topic.topicId()).partitionData().stream()
             .filter(sent -> sent.index() == result.index() && result.errorCode() == 0)
+            .filter(sent -> !isInEarlierIncarnation(exchange, topic, sent, result.baseOffset()))
             .forEach(
                 sent ->
                     withRules(
@@ -196,6 +205,22 @@ public final class ClientResponses implements Consumer<SentFrame> {
                                 result.baseOffset())));
       }
     }
+  }
+
+  /** A stalled shard may pass an acknowledgement on after the topic was deleted and recreated. */
+  private boolean isInEarlierIncarnation(
+      Exchange exchange,
+      ProduceResponseData.TopicProduceResponse topic,
+      ProduceRequestData.PartitionProduceData sent,
+      long baseOffset) {
+    CommittedLog current = models.current(topic.name(), topic.topicId(), sent.index());
+    return exchange.request.endOffsets.keySet().stream()
+        .filter(
+            model ->
+                !model.equals(current)
+                    && model.id().topic().equals(topic.name())
+                    && model.id().partition() == sent.index())
+        .anyMatch(model -> model.hasAt(baseOffset, ((MemoryRecords) sent.records()).firstBatch()));
   }
 
   private void checkOffsets(

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,17 @@ final class CommittedLog {
             .filter(one -> one.isSourceOf(batch))
             .findFirst()
             .orElse(null);
+  }
+
+  /** Whether the records of a producer's batch are committed from this offset on. */
+  boolean hasAt(long baseOffset, RecordBatch sent) {
+    CommittedBatch committed = at(baseOffset);
+    List<DecodedRecord> stored = committed == null ? List.of() : committed.records();
+    List<DecodedRecord> records = DecodedRecord.of(sent);
+    return stored.size() == records.size()
+        && stored.get(0).offset() == baseOffset
+        && IntStream.range(0, records.size())
+            .allMatch(i -> records.get(i).hasContentOf(stored.get(i)));
   }
 
   @Nullable CommittedBatch at(long offset) {

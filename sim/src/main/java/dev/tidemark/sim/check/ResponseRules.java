@@ -3,7 +3,6 @@ package dev.tidemark.sim.check;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.log.AbortedTxn;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -135,19 +134,11 @@ record ResponseRules(
 
   /** Checks a successful {@code acks=all} write. A duplicate of an old batch has no offset. */
   void acknowledged(RecordBatch sent, long baseOffset) {
-    CommittedBatch committed = model.at(baseOffset);
-    List<DecodedRecord> stored = committed == null ? List.of() : committed.records();
-    List<DecodedRecord> records = DecodedRecord.of(sent);
-    boolean isStored =
-        stored.size() == records.size()
-            && stored.get(0).offset() == baseOffset
-            && IntStream.range(0, records.size())
-                .allMatch(i -> records.get(i).hasContentOf(stored.get(i)));
-    if (baseOffset >= 0 && !isStored) {
+    if (baseOffset >= 0 && !model.hasAt(baseOffset, sent)) {
       add(
           Invariant.ACKNOWLEDGED_IS_COMMITTED,
           "acknowledges %s at offset %d, where it is not committed"
-              .formatted(records.get(0).keyText(), baseOffset));
+              .formatted(DecodedRecord.of(sent).get(0).keyText(), baseOffset));
     }
   }
 
