@@ -67,8 +67,7 @@ class DeterminismTest {
           .dependOnClassesThat()
           .haveNameMatching(
               "java\\.util\\.concurrent\\.(Executors|ForkJoinPool|ThreadLocalRandom|Timer|.*Executor"
-                  + "|(?!AbstractExecutorService).*ExecutorService" // AbstractExecutorService has
-                                                                    // no threads
+                  + "|(?!AbstractExecutorService).*ExecutorService" // it has no threads
                   + "|locks\\..*|CountDownLatch|Semaphore|.*BlockingQueue)")
           .orShould()
           .callMethodWhere(target(nameMatching("parallelStream")))

@@ -51,9 +51,8 @@ final class EnginePack {
     Files.deleteIfExists(engine.resolve(FILE)); // left by the last build, which had other classes
     for (int brokers :
         List.of(
-            1,
-            3)) { // one broker first, so that it does not wait for classes that only a cluster
-                  // needs
+            1, 3)) { // one broker first, so that it does not wait for classes that only a cluster
+      // needs
       try (TidemarkCluster cluster =
           TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
         BareWrite.acknowledged(cluster, "orders");
