@@ -178,7 +178,7 @@ class LogDirectoriesTest {
     Directory folder = logDirs("a").get(0);
     folder.directory("t-0").create();
     folder.delete(SingleVoterLog.LOG_ID.dirName());
-    assertRejected("holds t-0", () -> format(CLUSTER, 3, "a"));
+    assertRejected("contains t-0", () -> format(CLUSTER, 3, "a"));
     assertThat(folder.exists(SingleVoterLog.LOG_ID.dirName())).isFalse();
   }
 

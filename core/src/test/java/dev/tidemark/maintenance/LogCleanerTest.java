@@ -274,7 +274,7 @@ class LogCleanerTest {
             path -> {
               boolean isAdopting =
                   StackWalker.getInstance()
-                      .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("adopt")));
+                      .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("swapIn")));
               if (isAdopting && !hasThrown.getAndSet(true)) {
                 throw new IllegalStateException("injected");
               }

@@ -49,10 +49,8 @@ final class EnginePack {
     }
     gatherSchemas(engine);
     Files.deleteIfExists(engine.resolve(FILE)); // left by the last build, which had other classes
-    for (int brokers :
-        List.of(
-            1, 3)) { // one broker first, so that it does not wait for classes that only a cluster
-      // needs
+    // One broker first, so that it does not wait for classes that only a cluster needs.
+    for (int brokers : List.of(1, 3)) {
       try (TidemarkCluster cluster =
           TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
         BareWrite.acknowledged(cluster, "orders");
