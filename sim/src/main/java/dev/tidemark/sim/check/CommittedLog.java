@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -152,15 +153,22 @@ final class CommittedLog {
             .orElse(null);
   }
 
-  /** Whether the records of a producer's batch are committed from this offset on. */
+  /**
+   * Whether a producer's batch is committed at this offset, or was on a branch that an unclean
+   * election discarded.
+   */
   boolean hasAt(long baseOffset, RecordBatch sent) {
-    CommittedBatch committed = at(baseOffset);
-    List<DecodedRecord> stored = committed == null ? List.of() : committed.records();
     List<DecodedRecord> records = DecodedRecord.of(sent);
-    return stored.size() == records.size()
-        && stored.get(0).offset() == baseOffset
-        && IntStream.range(0, records.size())
-            .allMatch(i -> records.get(i).hasContentOf(stored.get(i)));
+    return Stream.concat(
+            Stream.ofNullable(at(baseOffset)),
+            lost.getOrDefault(baseOffset + records.size() - 1, List.of()).stream())
+        .map(CommittedBatch::records)
+        .anyMatch(
+            stored ->
+                stored.size() == records.size()
+                    && stored.get(0).offset() == baseOffset
+                    && IntStream.range(0, records.size())
+                        .allMatch(i -> records.get(i).hasContentOf(stored.get(i))));
   }
 
   @Nullable CommittedBatch at(long offset) {
