@@ -122,7 +122,7 @@ class OpenSslFilesTest {
     "ec.key rsa.key ec.crt, , 2 private keys",
     "ec.key rsa.crt, , does not belong",
     "ec.key ec.crt root.crt, , lacks CN=ca",
-    "ec.key ec.crt cut.crt, , cut off",
+    "ec.key ec.crt cut.crt, , truncated",
     "ec.key ec.crt old-ca.crt, , CN=ca expired at"
   })
   void aFileThatCannotBeLoadedIsReported(String parts, String password, String expected)
