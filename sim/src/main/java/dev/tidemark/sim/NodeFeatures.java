@@ -27,7 +27,10 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Draws and enables the node-level features of a run. */
 final class NodeFeatures {
   private static final String DENIED_TOPIC = "vault";
-  private static final int MIN_HEAP_BYTES = 300 << 10;
+
+  /** Per partition of the main topic, whose producers are never idle and so must all fit. */
+  private static final int MIN_HEAP_BYTES = 100 << 10;
+
   private static final int PERCENT_LOG_DIRS = 40;
   private static final int PERCENT_OTHERS = 25;
   private static final int PERCENT_DRAWN_CONFIGS = 75;
@@ -37,12 +40,14 @@ final class NodeFeatures {
   private final SeededRandomness randomness;
   private final Coverage coverage;
   private final int recordsPerSecond;
+  private final int partitions;
 
   NodeFeatures(SimulatedCluster cluster, Coverage coverage, Layout layout) {
     this.cluster = cluster;
     this.randomness = cluster.randomness("features");
     this.coverage = coverage;
     this.recordsPerSecond = layout.recordsPerSecond();
+    this.partitions = layout.partitions();
     draw(Feature.DRAWN_CONFIGS, has(Feature.DEFAULTS) ? 0 : PERCENT_DRAWN_CONFIGS);
     draw(Feature.LOG_DIRS, PERCENT_LOG_DIRS);
     draw(Feature.AUTHORIZER, PERCENT_OTHERS);
@@ -92,11 +97,11 @@ final class NodeFeatures {
   void limitHeaps() {
     if (has(Feature.SMALL_HEAP)) {
       SeededRandomness sizes = randomness.fork("heap");
+      int minBytes = MIN_HEAP_BYTES * partitions;
       cluster
           .brokers()
           .forEach(
-              node ->
-                  node.limitHeap(new HeapBudget(MIN_HEAP_BYTES + sizes.nextInt(MIN_HEAP_BYTES))));
+              node -> node.limitHeap(new HeapBudget((long) minBytes + sizes.nextInt(minBytes))));
     }
   }
 
