@@ -3,7 +3,8 @@ package dev.tidemark.api;
 import dev.tidemark.config.InternalTopicConfig;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Join;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class AutoTopicCreation {
   private final TopicCreator creator;
   private final SpaceForPartitions freeSpace;
   private final MetadataView view;
-  private final Map<String, List<Runnable>> waiting = new HashMap<>();
+  private final Map<String, List<Join>> waiting = new HashMap<>();
   private final Map<String, String> properties;
   private String lastFailure = "";
 
@@ -67,19 +68,15 @@ public final class AutoTopicCreation {
         missing.add(name);
       }
     }
-    if (missing.isEmpty()) {
-      done.run();
-      return;
-    }
-    Countdown countdown = new Countdown(missing.size(), done);
+    Join join = Join.of(missing.size(), done);
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     for (String name : missing) {
-      List<Runnable> existing = waiting.get(name);
+      List<Join> existing = waiting.get(name);
       if (existing == null) {
-        waiting.put(name, new ArrayList<>(List.of(countdown)));
+        waiting.put(name, new ArrayList<>(List.of(join)));
         request.topics().mustAdd(topicFactory.apply(name));
       } else {
-        existing.add(countdown);
+        existing.add(join);
       }
     }
     if (!request.topics().isEmpty()) {
@@ -127,27 +124,9 @@ public final class AutoTopicCreation {
   }
 
   private void finish(String name) {
-    List<Runnable> waiters = waiting.remove(name);
+    List<Join> waiters = waiting.remove(name);
     if (waiters != null) {
-      waiters.forEach(Runnable::run);
-    }
-  }
-
-  /** Runs an action once all of a caller's topics are done. */
-  private static final class Countdown implements Runnable {
-    private final Runnable done;
-    private int remaining;
-
-    Countdown(int remaining, Runnable done) {
-      this.remaining = remaining;
-      this.done = done;
-    }
-
-    @Override
-    public void run() {
-      if (--remaining == 0) {
-        done.run();
-      }
+      waiters.forEach(Join::arrive);
     }
   }
 

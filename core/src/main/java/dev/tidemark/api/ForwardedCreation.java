@@ -4,14 +4,13 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.membership.Forwarder;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -54,17 +53,9 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
         new CreateTopicsRequest.Builder(request).build(VERSION),
         Forwarder.Caller.SELF,
         () -> local.create(request, reply),
-        new Reply<>() {
-          @Override
-          public void succeed(ApiMessage response) {
-            await(new PendingReply(names, (CreateTopicsResponseData) response, reply));
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            reply.fail(cause);
-          }
-        });
+        Reply.of(
+            response -> await(new PendingReply(names, (CreateTopicsResponseData) response, reply)),
+            reply::fail));
   }
 
   private void await(PendingReply pending) {

@@ -1,10 +1,9 @@
 package dev.tidemark.api;
 
 import dev.tidemark.membership.Forwarder;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import org.apache.kafka.common.protocol.ApiMessage;
+import dev.tidemark.shard.Reply;
 
 /** Forwards a request to the active controller, and relays its response. */
 public final class ForwardingHandler implements RequestHandler {
@@ -24,17 +23,7 @@ public final class ForwardingHandler implements RequestHandler {
         request.body(),
         callerOf(request),
         () -> request.runContinuation(() -> local.handle(request)),
-        new Reply<>() {
-          @Override
-          public void succeed(ApiMessage response) {
-            request.respond(response);
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            request.fail(cause);
-          }
-        });
+        Reply.of(request::respond, request::fail));
   }
 
   public static Forwarder.Caller callerOf(Request request) {

@@ -1,36 +1,30 @@
 package dev.tidemark.api;
 
+import dev.tidemark.shard.Join;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Collects the per-partition results of one request, which may arrive in any order. */
 public final class PendingResults {
-  private final Runnable whenComplete;
-  private int remaining = 1; // one extra, for the call to allRequested
+  private final Join join;
 
   public PendingResults(Runnable whenComplete) {
-    this.whenComplete = whenComplete;
+    this.join = Join.of(1, whenComplete); // the one arrival is allRequested
   }
 
   /** Reserves the next position in {@code results} and returns the callback that fills it. */
   public <T> Consumer<T> nextIn(List<T> results) {
     int index = results.size();
     results.add(null);
-    remaining++;
+    join.expectAnother();
     return result -> {
       results.set(index, result);
-      countDown();
+      join.arrive();
     };
   }
 
   /** Call once, after the last {@link #nextIn}. */
   public void allRequested() {
-    countDown();
-  }
-
-  private void countDown() {
-    if (--remaining == 0) {
-      whenComplete.run();
-    }
+    join.arrive();
   }
 }

@@ -145,13 +145,13 @@ public final class CompareField {
     return all[code];
   }
 
-  static ApiMessage response(List<PeerCall.Reply> replies) {
+  static ApiMessage response(List<PeerCall.Result> replies) {
     int bytes =
         replies.stream()
             .mapToInt(one -> FIXED_REPLY_BYTES + one.digest().sums().size() * Long.BYTES)
             .sum();
     ByteBuffer field = ByteBuffer.allocate(bytes);
-    for (PeerCall.Reply reply : replies) {
+    for (PeerCall.Result reply : replies) {
       RangeDigest digest = reply.digest();
       field.put(code(digest.status())).put((byte) digest.sums().size());
       digest.sums().forEach(field::putLong);
@@ -166,21 +166,21 @@ public final class CompareField {
   /**
    * Returns one reply for each of {@code count} calls, even if the field is missing or malformed.
    */
-  static List<PeerCall.Reply> repliesIn(DescribeLogDirsResponseData response, int count) {
+  static List<PeerCall.Result> repliesIn(DescribeLogDirsResponseData response, int count) {
     ByteBuffer field = find(response);
     if (field == null) {
       boolean isSkipped = response.errorCode() == Errors.NONE.code();
       return Collections.nCopies(
-          count, PeerCall.Reply.none(isSkipped ? Status.UNSUPPORTED : Status.UNAVAILABLE));
+          count, PeerCall.Result.none(isSkipped ? Status.UNSUPPORTED : Status.UNAVAILABLE));
     }
     try {
       return Stream.generate(() -> reply(field)).limit(count).toList();
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      return Collections.nCopies(count, PeerCall.Reply.none(Status.UNAVAILABLE));
+      return Collections.nCopies(count, PeerCall.Result.none(Status.UNAVAILABLE));
     }
   }
 
-  private static PeerCall.Reply reply(ByteBuffer from) {
+  private static PeerCall.Result reply(ByteBuffer from) {
     Status status = constant(Status.values(), from);
     List<Long> sums = Stream.generate(from::getLong).limit(Byte.toUnsignedInt(from.get())).toList();
     RangeDigest digest =
@@ -193,7 +193,7 @@ public final class CompareField {
             from.get() != 0,
             from.get() != 0,
             from.getLong());
-    return new PeerCall.Reply(digest, from.getLong(), from.getInt());
+    return new PeerCall.Result(digest, from.getLong(), from.getInt());
   }
 
   private static <T extends ApiMessage> T with(T message, ByteBuffer field) {

@@ -2,6 +2,7 @@ package dev.tidemark.compare;
 
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardCalls;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -47,20 +48,23 @@ public final class CompareHandler implements RequestHandler {
 
   private void serve(Request request, CompareField.Calls calls) {
     request.suspend(); // one request per connection, however many it pipelines
-    PeerCall.Reply[] replies = new PeerCall.Reply[calls.calls().size()];
-    int[] missing = {replies.length};
+    PeerCall.Result[] replies = new PeerCall.Result[calls.calls().size()];
+    Join join =
+        Join.of(
+            replies.length,
+            () -> {
+              request.respond(CompareField.response(List.of(replies)));
+              request.endSuspension();
+            });
     for (int i = 0; i < replies.length; i++) {
       int index = i;
       PeerCall call = calls.calls().get(i);
-      shards.<PeerCall.Reply>call(
+      shards.<PeerCall.Result>call(
           shards.placement().ownerOf(call.id().topic(), call.id().partition()),
           (followers, done) -> followers.serve(calls.leaderId(), call, done),
           reply -> {
             replies[index] = reply;
-            if (--missing[0] == 0) {
-              request.respond(CompareField.response(List.of(replies)));
-              request.endSuspension();
-            }
+            join.arrive();
           },
           request::onHandlerFailure);
     }

@@ -36,7 +36,7 @@ final class Comparison {
   record Match(long startOffset) implements Outcome {}
 
   /** The logs first differ at {@code offset}, as the two results of {@code query} show. */
-  record Difference(long offset, DigestQuery query, RangeDigest own, PeerCall.Reply reply)
+  record Difference(long offset, DigestQuery query, RangeDigest own, PeerCall.Result reply)
       implements Outcome {}
 
   /** No result, because of {@code status} on {@code brokerId}, which is -1 for the leader. */

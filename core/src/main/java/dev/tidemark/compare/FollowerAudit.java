@@ -230,7 +230,7 @@ final class FollowerAudit {
   }
 
   private void call(
-      FollowerProof to, PeerCall.Operation operation, Consumer<PeerCall.Reply> callback) {
+      FollowerProof to, PeerCall.Operation operation, Consumer<PeerCall.Result> callback) {
     Purpose lanePurpose = operation instanceof PeerCall.Confirm ? purpose : Purpose.JOIN;
     owner
         .lane(to.brokerId(), lanePurpose)

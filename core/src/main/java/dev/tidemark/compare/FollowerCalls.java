@@ -27,25 +27,25 @@ public final class FollowerCalls {
   }
 
   /** Calls back once, possibly immediately. */
-  void serve(int leaderId, PeerCall call, Consumer<PeerCall.Reply> callback) {
+  void serve(int leaderId, PeerCall call, Consumer<PeerCall.Result> callback) {
     LogId id = call.id();
     if (!(partitions.role(id.topicId(), id.partition()) instanceof PartitionFollower follower)
         || follower.leaderId() != leaderId
         || follower.leaderEpoch() != call.leaderEpoch()) {
-      callback.accept(PeerCall.Reply.none(Status.UNAVAILABLE));
+      callback.accept(PeerCall.Result.none(Status.UNAVAILABLE));
     } else if (!(call.operation() instanceof PeerCall.Digest digest)) {
       apply(follower, call.operation());
       partitions.markChanged(follower.log().id());
       callback.accept(reply(follower, RangeDigest.of(Status.OK)));
     } else if (follower.isTruncating()) {
-      callback.accept(PeerCall.Reply.none(Status.UNAVAILABLE));
+      callback.accept(PeerCall.Result.none(Status.UNAVAILABLE));
     } else {
       digests.digest(follower, digest.query(), result -> callback.accept(reply(follower, result)));
     }
   }
 
-  private static PeerCall.Reply reply(PartitionFollower follower, RangeDigest digest) {
-    return new PeerCall.Reply(
+  private static PeerCall.Result reply(PartitionFollower follower, RangeDigest digest) {
+    return new PeerCall.Result(
         digest, follower.marks().verifiedOffset(), follower.marks().generation());
   }
 

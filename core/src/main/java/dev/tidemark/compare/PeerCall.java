@@ -33,9 +33,9 @@ record PeerCall(LogId id, int leaderEpoch, Operation operation) {
    * @param digest only a status, unless a digest was requested
    * @param verifiedOffset -1 if the replica did not respond
    */
-  record Reply(RangeDigest digest, long verifiedOffset, int generation) {
-    static Reply none(RangeDigest.Status status) {
-      return new Reply(RangeDigest.of(status), -1, -1);
+  record Result(RangeDigest digest, long verifiedOffset, int generation) {
+    static Result none(RangeDigest.Status status) {
+      return new Result(RangeDigest.of(status), -1, -1);
     }
 
     boolean hasArrived() {

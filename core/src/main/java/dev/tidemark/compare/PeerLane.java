@@ -56,7 +56,7 @@ final class PeerLane {
    */
   @FunctionalInterface
   interface Callback {
-    void onReply(RangeDigest own, PeerCall.Reply reply);
+    void onReply(RangeDigest own, PeerCall.Result reply);
   }
 
   private static final class Pending {
@@ -65,7 +65,7 @@ final class PeerLane {
     final long bytes;
     final Callback callback;
     RangeDigest own = RangeDigest.of(Status.UNAVAILABLE);
-    PeerCall.Reply reply = PeerCall.Reply.none(Status.UNAVAILABLE);
+    PeerCall.Result reply = PeerCall.Result.none(Status.UNAVAILABLE);
 
     Pending(PartitionLeader leader, PeerCall call, long bytes, Callback callback) {
       this.leader = leader;
@@ -165,7 +165,7 @@ final class PeerLane {
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
-            Iterator<PeerCall.Reply> replies =
+            Iterator<PeerCall.Result> replies =
                 CompareField.repliesIn((DescribeLogDirsResponseData) response, batch.size())
                     .iterator();
             batch.forEach(one -> one.reply = replies.next());

@@ -7,10 +7,10 @@ import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumState;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -163,16 +163,12 @@ public final class Controller {
     loop.decide(
         current ->
             new Decision<>(MetadataBootstrap.records(config.properties(), bootstrapRecords), true),
-        new Reply<>() {
-          @Override
-          public void succeed(Boolean done) {}
-
-          @Override
-          public void fail(Throwable cause) {
-            bootstrapFailure = cause;
-            log.resign();
-          }
-        });
+        Reply.of(
+            done -> {},
+            cause -> {
+              bootstrapFailure = cause;
+              log.resign();
+            }));
   }
 
   /**
@@ -262,17 +258,8 @@ public final class Controller {
   public void electLeaders(ElectLeadersRequestData request, Reply<ElectLeadersResponseData> reply) {
     loop.decide(
         current -> LeaderElection.decide(current, context, request),
-        new Reply<LeaderElection.Outcome>() {
-          @Override
-          public void succeed(LeaderElection.Outcome outcome) {
-            delayedElections.await(outcome, request.timeoutMs(), reply);
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            reply.fail(cause);
-          }
-        });
+        Reply.of(
+            outcome -> delayedElections.await(outcome, request.timeoutMs(), reply), reply::fail));
   }
 
   public void alterPartitionReassignments(

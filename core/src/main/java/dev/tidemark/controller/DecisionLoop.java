@@ -2,10 +2,10 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -319,7 +319,7 @@ final class DecisionLoop {
   }
 
   /** Completes the batch in flight. */
-  private final class Commit<T> implements MetadataLog.Completion {
+  private final class Commit<T> implements Reply<Long> {
     private final Decision<T> decision;
     private final Reply<T> reply;
 
@@ -329,7 +329,7 @@ final class DecisionLoop {
     }
 
     @Override
-    public void onCommitted(long lastOffset) {
+    public void succeed(Long lastOffset) {
       inFlight = false;
       checkBrokerEpoch(lastOffset - decision.records().size() + 1);
       complete(decision, reply);
@@ -350,7 +350,7 @@ final class DecisionLoop {
     }
 
     @Override
-    public void onFailed(Throwable cause) {
+    public void fail(Throwable cause) {
       inFlight = false;
       listener.onAppendFailed();
       if (cause instanceof NotControllerException) {

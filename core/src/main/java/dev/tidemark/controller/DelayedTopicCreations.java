@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

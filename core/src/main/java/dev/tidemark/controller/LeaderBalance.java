@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerControlConfig;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.util.List;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
@@ -44,21 +44,17 @@ final class LeaderBalance {
     if (loop.isActive()) {
       loop.decide(
           this::decide,
-          new Reply<>() {
-            @Override
-            public void succeed(Integer moves) {
-              if (moves > 0) {
-                LOG.info(
-                    "Moved the leadership of {} partitions back to their preferred replicas",
-                    moves);
-              }
-            }
-
-            @Override
-            public void fail(Throwable cause) {
-              LOG.warn("Failed to rebalance leaders: {}", cause.getMessage());
-            }
-          });
+          Reply.of(
+              moves -> {
+                if (moves > 0) {
+                  LOG.info(
+                      "Moved the leadership of {} partitions back to their preferred replicas",
+                      moves);
+                }
+              },
+              cause -> {
+                LOG.warn("Failed to rebalance leaders: {}", cause.getMessage());
+              }));
       onCommitted();
     }
   }

@@ -3,6 +3,7 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,10 +111,7 @@ public final class LogCloser {
   private void inChunks(List<PartitionLog> logs, Step step, Runnable next) {
     unsynced.clear();
     int chunks = (logs.size() + CHUNK_SIZE - 1) / CHUNK_SIZE;
-    int[] remaining = {chunks};
-    if (chunks == 0) {
-      next.run();
-    }
+    Join join = Join.of(chunks, next);
     for (int chunk = 0; chunk < chunks; chunk++) {
       int from = chunk * CHUNK_SIZE;
       List<PartitionLog> chunkLogs = logs.subList(from, Math.min(logs.size(), from + CHUNK_SIZE));
@@ -124,9 +122,7 @@ public final class LogCloser {
               () -> runEach(chunkLogs, step),
               (outcome, thrown) -> {
                 onChunkDone(outcome, thrown);
-                if (--remaining[0] == 0) {
-                  next.run();
-                }
+                join.arrive();
               });
     }
   }

@@ -8,6 +8,7 @@ import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,10 +115,7 @@ public final class LogOpener {
   /** Opens the queued logs, and calls {@code done} on the shard after the last one. */
   public void openAll(Runnable done) {
     int chunks = (inBackground.size() + CHUNK_SIZE - 1) / CHUNK_SIZE;
-    int[] left = {chunks};
-    if (chunks == 0) {
-      done.run();
-    }
+    Join join = Join.of(chunks, done);
     for (int chunk = 0; chunk < chunks; chunk++) {
       int from = chunk * CHUNK_SIZE;
       int to = Math.min(inBackground.size(), from + CHUNK_SIZE);
@@ -134,9 +132,7 @@ public final class LogOpener {
                 } else {
                   openings.forEach(o -> listener.onOpened(o.assigned(), null, failure));
                 }
-                if (--left[0] == 0) {
-                  done.run();
-                }
+                join.arrive();
               });
     }
   }

@@ -5,13 +5,14 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.RenewedLeadership;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -45,20 +46,17 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   private final LongSupplier ownEpoch;
   private final MetadataView view;
   private final ControllerChannel channel;
-  private final List<Accepted> accepted = new ArrayList<>(0);
+  private final List<Accepted<?>> accepted = new ArrayList<>(0);
 
   /**
    * A change that the controller has accepted, and the test for whether the local metadata shows
    * it.
    */
-  private record Accepted(
-      LogId id, Predicate<PartitionRegistration> shown, Completion completion) {}
-
-  /** Called once the change is visible; {@code state} is null if the partition was deleted. */
-  @FunctionalInterface
-  private interface Completion {
-    void onShown(@Nullable PartitionRegistration state);
-  }
+  private record Accepted<T>(
+      LogId id,
+      Predicate<PartitionRegistration> shown,
+      Function<PartitionRegistration, T> result,
+      Reply<T> reply) {}
 
   public ClusterPartitionCalls(
       int nodeId, LongSupplier ownEpoch, MetadataView view, ControllerChannel channel) {
@@ -91,17 +89,8 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         ApiKeys.ALTER_PARTITION,
         renewal(id, state, isIntact),
         response -> errorOf((AlterPartitionResponseData) response),
-        reply::fail,
-        new Accepted(
-            id,
-            current -> current.leaderEpoch > before,
-            current -> {
-              if (current == null) {
-                reply.fail(deleted(id));
-              } else {
-                reply.succeed(current.leaderEpoch);
-              }
-            }));
+        new Accepted<>(
+            id, current -> current.leaderEpoch > before, current -> current.leaderEpoch, reply));
   }
 
   @Override
@@ -188,17 +177,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         ApiKeys.ASSIGN_REPLICAS_TO_DIRS,
         assignment(id, directoryId),
         response -> errorOf((AssignReplicasToDirsResponseData) response),
-        reply::fail,
-        new Accepted(
-            id,
-            current -> isIn(current, directoryId),
-            current -> {
-              if (current == null) {
-                reply.fail(deleted(id));
-              } else {
-                reply.succeed(directoryId);
-              }
-            }));
+        new Accepted<>(id, current -> isIn(current, directoryId), current -> directoryId, reply));
   }
 
   private boolean isIn(PartitionRegistration state, Uuid directoryId) {
@@ -235,23 +214,8 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
             response.directories().get(0).topics().get(0).partitions().get(0).errorCode());
   }
 
-  private static NotLeaderOrFollowerException deleted(LogId id) {
-    return new NotLeaderOrFollowerException(id + " is no longer in the metadata");
-  }
-
-  /** Extracts the error of a response. */
-  @FunctionalInterface
-  private interface ErrorOf {
-    Errors of(ApiMessage response);
-  }
-
-  /** Called if the request fails. */
-  @FunctionalInterface
-  private interface Failed {
-    void fail(Throwable cause);
-  }
-
-  private void send(ApiKeys api, ApiMessage request, ErrorOf error, Failed failed, Accepted next) {
+  private void send(
+      ApiKeys api, ApiMessage request, Function<ApiMessage, Errors> error, Accepted<?> next) {
     channel.send(
         api,
         request,
@@ -259,9 +223,9 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
-            Errors result = error.of(response);
+            Errors result = error.apply(response);
             if (result != Errors.NONE) {
-              failed.fail(result.exception());
+              next.reply().fail(result.exception());
             } else if (!tryComplete(next)) {
               accepted.add(next);
             }
@@ -269,7 +233,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            failed.fail(new NetworkException("The controller is unreachable: " + failure));
+            next.reply().fail(new NetworkException("The controller is unreachable: " + failure));
           }
         });
   }
@@ -279,21 +243,25 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   }
 
   /** Completes the change if the local metadata shows it; returns false otherwise. */
-  private boolean tryComplete(Accepted one) {
+  private <T> boolean tryComplete(Accepted<T> one) {
     PartitionRegistration state = state(one.id());
-    if (state != null && !one.shown().test(state)) {
+    if (state == null) {
+      one.reply()
+          .fail(new NotLeaderOrFollowerException(one.id() + " is no longer in the metadata"));
+    } else if (one.shown().test(state)) {
+      one.reply().succeed(one.result().apply(state));
+    } else {
       return false;
     }
-    one.completion().onShown(state);
     return true;
   }
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (!accepted.isEmpty() && delta.topicsDelta() != null) {
-      List<Accepted> all = List.copyOf(accepted);
+      List<Accepted<?>> all = List.copyOf(accepted);
       accepted.clear();
-      for (Accepted one : all) {
+      for (Accepted<?> one : all) {
         if (!tryComplete(one)) {
           accepted.add(one);
         }

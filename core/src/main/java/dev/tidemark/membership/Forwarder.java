@@ -2,10 +2,10 @@ package dev.tidemark.membership;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.ForwardedPrincipal;
 import dev.tidemark.protocol.OwnRequestField;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.shard.Reply;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import dev.tidemark.quorum.MetadataLog;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,17 +67,13 @@ public final class MetadataBootstrap {
     IOException[] failure = {null};
     log.append(
         records,
-        new MetadataLog.Completion() {
-          @Override
-          public void onCommitted(long lastOffset) {
-            // The caller closes the log; nothing waits for the commit.
-          }
-
-          @Override
-          public void onFailed(Throwable cause) {
-            failure[0] = new IOException("Failed to write the bootstrap metadata records", cause);
-          }
-        });
+        Reply.of(
+            lastOffset -> {
+              // The caller closes the log; nothing waits for the commit.
+            },
+            cause ->
+                failure[0] =
+                    new IOException("Failed to write the bootstrap metadata records", cause)));
     if (failure[0] != null) {
       throw failure[0];
     }

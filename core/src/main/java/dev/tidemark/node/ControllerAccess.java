@@ -12,9 +12,9 @@ import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.membership.Forwarder;
 import dev.tidemark.membership.KnownController;
 import dev.tidemark.membership.RoutedChannel;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
@@ -103,17 +103,9 @@ final class ControllerAccess {
             new IncrementalAlterConfigsRequest(changes, request.version()),
             ForwardingHandler.callerOf(request),
             () -> request.runContinuation(() -> local.alter(request, changes, reply)),
-            new Reply<>() {
-              @Override
-              public void succeed(ApiMessage response) {
-                reply.succeed((IncrementalAlterConfigsResponseData) response);
-              }
-
-              @Override
-              public void fail(Throwable cause) {
-                reply.fail(cause);
-              }
-            });
+            Reply.of(
+                response -> reply.succeed((IncrementalAlterConfigsResponseData) response),
+                reply::fail));
   }
 
   ProducerIds.BlockSource producerIdBlocks() {

@@ -15,6 +15,7 @@ import dev.tidemark.logdir.StrayDirectories;
 import dev.tidemark.maintenance.BrokerEpochWriter;
 import dev.tidemark.maintenance.CleanerPermit;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.List;
 import java.util.Set;
@@ -117,10 +118,7 @@ final class NodeStorage {
         directories.all().stream()
             .filter(logDir -> onAllShards(storage -> storage.hasClosedCleanly(logDir)))
             .toList();
-    int[] remaining = {clean.size()};
-    if (clean.isEmpty()) {
-      done.run();
-    }
+    Join join = Join.of(clean.size(), done);
     for (LogDirectory logDir : clean) {
       new SharedQueues(first, first, logDir.directory())
           .run(
@@ -133,9 +131,7 @@ final class NodeStorage {
                 if (failure != null) {
                   LOG.error("Failed to write the clean shutdown marker: {}", failure.getMessage());
                 }
-                if (--remaining[0] == 0) {
-                  done.run();
-                }
+                join.arrive();
               });
     }
   }

@@ -5,10 +5,9 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;
-import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,30 +70,26 @@ final class AssignmentCorrections {
     calls.assign(
         correction.id(),
         correction.logDir().directoryId(),
-        new Reply<>() {
-          @Override
-          public void succeed(Uuid directoryId) {
-            LOG.info(
-                "Assigned {} to log directory {}",
-                correction.id(),
-                correction.logDir().directory().path());
-            backoffMs = INITIAL_BACKOFF_MS;
-            sendNext();
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            LOG.warn(
-                "Failed to assign {} to its log directory {}; retrying in {} ms: {}",
-                correction.id(),
-                correction.logDir().directory().path(),
-                backoffMs,
-                cause.getMessage());
-            waiting.addLast(correction);
-            timers.schedule(backoffMs, AssignmentCorrections.this::sendNext);
-            backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
-          }
-        });
+        Reply.of(
+            directoryId -> {
+              LOG.info(
+                  "Assigned {} to log directory {}",
+                  correction.id(),
+                  correction.logDir().directory().path());
+              backoffMs = INITIAL_BACKOFF_MS;
+              sendNext();
+            },
+            cause -> {
+              LOG.warn(
+                  "Failed to assign {} to its log directory {}; retrying in {} ms: {}",
+                  correction.id(),
+                  correction.logDir().directory().path(),
+                  backoffMs,
+                  cause.getMessage());
+              waiting.addLast(correction);
+              timers.schedule(backoffMs, this::sendNext);
+              backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
+            }));
   }
 
   /** Stops sending. The next startup finds the remaining corrections again. */

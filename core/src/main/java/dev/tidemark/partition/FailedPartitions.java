@@ -14,9 +14,9 @@ import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirProbe;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -512,20 +512,16 @@ public final class FailedPartitions {
       return;
     }
     Reply<Integer> renewed =
-        new Reply<>() {
-          @Override
-          public void succeed(Integer leaderEpoch) {
-            serve(entry, log, hangsBefore);
-            next.run();
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            onReopenFailed(entry, String.valueOf(cause.getMessage()));
-            LogCloser.closeQuietly(log);
-            next.run();
-          }
-        };
+        Reply.of(
+            leaderEpoch -> {
+              serve(entry, log, hangsBefore);
+              next.run();
+            },
+            cause -> {
+              onReopenFailed(entry, String.valueOf(cause.getMessage()));
+              LogCloser.closeQuietly(log);
+              next.run();
+            });
     if (withdrawals.mayBeIntact(entry.id())) {
       port.renew(entry.id(), renewed);
     } else {

@@ -25,6 +25,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replication.Replication;
+import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -280,17 +281,11 @@ public final class HostedLogs implements MetadataListener {
    */
   public void afterSyncs(Runnable then) {
     List<LogDirectory> online = onlineLogDirs();
-    int[] pending = {online.size()};
-    Runnable next =
-        () -> {
-          if (--pending[0] == 0) {
-            then.run();
-          }
-        };
+    Join join = Join.of(online.size(), then);
     for (LogDirectory logDir : online) {
       failedIn(logDir)
           .work()
-          .afterQueued(PartitionLeader.SYNCS, () -> deletionIn(logDir).whenIdle(next));
+          .afterQueued(PartitionLeader.SYNCS, () -> deletionIn(logDir).whenIdle(join::arrive));
     }
   }
 

@@ -10,6 +10,7 @@ import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTails;
 import dev.tidemark.replication.OpenLosses;
+import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -79,11 +80,11 @@ public final class HostedLostTails {
           .forEach(all.entries::add);
     }
     List<LogDirStatus> logDirs = dirs.get();
-    int[] left = {logDirs.size()};
+    Join join = Join.of(logDirs.size(), () -> done.accept(all));
     for (LogDirStatus dir : logDirs) {
       if (!dir.online()) {
         all.unread.add(dir.directory().path() + " has failed and is offline");
-        left[0]--;
+        join.arrive();
         continue;
       }
       List<LostTailDirectory> hosted = hostedIn(dir);
@@ -97,13 +98,8 @@ public final class HostedLostTails {
                 } else {
                   all.unread.add(dir.directory().path() + ": " + text(failure));
                 }
-                if (--left[0] == 0) {
-                  done.accept(all);
-                }
+                join.arrive();
               });
-    }
-    if (left[0] == 0) {
-      done.accept(all);
     }
   }
 

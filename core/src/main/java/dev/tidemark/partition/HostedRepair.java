@@ -10,8 +10,8 @@ import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.LogOpener;
 import dev.tidemark.membership.LedPartitionCalls;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.shard.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** Gives {@link FailedPartitions} access to the hosted logs. */

@@ -13,13 +13,12 @@ import dev.tidemark.logdir.FutureLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirectory;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -232,20 +231,16 @@ final class LogDirMove {
         .assign(
             id,
             to.directoryId(),
-            new Reply<>() {
-              @Override
-              public void succeed(Uuid directoryId) {
-                if (mayContinue(futureLog, attempt)) {
-                  pause(futureLog, attempt);
-                }
-              }
-
-              @Override
-              public void fail(Throwable cause) {
-                isAssignmentUnknown = true;
-                LogDirMove.this.fail(cause);
-              }
-            });
+            Reply.of(
+                directoryId -> {
+                  if (mayContinue(futureLog, attempt)) {
+                    pause(futureLog, attempt);
+                  }
+                },
+                cause -> {
+                  isAssignmentUnknown = true;
+                  fail(cause);
+                }));
   }
 
   // --- aborting ---
@@ -301,19 +296,7 @@ final class LogDirMove {
   private void assignBack() {
     port.calls()
         .assign(
-            id,
-            from.directoryId(),
-            new Reply<>() {
-              @Override
-              public void succeed(Uuid directoryId) {
-                discard();
-              }
-
-              @Override
-              public void fail(Throwable cause) {
-                restoreLater();
-              }
-            });
+            id, from.directoryId(), Reply.of(directoryId -> discard(), cause -> restoreLater()));
   }
 
   /**
@@ -335,21 +318,15 @@ final class LogDirMove {
       port.calls()
           .renew(
               id,
-              new Reply<>() {
-                @Override
-                public void succeed(Integer leaderEpoch) {
-                  if (moves.isMoving(id)) {
-                    restoreLater();
-                  } else {
-                    assignBack();
-                  }
-                }
-
-                @Override
-                public void fail(Throwable cause) {
-                  restoreLater();
-                }
-              });
+              Reply.of(
+                  leaderEpoch -> {
+                    if (moves.isMoving(id)) {
+                      restoreLater();
+                    } else {
+                      assignBack();
+                    }
+                  },
+                  cause -> restoreLater()));
     }
   }
 
@@ -500,18 +477,12 @@ final class LogDirMove {
     port.calls()
         .renew(
             id,
-            new Reply<>() {
-              @Override
-              public void succeed(Integer leaderEpoch) {
-                completeMove(log);
-              }
-
-              @Override
-              public void fail(Throwable cause) {
-                LogCloser.closeQuietly(log);
-                interrupted(to, cause);
-              }
-            });
+            Reply.of(
+                leaderEpoch -> completeMove(log),
+                cause -> {
+                  LogCloser.closeQuietly(log);
+                  interrupted(to, cause);
+                }));
   }
 
   private void completeMove(PartitionLog log) {

@@ -7,7 +7,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.WithdrawalRequest;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster metadata log. Owned by the control shard, where all calls and callbacks run. An
- * appended record is not guaranteed to commit; its completion reports the outcome.
+ * appended record is not guaranteed to commit; its reply reports the outcome.
  */
 public interface MetadataLog extends AutoCloseable {
   /**
@@ -20,12 +21,13 @@ public interface MetadataLog extends AutoCloseable {
   void start(Listener listener) throws IOException;
 
   /**
-   * Appends records as one atomic batch, which must fit KRaft's maximum batch size. If this node is
-   * not the active controller, or stops being it, {@code completion} gets a {@link
-   * org.apache.kafka.common.errors.NotControllerException}. The completion is called after the
-   * listener has received the batch, possibly before this method returns.
+   * Appends records as one atomic batch, which must fit KRaft's maximum batch size. The reply is
+   * the batch's last offset, inclusive. It comes after the listener has received the batch,
+   * possibly before this method returns. After a failure the records are not in the log, or their
+   * outcome is unknown. If this node is not the active controller, or stops being it, the cause is
+   * a {@link org.apache.kafka.common.errors.NotControllerException}.
    */
-  void append(List<ApiMessageAndVersion> records, Completion completion);
+  void append(List<ApiMessageAndVersion> records, Reply<Long> reply);
 
   /**
    * Whether {@link #start} delivers all committed records. A log with other voters learns its
@@ -83,14 +85,5 @@ public interface MetadataLog extends AutoCloseable {
 
     /** The leader or the epoch has changed. All pending appends have failed. */
     default void onLeaderChange(Leadership leadership) {}
-  }
-
-  /** The callback for one append. */
-  interface Completion {
-    /** The records are committed; {@code lastOffset} is inclusive. */
-    void onCommitted(long lastOffset);
-
-    /** The records are not in the log, or their outcome is unknown. */
-    void onFailed(Throwable cause);
   }
 }

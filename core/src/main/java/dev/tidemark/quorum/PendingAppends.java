@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import dev.tidemark.shard.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,10 +9,10 @@ import java.util.List;
 final class PendingAppends {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
-  private record Pending(long lastOffset, int epoch, MetadataLog.Completion completion) {}
+  private record Pending(long lastOffset, int epoch, Reply<Long> reply) {}
 
-  void add(long lastOffset, int epoch, MetadataLog.Completion completion) {
-    pending.add(new Pending(lastOffset, epoch, completion));
+  void add(long lastOffset, int epoch, Reply<Long> reply) {
+    pending.add(new Pending(lastOffset, epoch, reply));
   }
 
   /** Completes the appends up to a batch that has committed and was delivered to the listener. */
@@ -19,7 +20,7 @@ final class PendingAppends {
     Pending first = pending.peek();
     while (first != null && first.epoch() == epoch && first.lastOffset() <= lastOffset) {
       pending.remove();
-      first.completion().onCommitted(first.lastOffset());
+      first.reply().succeed(first.lastOffset());
       first = pending.peek();
     }
   }
@@ -28,7 +29,7 @@ final class PendingAppends {
     List<Pending> failed = new ArrayList<>(pending);
     pending.clear();
     for (Pending one : failed) {
-      one.completion().onFailed(cause);
+      one.reply().fail(cause);
     }
   }
 }

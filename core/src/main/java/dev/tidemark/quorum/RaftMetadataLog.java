@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -151,24 +152,24 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   @Override
-  public void append(List<ApiMessageAndVersion> records, Completion completion) {
+  public void append(List<ApiMessageAndVersion> records, Reply<Long> reply) {
     RaftNode current = node;
     if (current == null) {
-      completion.onFailed(unavailable());
+      reply.fail(unavailable());
       return;
     }
     if (!leadership.isActive()) {
-      completion.onFailed(notActive());
+      reply.fail(notActive());
       return;
     }
     try {
       long lastOffset = current.append(leadership.epoch(), records);
-      pending.add(lastOffset, leadership.epoch(), completion);
+      pending.add(lastOffset, leadership.epoch(), reply);
     } catch (NotLeaderException e) {
-      completion.onFailed(notActive());
+      reply.fail(notActive());
       return;
     } catch (RuntimeException e) {
-      completion.onFailed(new IOException("Metadata records were rejected: " + e.getMessage(), e));
+      reply.fail(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
     }
     if (records.size() > MAX_RECORDS_IN_ONE_EVENT) {

@@ -11,6 +11,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -233,7 +234,7 @@ public final class SingleVoterLog implements MetadataLog {
   }
 
   @Override
-  public void append(List<ApiMessageAndVersion> records, Completion completion) {
+  public void append(List<ApiMessageAndVersion> records, Reply<Long> reply) {
     PartitionLog to = log;
     Listener commitListener = listener;
     if (to == null || commitListener == null) {
@@ -253,15 +254,15 @@ public final class SingleVoterLog implements MetadataLog {
       committedEndOffset = to.logEndOffset();
       batch = new MetadataBatch(result.baseOffset(), result.lastOffset(), epoch, nowMs, records);
     } catch (AppendRejectedException e) {
-      completion.onFailed(new IOException("Metadata records were rejected: " + e.getMessage(), e));
+      reply.fail(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
     } catch (IOException e) {
       failed(e); // the state on disk is unknown, so no append may follow
-      completion.onFailed(e);
+      reply.fail(e);
       return;
     }
     commitListener.onCommit(batch);
-    completion.onCommitted(batch.lastOffset());
+    reply.succeed(batch.lastOffset());
   }
 
   /**

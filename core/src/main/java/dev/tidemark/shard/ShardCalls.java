@@ -136,7 +136,7 @@ public final class ShardCalls<T> {
   public <R> void gather(
       Call<T, R> call, Consumer<List<R>> done, Consumer<RuntimeException> onFailure) {
     List<R> results = new ArrayList<>(Collections.<@Nullable R>nCopies(shards.size(), null));
-    int[] missing = {shards.size()};
+    Join join = Join.of(shards.size(), () -> done.accept(results));
     // The caller's own shard comes last, so that the others work meanwhile.
     for (int i = 1; i <= shards.size(); i++) {
       int index = (here + i) % shards.size();
@@ -145,9 +145,7 @@ public final class ShardCalls<T> {
           call,
           result -> {
             results.set(index, result);
-            if (--missing[0] == 0) {
-              done.accept(results);
-            }
+            join.arrive();
           },
           onFailure);
     }

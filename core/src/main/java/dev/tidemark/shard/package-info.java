@@ -1,4 +1,4 @@
-/** Which data shard owns a partition, and calls between the data shards of one broker. */
+/** Which data shard owns a partition, calls between shards, and the types that complete calls. */
 @NullMarked
 package dev.tidemark.shard;
 

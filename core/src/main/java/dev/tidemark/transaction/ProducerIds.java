@@ -1,6 +1,6 @@
 package dev.tidemark.transaction;
 
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.server.common.ProducerIdsBlock;
@@ -56,22 +56,18 @@ public final class ProducerIds {
     }
     requestInFlight = true;
     source.next(
-        new Reply<>() {
-          @Override
-          public void succeed(ProducerIdsBlock next) {
-            requestInFlight = false;
-            block = next;
-            serveWaiting();
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            requestInFlight = false;
-            while (!waiting.isEmpty()) {
-              waiting.remove().fail(cause);
-            }
-          }
-        });
+        Reply.of(
+            next -> {
+              requestInFlight = false;
+              block = next;
+              serveWaiting();
+            },
+            cause -> {
+              requestInFlight = false;
+              while (!waiting.isEmpty()) {
+                waiting.remove().fail(cause);
+              }
+            }));
   }
 
   private void serveWaiting() {

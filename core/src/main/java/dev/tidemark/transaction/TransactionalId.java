@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Timers;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.Errors;
@@ -172,19 +172,15 @@ final class TransactionalId {
     context()
         .producerIds()
         .next(
-            new Reply<>() {
-              @Override
-              public void succeed(Long id) {
-                operation.offerProducerId(id);
-                context().shard().execute(() -> onAllocated(operation));
-              }
-
-              @Override
-              public void fail(Throwable cause) {
-                operation.fail(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-                context().shard().execute(() -> onAllocated(operation));
-              }
-            });
+            Reply.of(
+                id -> {
+                  operation.offerProducerId(id);
+                  context().shard().execute(() -> onAllocated(operation));
+                },
+                cause -> {
+                  operation.fail(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+                  context().shard().execute(() -> onAllocated(operation));
+                }));
   }
 
   private void onAllocated(Operation operation) {

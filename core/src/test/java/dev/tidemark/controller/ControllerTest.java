@@ -3,8 +3,8 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.FakeShard;
 import java.util.List;
 import java.util.Map;
@@ -141,17 +141,11 @@ class ControllerTest {
           request.topics().mustAdd(topic("orders"));
           c.createTopics(request, reply);
         },
-        new Reply<>() {
-          @Override
-          public void succeed(CreateTopicsResponseData result) {
-            seen[0] = view.image().topics().getTopic("orders") != null;
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            throw new AssertionError(cause);
-          }
-        });
+        Reply.of(
+            result -> seen[0] = view.image().topics().getTopic("orders") != null,
+            cause -> {
+              throw new AssertionError(cause);
+            }));
     control.runAll();
     data.runAll();
 

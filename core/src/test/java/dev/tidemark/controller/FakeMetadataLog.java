@@ -4,6 +4,7 @@ import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumState;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ public class FakeMetadataLog implements MetadataLog {
   private boolean failing;
   private long endOffset;
   private int epoch;
-  private final List<Completion> completions = new ArrayList<>();
+  private final List<Reply<Long>> completions = new ArrayList<>();
 
   void hold() {
     holding = true;
@@ -63,21 +64,21 @@ public class FakeMetadataLog implements MetadataLog {
     listener = null;
     if (deposed != null) {
       held.clear();
-      List.copyOf(completions).forEach(one -> one.onFailed(new NotControllerException("deposed")));
+      List.copyOf(completions).forEach(one -> one.fail(new NotControllerException("deposed")));
       completions.clear();
       deposed.onLeaderChange(new Leadership(2, ++epoch, false));
     }
   }
 
   @Override
-  public void append(List<ApiMessageAndVersion> records, Completion completion) {
+  public void append(List<ApiMessageAndVersion> records, Reply<Long> completion) {
     if (listener == null) {
-      completion.onFailed(new NotControllerException("deposed"));
+      completion.fail(new NotControllerException("deposed"));
       return;
     }
     if (failing) {
       failing = false;
-      completion.onFailed(new IOException("no space left"));
+      completion.fail(new IOException("no space left"));
       return;
     }
     completions.add(completion);
@@ -91,7 +92,7 @@ public class FakeMetadataLog implements MetadataLog {
           if (listener != null) {
             listener.onCommit(batch);
           }
-          completion.onCommitted(batch.lastOffset());
+          completion.succeed(batch.lastOffset());
         };
     if (holding) {
       held.add(commit);

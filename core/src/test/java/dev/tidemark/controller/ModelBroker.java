@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.ReplicaReport;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -134,21 +134,17 @@ final class ModelBroker {
     int sentBy = run;
     cluster.controller.heartbeat(
         request,
-        new Reply<>() {
-          @Override
-          public void succeed(BrokerHeartbeatResponseData answer) {
-            if (sentBy == run && isRunning) {
-              onResponse(answer, wantFence ? NEVER : sentMs);
-            }
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            if (sentBy == run && !(cause instanceof NotControllerException)) {
-              leaseFromMs = NEVER;
-            }
-          }
-        });
+        Reply.of(
+            answer -> {
+              if (sentBy == run && isRunning) {
+                onResponse(answer, wantFence ? NEVER : sentMs);
+              }
+            },
+            cause -> {
+              if (sentBy == run && !(cause instanceof NotControllerException)) {
+                leaseFromMs = NEVER;
+              }
+            }));
     cluster.data.runAll();
   }
 

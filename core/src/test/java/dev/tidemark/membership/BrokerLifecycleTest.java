@@ -12,7 +12,7 @@ import dev.tidemark.controller.FakeMetadataLog;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,15 +189,11 @@ class BrokerLifecycleTest {
     long before = life.brokerEpoch();
     controller.unregisterBroker(
         ID,
-        new Reply<>() {
-          @Override
-          public void succeed(Integer gone) {}
-
-          @Override
-          public void fail(Throwable cause) {
-            throw new AssertionError(cause);
-          }
-        });
+        Reply.of(
+            gone -> {},
+            cause -> {
+              throw new AssertionError(cause);
+            }));
     advance(2_500);
 
     assertThat(life.brokerEpoch()).isGreaterThan(before);

@@ -8,7 +8,7 @@ import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.WithdrawalRequest;
-import dev.tidemark.metadata.Reply;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;

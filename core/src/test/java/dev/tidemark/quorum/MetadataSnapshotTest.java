@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -30,7 +31,7 @@ class MetadataSnapshotTest {
   private VirtualDisk disk = new VirtualDisk(1);
 
   /** A minimal state machine: the list of topics in commit order. */
-  private final class Incarnation implements MetadataLog.Completion {
+  private final class Incarnation implements Reply<Long> {
     private final List<String> topics = new ArrayList<>();
     private final List<String> committed = new ArrayList<>();
     private final SingleVoterLog log;
@@ -71,13 +72,13 @@ class MetadataSnapshotTest {
     }
 
     @Override
-    public void onCommitted(long lastOffset) {
+    public void succeed(Long lastOffset) {
       committed.clear();
       committed.addAll(topics);
     }
 
     @Override
-    public void onFailed(Throwable cause) {
+    public void fail(Throwable cause) {
       throw new AssertionError(cause);
     }
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.Trace;
@@ -133,19 +134,7 @@ final class QuorumCluster {
    */
   boolean append(QuorumMember on, String topic, long limitMs) {
     Boolean[] committed = {null};
-    on.append(
-        topic,
-        new MetadataLog.Completion() {
-          @Override
-          public void onCommitted(long lastOffset) {
-            committed[0] = true;
-          }
-
-          @Override
-          public void onFailed(Throwable cause) {
-            committed[0] = false;
-          }
-        });
+    on.append(topic, Reply.of(lastOffset -> committed[0] = true, cause -> committed[0] = false));
     boolean unused = scheduler.runUntil(() -> committed[0] != null, limitMs);
     return committed[0] != null && committed[0];
   }

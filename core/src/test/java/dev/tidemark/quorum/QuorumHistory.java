@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
@@ -84,17 +85,11 @@ final class QuorumHistory {
       acknowledgedBefore.put(topic, acknowledged.size());
       active.append(
           topic,
-          new MetadataLog.Completion() {
-            @Override
-            public void onCommitted(long lastOffset) {
-              acknowledged.add(topic);
-            }
-
-            @Override
-            public void onFailed(Throwable cause) {
-              // The topic may or may not be committed.
-            }
-          });
+          Reply.of(
+              lastOffset -> acknowledged.add(topic),
+              cause -> {
+                // The topic may or may not be committed.
+              }));
     }
     later(APPEND_INTERVAL_MS, this::appendNext);
   }

@@ -1,6 +1,7 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.VirtualDialer;
@@ -149,7 +150,7 @@ final class QuorumMember implements MetadataLog.Listener {
   }
 
   /** Tries to append a topic, whether or not this member is the active controller. */
-  void append(String topic, MetadataLog.Completion completion) {
+  void append(String topic, Reply<Long> completion) {
     run(() -> log().append(List.of(record(topic)), completion));
   }
 

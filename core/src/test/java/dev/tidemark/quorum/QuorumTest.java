@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,18 +72,12 @@ class QuorumTest {
         .hasMessageContaining("node " + leader.id());
   }
 
-  private static MetadataLog.Completion failingInto(@Nullable Throwable[] failure) {
-    return new MetadataLog.Completion() {
-      @Override
-      public void onCommitted(long lastOffset) {
-        throw new AssertionError("committed at " + lastOffset);
-      }
-
-      @Override
-      public void onFailed(Throwable cause) {
-        failure[0] = cause;
-      }
-    };
+  private static Reply<Long> failingInto(@Nullable Throwable[] failure) {
+    return Reply.of(
+        lastOffset -> {
+          throw new AssertionError("committed at " + lastOffset);
+        },
+        cause -> failure[0] = cause);
   }
 
   @Test

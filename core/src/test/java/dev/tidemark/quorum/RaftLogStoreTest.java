@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
@@ -401,15 +402,11 @@ class RaftLogStoreTest {
       before.start(batch -> {});
       before.append(
           List.of(QuorumMember.record("a"), QuorumMember.record("b")),
-          new MetadataLog.Completion() {
-            @Override
-            public void onCommitted(long lastOffset) {}
-
-            @Override
-            public void onFailed(Throwable cause) {
-              throw new AssertionError(cause);
-            }
-          });
+          Reply.of(
+              lastOffset -> {},
+              cause -> {
+                throw new AssertionError(cause);
+              }));
     }
     RaftLogStore log = open();
     assertThat(topics(log)).containsExactly("a", "b");

@@ -11,6 +11,7 @@ import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.Scheduler;
@@ -101,18 +102,12 @@ class SingleRaftVoterTest {
       Throwable[] end = {new AssertionError(topic + " has no end within the call")};
       log.append(
           List.of(added).stream().map(QuorumMember::record).toList(),
-          new MetadataLog.Completion() {
-            @Override
-            public void onCommitted(long lastOffset) {
-              assertThat(topics).as("told before").endsWith(topic);
-              end[0] = null;
-            }
-
-            @Override
-            public void onFailed(Throwable cause) {
-              end[0] = cause;
-            }
-          });
+          Reply.of(
+              lastOffset -> {
+                assertThat(topics).as("told before").endsWith(topic);
+                end[0] = null;
+              },
+              cause -> end[0] = cause));
       return end[0];
     }
   }
@@ -294,15 +289,11 @@ class SingleRaftVoterTest {
         topics.add(topic);
         before.append(
             List.of(QuorumMember.record(topic)),
-            new MetadataLog.Completion() {
-              @Override
-              public void onCommitted(long lastOffset) {}
-
-              @Override
-              public void onFailed(Throwable cause) {
-                throw new AssertionError(cause);
-              }
-            });
+            Reply.of(
+                lastOffset -> {},
+                cause -> {
+                  throw new AssertionError(cause);
+                }));
         scheduler.runForMs(11_000);
         if (before.isSnapshotDue()) {
           before.takeSnapshot(to -> topics.forEach(one -> to.write(QuorumMember.record(one))));
@@ -340,15 +331,11 @@ class SingleRaftVoterTest {
           batch -> batch.records().forEach(one -> told.add(((TopicRecord) one.message()).name())));
       log.append(
           List.of(QuorumMember.record("alone")),
-          new MetadataLog.Completion() {
-            @Override
-            public void onCommitted(long lastOffset) {}
-
-            @Override
-            public void onFailed(Throwable cause) {
-              throw new AssertionError(cause);
-            }
-          });
+          Reply.of(
+              lastOffset -> {},
+              cause -> {
+                throw new AssertionError(cause);
+              }));
     }
     assertThat(told).hasSize(26).startsWith("t0").endsWith("alone");
     assertThat(new Incarnation().topics).isEqualTo(told);

@@ -7,6 +7,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
@@ -44,7 +45,7 @@ class SingleVoterLogTest {
   }
 
   /** Records the calls to a listener and a completion. */
-  private static final class Recorder implements MetadataLog.Completion {
+  private static final class Recorder implements Reply<Long> {
     final List<String> names = new ArrayList<>();
     final List<MetadataBatch> batches = new ArrayList<>();
     long committed = -1;
@@ -58,12 +59,12 @@ class SingleVoterLogTest {
     }
 
     @Override
-    public void onCommitted(long lastOffset) {
+    public void succeed(Long lastOffset) {
       committed = lastOffset;
     }
 
     @Override
-    public void onFailed(Throwable cause) {
+    public void fail(Throwable cause) {
       failure = cause;
     }
   }

@@ -27,6 +27,7 @@ import dev.tidemark.server.NettyShard;
 import dev.tidemark.server.NetworkConfig;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.server.ShardNetwork;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -145,17 +146,9 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
                     new ApiMessageAndVersion(
                         new TopicRecord().setName(topic).setTopicId(new Uuid(0, topic.hashCode())),
                         (short) 0)),
-                new MetadataLog.Completion() {
-                  @Override
-                  public void onCommitted(long lastOffset) {
-                    heard.add("committed " + topic);
-                  }
-
-                  @Override
-                  public void onFailed(Throwable cause) {
-                    heard.add("not committed " + topic + ": " + cause);
-                  }
-                }));
+                Reply.of(
+                    lastOffset -> heard.add("committed " + topic),
+                    cause -> heard.add("not committed " + topic + ": " + cause))));
   }
 
   @Override

@@ -1,9 +1,9 @@
 package dev.tidemark.api.admin;
 
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
@@ -65,17 +65,11 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
     controller.alter(
         request,
         others,
-        new Reply<IncrementalAlterConfigsResponseData>() {
-          @Override
-          public void succeed(IncrementalAlterConfigsResponseData result) {
-            result.responses().addAll(loggerResults);
-            request.respond(result);
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            request.fail(cause);
-          }
-        });
+        Reply.of(
+            result -> {
+              result.responses().addAll(loggerResults);
+              request.respond(result);
+            },
+            request::fail));
   }
 }

@@ -1,9 +1,9 @@
 package dev.tidemark.api.admin;
 
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.Reply;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 
@@ -20,16 +20,6 @@ public final class UnregisterBrokerHandler implements RequestHandler {
     int brokerId = request.data(UnregisterBrokerRequestData.class).brokerId();
     controller.<Integer>call(
         (active, reply) -> active.unregisterBroker(brokerId, reply),
-        new Reply<>() {
-          @Override
-          public void succeed(Integer removedId) {
-            request.respond(new UnregisterBrokerResponseData());
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            request.fail(cause);
-          }
-        });
+        Reply.of(removedId -> request.respond(new UnregisterBrokerResponseData()), request::fail));
   }
 }

@@ -4,10 +4,10 @@ import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.env.Clock;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.quorum.QuorumState;
+import dev.tidemark.shard.Reply;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.internals.Topic;
@@ -47,17 +47,11 @@ public final class DescribeQuorumHandler implements RequestHandler {
     }
     controller.call(
         (Controller active, Reply<QuorumState> reply) -> reply.succeed(active.quorumState()),
-        new Reply<>() {
-          @Override
-          public void succeed(QuorumState state) {
-            request.respond(describe(state, request.version(), request.client().listenerName()));
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            request.fail(cause);
-          }
-        });
+        Reply.of(
+            state ->
+                request.respond(
+                    describe(state, request.version(), request.client().listenerName())),
+            request::fail));
   }
 
   private static boolean isForMetadataLog(DescribeQuorumRequestData data) {

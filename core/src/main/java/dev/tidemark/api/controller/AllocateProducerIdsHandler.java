@@ -1,9 +1,9 @@
 package dev.tidemark.api.controller;
 
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.Reply;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 import org.apache.kafka.server.common.ProducerIdsBlock;
@@ -21,19 +21,12 @@ public final class AllocateProducerIdsHandler implements RequestHandler {
     AllocateProducerIdsRequestData data = request.data(AllocateProducerIdsRequestData.class);
     controller.<ProducerIdsBlock>call(
         (active, reply) -> active.allocateProducerIds(data.brokerId(), data.brokerEpoch(), reply),
-        new Reply<>() {
-          @Override
-          public void succeed(ProducerIdsBlock block) {
-            request.respond(
-                new AllocateProducerIdsResponseData()
-                    .setProducerIdStart(block.firstProducerId())
-                    .setProducerIdLen(block.size()));
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            request.fail(cause);
-          }
-        });
+        Reply.of(
+            block ->
+                request.respond(
+                    new AllocateProducerIdsResponseData()
+                        .setProducerIdStart(block.firstProducerId())
+                        .setProducerIdLen(block.size())),
+            request::fail));
   }
 }

@@ -1,9 +1,9 @@
 package dev.tidemark.api.controller;
 
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.Reply;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 
@@ -20,16 +20,9 @@ public final class BrokerRegistrationHandler implements RequestHandler {
     BrokerRegistrationRequestData data = request.data(BrokerRegistrationRequestData.class);
     controller.<Long>call(
         (active, reply) -> active.registerBroker(data, reply),
-        new Reply<>() {
-          @Override
-          public void succeed(Long brokerEpoch) {
-            request.respond(new BrokerRegistrationResponseData().setBrokerEpoch(brokerEpoch));
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            request.fail(cause);
-          }
-        });
+        Reply.of(
+            brokerEpoch ->
+                request.respond(new BrokerRegistrationResponseData().setBrokerEpoch(brokerEpoch)),
+            request::fail));
   }
 }

@@ -1,9 +1,9 @@
 package dev.tidemark.api.transaction;
 
-import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.protocol.LegacyErrors;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.transaction.ProducerIds;
 import dev.tidemark.transaction.TransactionCoordinator;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -31,17 +31,9 @@ public final class InitProducerIdHandler implements RequestHandler {
       coordinator.initProducerId(data, result -> respond(request, result));
     } else {
       producerIds.next(
-          new Reply<>() {
-            @Override
-            public void succeed(Long id) {
-              respond(request, new TransactionCoordinator.Result(Errors.NONE, id, (short) 0));
-            }
-
-            @Override
-            public void fail(Throwable cause) {
-              request.fail(cause);
-            }
-          });
+          Reply.of(
+              id -> respond(request, new TransactionCoordinator.Result(Errors.NONE, id, (short) 0)),
+              request::fail));
     }
   }
 

@@ -1,0 +1,28 @@
+package dev.tidemark.shard;
+
+import java.util.function.Consumer;
+
+/**
+ * The callback for an asynchronous call that returns a value or fails. Exactly one method is
+ * called, once. The method that takes a reply says on which shard.
+ */
+public interface Reply<T> {
+  void succeed(T result);
+
+  /** The whole call failed. Errors of single items are in the result instead. */
+  void fail(Throwable cause);
+
+  static <T> Reply<T> of(Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
+    return new Reply<>() {
+      @Override
+      public void succeed(T result) {
+        onSuccess.accept(result);
+      }
+
+      @Override
+      public void fail(Throwable cause) {
+        onFailure.accept(cause);
+      }
+    };
+  }
+}
