@@ -22,6 +22,9 @@
     <module>sim</module>
     <module>client</module>
     <module>server</module>
+    <module>cli</module>
+    <module>distribution</module>
+    <module>system-tests</module>
     <module>testkit</module>
     <module>examples</module>
     <module>bench</module>
@@ -130,6 +133,10 @@
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-distribution</artifactId><version>${project.version}</version><type>pom</type></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
@@ -263,6 +270,8 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
+          <!-- Maven resolves a test jar even if tests are skipped, so an empty one is built then. -->
+          <configuration><skip>false</skip></configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -477,7 +486,7 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- Only the tests that the default build leaves out. All are in server and its dependencies. -->
+    <!-- Only the tests that the default build leaves out. -->
     <profile>
       <id>slow</id>
       <properties>

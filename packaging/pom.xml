@@ -9,7 +9,7 @@
   <artifactId>tidemark-packaging</artifactId>
   <name>Tidemark packages</name>
   <properties>
-    <server.target>${project.basedir}/../server/target</server.target>
+    <distribution.target>${project.basedir}/../distribution/target</distribution.target>
     <jib.from.image>eclipse-temurin:25-jre</jib.from.image>
     <image.architecture>amd64</image.architecture>
     <!-- Debian Policy requires an address. The project has none, and .invalid never resolves. -->
@@ -17,10 +17,11 @@
     <maven.install.skip>true</maven.install.skip>
   </properties>
   <dependencies>
-    <!-- Only orders the build: the packages hold the server's distribution directory. -->
+    <!-- Only orders the build: the packages hold the distribution's directory. -->
     <dependency>
       <groupId>dev.tidemark</groupId>
-      <artifactId>tidemark-server</artifactId>
+      <artifactId>tidemark-distribution</artifactId>
+      <type>pom</type>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -64,7 +65,7 @@
               <dataSet>
                 <data>
                   <type>directory</type>
-                  <src>${server.target}/dist</src>
+                  <src>${distribution.target}/dist</src>
                   <!-- A class archive fits one JDK and path, so the service makes its own. -->
                   <excludes>bin/**,config/**,lib/*.jsa,lib/*.aot,lib/archive.place</excludes>
                   <mapper><type>perm</type><prefix>/usr/share/tidemark</prefix></mapper>
@@ -77,7 +78,7 @@
                 <data>
                   <type>files</type>
                   <paths>
-                    <path>${server.target}/dist/bin/tidemark</path>
+                    <path>${distribution.target}/dist/bin/tidemark</path>
                     <path>${project.basedir}/src/tidemark-service</path>
                   </paths>
                   <dst>/usr/share/tidemark/bin</dst>
@@ -90,12 +91,12 @@
                 </data>
                 <data>
                   <type>file</type>
-                  <src>${server.target}/sbom/tidemark.cdx.json</src>
+                  <src>${distribution.target}/sbom/tidemark.cdx.json</src>
                   <dst>/usr/share/tidemark/tidemark.cdx.json</dst>
                 </data>
                 <data>
                   <type>file</type>
-                  <src>${server.target}/dist/config/server.properties</src>
+                  <src>${distribution.target}/dist/config/server.properties</src>
                   <dst>/etc/tidemark/server.properties</dst>
                   <conffile>true</conffile>
                 </data>
@@ -130,11 +131,11 @@
           <extraDirectories>
             <paths>
               <path>
-                <from>${server.target}/dist</from>
+                <from>${distribution.target}/dist</from>
                 <into>/usr/share/tidemark</into>
                 <includes>bin/*,lib/*.jar,scenarios/**,LICENSE,NOTICE</includes>
               </path>
-              <path><from>${server.target}/sbom</from><into>/usr/share/tidemark</into></path>
+              <path><from>${distribution.target}/sbom</from><into>/usr/share/tidemark</into></path>
               <path><from>src</from><into>/usr/share/tidemark/bin</into><includes>tidemark-service</includes></path>
               <path><from>src/image</from></path>
             </paths>

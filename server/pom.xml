@@ -18,12 +18,6 @@
       <groupId>dev.tidemark</groupId>
       <artifactId>tidemark-client</artifactId>
     </dependency>
-    <!-- In the release for 'tidemark sim'; no class of the server knows it. -->
-    <dependency>
-      <groupId>dev.tidemark</groupId>
-      <artifactId>tidemark-sim</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
@@ -84,10 +78,6 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -105,53 +95,13 @@
       <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.tidemark</groupId>
+      <artifactId>tidemark-virtual</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Kafka's own command line tools, as programs that the process tests start. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>connect-runtime</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Apache Kafka's own broker, as the program that the differential test asks the same as ours. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.logging.log4j</groupId>
-      <artifactId>log4j-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.logging.log4j</groupId>
-      <artifactId>log4j-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The tools need it; our own parts of Kafka do not. -->
-    <dependency>
-      <groupId>commons-validator</groupId>
-      <artifactId>commons-validator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Frameworks whose transactions the process tests run. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.kafka</groupId>
-      <artifactId>spring-kafka</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- They validate the OpenAPI document, and real responses against it. -->
@@ -169,17 +119,6 @@
     <dependency>
       <groupId>com.google.jimfs</groupId>
       <artifactId>jimfs</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Coverage-guided fuzzing of our own parsers. -->
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer-api</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Explores the interleavings of threads that share state. -->
@@ -230,138 +169,16 @@
           </execution>
         </executions>
       </plugin>
-      <!-- An older client for the process tests; it is loaded apart from the current one. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>older-client</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>${kafka3.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/older-client</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <argLine>-Xmx1g ${tidemark.test.jvm}</argLine>
-          <groups>${tidemark.includedTags}</groups>
-          <excludedGroups>${tidemark.excludedTags}</excludedGroups>
-          <trimStackTrace>false</trimStackTrace>
-          <systemPropertyVariables>
-            <tidemark.test.tar>${project.build.directory}/tidemark-${project.version}.tar.gz</tidemark.test.tar>
-            <!-- For methods with @Execution(CONCURRENT). On a class, that would also overlap it with tests of clusters. -->
-            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-            <junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>1</junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>
-            <tidemark.test.version>${project.version}</tidemark.test.version>
-            <tidemark.test.classArchive>${tidemark.test.classArchive}</tidemark.test.classArchive>
-            <tidemark.faults.runs>${tidemark.faults.runs}</tidemark.faults.runs>
-            <tidemark.faults.seconds>${tidemark.faults.seconds}</tidemark.faults.seconds>
-            <tidemark.test.olderClient>${project.build.directory}/older-client/kafka-clients-${kafka3.version}.jar</tidemark.test.olderClient>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The release: a folder, the class archive for the building JDK in it, and the folder packed. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist-folder</id>
-            <phase>package</phase>
-            <goals><goal>single</goal></goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/main/assembly/dist.xml</descriptor>
-              </descriptors>
-              <finalName>dist</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <ignoreDirFormatExtensions>true</ignoreDirFormatExtensions>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <!-- The launcher uses every jar there, and the assembly would leave those of older versions. -->
-          <execution>
-            <id>remove-old-dist</id>
-            <phase>prepare-package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>rm</executable>
-              <arguments>
-                <argument>-rf</argument>
-                <argument>${project.build.directory}/dist</argument>
-                <argument>${project.build.directory}/built</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>archive-and-pack</id>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>${project.basedir}/src/main/assembly/pack.sh</argument>
-                <argument>${project.build.directory}</argument>
-                <argument>${project.version}</argument>
-                <argument>${java.home}</argument>
-              </arguments>
-            </configuration>
+            <id>test-fixtures</id>
+            <goals><goal>test-jar</goal></goals>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>packages</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>${cyclonedx-plugin.version}</version>
-            <executions>
-              <execution>
-                <goals><goal>makeBom</goal></goals>
-                <configuration>
-                  <projectType>application</projectType>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <outputFormat>json</outputFormat>
-                  <outputDirectory>${project.build.directory}/sbom</outputDirectory>
-                  <outputName>tidemark.cdx</outputName>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -60,7 +60,7 @@
         <configuration>
           <includeScope>provided</includeScope>
           <excludeGroupIds>junit,org.hamcrest,org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian</excludeGroupIds>
-          <excludeArtifactIds>slf4j-api,slf4j-jdk14,jspecify,picocli,tidemark-sim,tidemark-virtual</excludeArtifactIds>
+          <excludeArtifactIds>slf4j-api,slf4j-jdk14,jspecify</excludeArtifactIds>
         </configuration>
         <executions>
           <execution>
@@ -68,7 +68,7 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <excludes>module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*,dev/tidemark/cli/**</excludes>
+              <excludes>module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
               <outputDirectory>${project.build.outputDirectory}/tidemark-engine</outputDirectory>
             </configuration>
           </execution>

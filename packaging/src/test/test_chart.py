@@ -133,7 +133,7 @@ class ChartTest(unittest.TestCase):
         secrets, install, use = documented("kubernetes.md", "Installing")
 
         def run(block: str) -> str:
-            launcher = f'PATH="$PATH:{CHECKOUT}/server/target/dist/bin"\n'
+            launcher = f'PATH="$PATH:{CHECKOUT}/distribution/target/dist/bin"\n'
             return shell(launcher + block, work, {"CLUSTER": str(state)})
 
         run(secrets)

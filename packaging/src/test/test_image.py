@@ -67,9 +67,9 @@ class ImageTest(unittest.TestCase):
             self.assertRegex(" ".join(names), "aarch_?64")
 
     def test_sbom_lists_exactly_the_shipped_jars(self) -> None:
-        server = CHECKOUT / "server/target"
-        sbom = json.loads((server / "sbom/tidemark.cdx.json").read_text())
+        distribution = CHECKOUT / "distribution/target"
+        sbom = json.loads((distribution / "sbom/tidemark.cdx.json").read_text())
         parts = [sbom["metadata"]["component"], *sbom["components"]]
         listed = {f"{part['name']}-{part['version']}" for part in parts}
-        jars = (server / "dist/lib").glob("*.jar")
+        jars = (distribution / "dist/lib").glob("*.jar")
         self.assertEqual(listed, {re.sub("-linux-.*", "", jar.stem) for jar in jars})

@@ -49,7 +49,7 @@ public final class BackgroundPool {
    * Runs {@code task} after all tasks submitted earlier with an equal {@code queue}. The task must
    * not throw. Has no effect after {@link #stop} or {@link #crash}.
    */
-  void submit(Object queue, Runnable task) {
+  public void submit(Object queue, Runnable task) {
     synchronized (this) {
       if (closed) {
         return;

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the kernel's boot id, which changes with every reboot. */
-final class BootId {
+public final class BootId {
   private static final Logger LOG = LoggerFactory.getLogger(BootId.class);
   private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -23,7 +23,7 @@ final class BootId {
    * Extends a boot id by the mounts that hold the log directories: a volume that is detached and
    * mounted again loses its page cache without a reboot.
    */
-  static String withMounts(String bootId, List<String> logDirs) {
+  public static String withMounts(String bootId, List<String> logDirs) {
     if (bootId.isEmpty() || !Files.exists(MOUNTS)) {
       return bootId;
     }

@@ -6,12 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Looks up this machine's host name. */
-final class HostName {
+public final class HostName {
   private static final Logger LOG = LoggerFactory.getLogger(HostName.class);
 
   private HostName() {}
 
-  static String local() {
+  public static String local() {
     try {
       return InetAddress.getLocalHost().getCanonicalHostName();
     } catch (UnknownHostException e) {

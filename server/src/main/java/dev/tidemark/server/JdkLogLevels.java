@@ -11,7 +11,7 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes the loggers of java.util.logging with Kafka's level names. */
-final class JdkLogLevels implements LogLevels {
+public final class JdkLogLevels implements LogLevels {
   private static final String JDK_ROOT = "";
 
   private final LogManager manager = LogManager.getLogManager();

@@ -11,13 +11,13 @@ import org.slf4j.LoggerFactory;
  * One shard's view of the {@link BackgroundPool}: it has its own queues, and completions run on the
  * shard.
  */
-final class ShardBackground implements Background {
+public final class ShardBackground implements Background {
   private static final Logger LOG = LoggerFactory.getLogger(ShardBackground.class);
 
   private final Shard shard;
   private final BackgroundPool pool;
 
-  ShardBackground(Shard shard, BackgroundPool pool) {
+  public ShardBackground(Shard shard, BackgroundPool pool) {
     this.shard = shard;
     this.pool = pool;
   }

@@ -1,4 +1,6 @@
-/** The production environment: network, files and threads, and the wiring of a node. */
+/**
+ * Threads, clocks, logging and other facts of the process that all packages of the server share.
+ */
 @NullMarked
 package dev.tidemark.server;
 

@@ -3,10 +3,10 @@ package dev.tidemark.sasl;
 import static dev.tidemark.sasl.SaslNode.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.process.Await;
-import dev.tidemark.process.FreePorts;
-import dev.tidemark.server.BrokerProcess;
-import dev.tidemark.server.FormatOptions;
+import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.server.node.FormatOptions;
+import dev.tidemark.testing.Await;
+import dev.tidemark.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.tidemark.sasl;
 
-import dev.tidemark.server.BrokerProcess;
-import dev.tidemark.server.FormatOptions;
+import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.server.node.FormatOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,8 +3,8 @@ package dev.tidemark.sasl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.server.BrokerProcess;
-import dev.tidemark.server.FormatOptions;
+import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.server.node.FormatOptions;
 import dev.tidemark.server.tls.TestCertificates;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -73,7 +73,7 @@ final class EngineLoader extends ClassLoader {
 
   private static Engine load() {
     ClassLoader testLoader = EngineLoader.class.getClassLoader();
-    if (testLoader.getResource(PREFIX + "dev/tidemark/server/BrokerProcess.class") == null) {
+    if (testLoader.getResource(PREFIX + "dev/tidemark/server/node/BrokerProcess.class") == null) {
       throw new IllegalStateException(
           "this tidemark-testkit contains no engine, because it is not the packaged jar; run 'mvn package' and use that jar");
     }

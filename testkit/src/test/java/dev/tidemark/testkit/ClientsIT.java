@@ -40,7 +40,7 @@ class ClientsIT {
 
   @Test
   void theEngineIsNotOnTheTestsClassPath() {
-    assertThatThrownBy(() -> Class.forName("dev.tidemark.server.BrokerProcess"))
+    assertThatThrownBy(() -> Class.forName("dev.tidemark.server.node.BrokerProcess"))
         .isInstanceOf(ClassNotFoundException.class);
     assertThatThrownBy(() -> Class.forName("io.netty.channel.epoll.Epoll"))
         .isInstanceOf(ClassNotFoundException.class);

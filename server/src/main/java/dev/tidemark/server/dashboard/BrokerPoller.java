@@ -2,7 +2,7 @@ package dev.tidemark.server.dashboard;
 
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
-import dev.tidemark.server.SnapshotCall;
+import dev.tidemark.server.call.SnapshotCall;
 import dev.tidemark.server.http.LocalBroker;
 import java.io.IOException;
 import java.util.Map;

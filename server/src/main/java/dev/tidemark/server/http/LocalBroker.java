@@ -3,7 +3,7 @@ package dev.tidemark.server.http;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Shard;
 import dev.tidemark.node.Broker;
-import dev.tidemark.server.NodeCallers;
+import dev.tidemark.server.call.NodeCallers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;

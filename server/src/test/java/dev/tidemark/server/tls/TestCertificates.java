@@ -1,6 +1,6 @@
 package dev.tidemark.server.tls;
 
-import dev.tidemark.process.Ran;
+import dev.tidemark.testing.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

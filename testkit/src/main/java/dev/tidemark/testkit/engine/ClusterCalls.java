@@ -5,7 +5,7 @@ import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.RequestEncoder;
 import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.server.Caller;
+import dev.tidemark.server.call.Caller;
 import dev.tidemark.testkit.LostTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;

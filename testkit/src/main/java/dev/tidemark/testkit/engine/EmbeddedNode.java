@@ -5,7 +5,7 @@ import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.server.BrokerProcess;
+import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.testkit.ApiTraffic;
 import dev.tidemark.testkit.GroupState;
 import dev.tidemark.testkit.LostTail;

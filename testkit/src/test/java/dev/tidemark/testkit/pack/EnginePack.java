@@ -1,6 +1,6 @@
 package dev.tidemark.testkit.pack;
 
-import dev.tidemark.server.FileDirectory;
+import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.testkit.BareWrite;
 import dev.tidemark.testkit.TidemarkCluster;
 import java.io.DataOutputStream;

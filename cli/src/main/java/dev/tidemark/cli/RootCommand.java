@@ -1,0 +1,77 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.cli.acl.AclCommand;
+import dev.tidemark.cli.broker.BrokerCommand;
+import dev.tidemark.cli.broker.LogDirsCommand;
+import dev.tidemark.cli.config.ConfigCommand;
+import dev.tidemark.cli.dev.DevCommand;
+import dev.tidemark.cli.failover.FailoverCommand;
+import dev.tidemark.cli.failover.RehearseCommand;
+import dev.tidemark.cli.feature.FeatureCommand;
+import dev.tidemark.cli.group.GroupCommand;
+import dev.tidemark.cli.health.CatchUpCommand;
+import dev.tidemark.cli.health.ContractCommand;
+import dev.tidemark.cli.health.DoctorCommand;
+import dev.tidemark.cli.losttail.LostTailCommand;
+import dev.tidemark.cli.node.FormatCommand;
+import dev.tidemark.cli.node.RandomUuidCommand;
+import dev.tidemark.cli.node.ServerCommand;
+import dev.tidemark.cli.quorum.QuorumCommand;
+import dev.tidemark.cli.quota.QuotaCommand;
+import dev.tidemark.cli.records.ConsumeCommand;
+import dev.tidemark.cli.records.FenceCommand;
+import dev.tidemark.cli.records.ProduceCommand;
+import dev.tidemark.cli.topic.TopicCommand;
+import dev.tidemark.cli.transaction.TransactionCommand;
+import dev.tidemark.cli.user.UserCommand;
+import dev.tidemark.cli.verify.VerifyCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The top-level {@code tidemark} command. */
+@Command(
+    name = "tidemark",
+    description = "A replicated log that speaks the Kafka protocol.",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionText.class,
+    scope = CommandLine.ScopeType.INHERIT,
+    subcommands = {
+      DevCommand.class,
+      ServerCommand.class,
+      FormatCommand.class,
+      TopicCommand.class,
+      ProduceCommand.class,
+      ConsumeCommand.class,
+      FenceCommand.class,
+      GroupCommand.class,
+      TransactionCommand.class,
+      ConfigCommand.class,
+      AclCommand.class,
+      UserCommand.class,
+      QuotaCommand.class,
+      LogDirsCommand.class,
+      BrokerCommand.class,
+      QuorumCommand.class,
+      FeatureCommand.class,
+      LostTailCommand.class,
+      ContractCommand.class,
+      DoctorCommand.class,
+      CatchUpCommand.class,
+      FailoverCommand.class,
+      RehearseCommand.class,
+      VerifyCommand.class,
+      LauncherCommand.Scenario.class,
+      LauncherCommand.Sim.class,
+      CompletionCommand.class,
+      RandomUuidCommand.class
+    })
+final class RootCommand implements Runnable {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new CommandLine.ParameterException(spec.commandLine(), "a command is missing");
+  }
+}

@@ -1,0 +1,127 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.dev.DevOptions;
+import dev.tidemark.cli.dev.DevRun;
+import dev.tidemark.cli.node.ServerOptions;
+import dev.tidemark.cli.node.ServerRun;
+import dev.tidemark.config.NearestName;
+import dev.tidemark.server.ServerLogging;
+import dev.tidemark.server.net.NameCache;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/**
+ * The main class. {@code dev} and {@code server} with common options bypass picocli, which would
+ * take a large part of the startup time.
+ */
+public final class Tidemark {
+  private Tidemark() {}
+
+  /** Runs one command and exits with 0 on success, 1 on failure or 2 on a usage error. */
+  public static void main(String[] args) {
+    NameCache.shorten();
+    int code = run(List.of(args));
+    System.out.flush();
+    System.err.flush();
+    System.exit(code);
+  }
+
+  static int run(List<String> args) {
+    try {
+      Integer code = runFast(args);
+      return code == null ? runParsed(args) : code;
+    } catch (CommandException failure) {
+      return report(failure);
+    }
+  }
+
+  /** Returns null if the arguments need picocli. */
+  private static @Nullable Integer runFast(List<String> args) throws CommandException {
+    if (args.isEmpty()) {
+      return null;
+    }
+    List<String> rest = args.subList(1, args.size());
+    switch (args.get(0)) {
+      case "dev" -> {
+        DevOptions options = DevOptions.parsePlain(rest);
+        return options == null ? null : DevRun.run(options);
+      }
+      case "server" -> {
+        ServerOptions options = ServerOptions.parsePlain(rest);
+        return options == null ? null : ServerRun.run(options);
+      }
+      default -> {
+        return null;
+      }
+    }
+  }
+
+  private static int runParsed(List<String> args) {
+    ServerLogging.quiet();
+    return execute(args);
+  }
+
+  /** Runs a command through picocli, without changing the logging configuration. */
+  static int execute(List<String> args) {
+    CommandLine line = new CommandLine(new RootCommand());
+    line.setCaseInsensitiveEnumValuesAllowed(true);
+    line.setUsageHelpAutoWidth(true);
+    line.setParameterExceptionHandler(
+        (error, unused) -> {
+          System.err.println(
+              "tidemark: "
+                  + usageErrorText(error)
+                  + "; see '"
+                  + error.getCommandLine().getCommandSpec().qualifiedName()
+                  + " --help'");
+          return ExitCodes.USAGE;
+        });
+    line.setExecutionExceptionHandler(
+        (failure, unused, alsoUnused) ->
+            failure instanceof CommandException known
+                ? report(known)
+                : report(CommandException.failed(FailureText.of(failure))));
+    return line.execute(args.toArray(new String[0]));
+  }
+
+  private static String usageErrorText(CommandLine.ParameterException error) {
+    if (error instanceof CommandLine.UnmatchedArgumentException unmatched
+        && !unmatched.isUnknownOption()
+        && !error.getCommandLine().getSubcommands().isEmpty()) {
+      String given = unmatched.getUnmatched().get(0);
+      String nearest = NearestName.find(given, error.getCommandLine().getSubcommands().keySet());
+      return "unknown command '"
+          + given
+          + (nearest == null ? "'" : "'; did you mean '" + nearest + "'?");
+    }
+    if (error instanceof CommandLine.UnmatchedArgumentException unmatched
+        && maySplitASecret(error.getCommandLine())) {
+      String first = unmatched.getUnmatched().get(0);
+      return (first.matches("--[a-z-]+")
+              ? "unknown option '" + first + "'"
+              : "there are stray arguments, which are not shown since they may be part of a password")
+          + "; put a value with spaces in quotes, also in an @FILE";
+    }
+    return FailureText.of(error).replace("option option", "option");
+  }
+
+  private static boolean maySplitASecret(CommandLine command) {
+    CommandLine root = command;
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    CommandLine.ParseResult parsed = root.getParseResult();
+    return parsed == null
+        || parsed.expandedArgs().stream()
+            .anyMatch(word -> word.matches("(?is).*(password|secret|jaas\\.config)=.*"));
+  }
+
+  private static int report(CommandException failure) {
+    System.err.println("tidemark: " + failure.getMessage());
+    return failure.exitCode();
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code acl} commands. */
+@NullMarked
+package dev.tidemark.cli.acl;
+
+import org.jspecify.annotations.NullMarked;

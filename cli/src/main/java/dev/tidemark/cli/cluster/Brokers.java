@@ -1,0 +1,57 @@
+package dev.tidemark.cli.cluster;
+
+import dev.tidemark.cli.common.AdminCommand;
+import dev.tidemark.cli.common.CommandException;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Broker lookups and checks that several commands use. */
+public final class Brokers {
+  private Brokers() {}
+
+  /** Returns the ids of the unfenced brokers in ascending order. */
+  public static List<Integer> ids(Admin admin) throws CommandException, InterruptedException {
+    return AdminCommand.await(admin.describeCluster().nodes()).stream()
+        .map(Node::id)
+        .sorted()
+        .toList();
+  }
+
+  /** Whether {@code auto.create.topics.enable} is set on the first unfenced broker. */
+  public static boolean autoCreatesTopics(Admin admin)
+      throws CommandException, InterruptedException {
+    List<Integer> serving = ids(admin);
+    if (serving.isEmpty()) {
+      return false;
+    }
+    ConfigResource broker =
+        new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(serving.get(0)));
+    Config config = AdminCommand.await(admin.describeConfigs(List.of(broker)).all()).get(broker);
+    ConfigEntry entry = config == null ? null : config.get("auto.create.topics.enable");
+    return entry == null || Boolean.parseBoolean(entry.value());
+  }
+
+  /**
+   * Fails unless all of these brokers are unfenced. A client would wait a minute for a missing one.
+   */
+  public static void requireAll(Admin admin, Collection<Integer> required)
+      throws CommandException, InterruptedException {
+    List<Integer> serving = ids(admin);
+    for (int id : required) {
+      if (!serving.contains(id)) {
+        throw CommandException.failed(
+            "broker "
+                + id
+                + " is unknown or fenced; the available brokers are "
+                + serving.stream().map(String::valueOf).collect(Collectors.joining(", "))
+                + "; correct --broker, or start the broker");
+      }
+    }
+  }
+}

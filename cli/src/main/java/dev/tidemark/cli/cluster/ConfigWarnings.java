@@ -1,0 +1,51 @@
+package dev.tidemark.cli.cluster;
+
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.metadata.CordonedBrokers;
+import dev.tidemark.metadata.DynamicOnlyKeys;
+import dev.tidemark.metadata.EffectiveTopicConfig;
+import dev.tidemark.metadata.TidemarkTopicKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Warns about configs that the broker accepted but that will not have the expected effect. */
+public final class ConfigWarnings {
+  private ConfigWarnings() {}
+
+  public static List<String> ofTopic(Map<String, String> configs, int replicas) {
+    List<String> warnings = new ArrayList<>();
+    configs.keySet().stream()
+        .filter(
+            key -> !EffectiveTopicConfig.keys().contains(key) && !TidemarkTopicKeys.hasPrefix(key))
+        .filter(key -> !key.endsWith(".replication.throttled.replicas"))
+        .forEach(key -> warnings.add(noEffect(key)));
+    addMinIsr(configs, replicas, "the topic's replication factor", warnings);
+    return warnings;
+  }
+
+  public static List<String> ofBrokers(Map<String, String> configs, int brokers) {
+    List<String> warnings = new ArrayList<>();
+    configs.keySet().stream()
+        .filter(key -> SupportedConfigs.find(key) == null && DynamicOnlyKeys.find(key) == null)
+        .filter(key -> !BrokerKeys.isForGroups(key) && !key.equals(CordonedBrokers.KEY))
+        .forEach(key -> warnings.add(noEffect(key)));
+    addMinIsr(configs, brokers, "the number of running brokers", warnings);
+    return warnings;
+  }
+
+  private static String noEffect(String key) {
+    return "Warning: " + key + " is stored, but has no effect in Tidemark.";
+  }
+
+  private static void addMinIsr(
+      Map<String, String> configs, int limit, String limitName, List<String> warnings) {
+    String value = configs.getOrDefault(CommitRule.MIN_ISR, "1").strip();
+    if (Integer.parseInt(value) > limit) {
+      warnings.add(
+          "Warning: %s=%s is above %s, %d. It is capped at a partition's replicas, so acks=all fails as soon as one of them is out of sync."
+              .formatted(CommitRule.MIN_ISR, value, limitName, limit));
+    }
+  }
+}

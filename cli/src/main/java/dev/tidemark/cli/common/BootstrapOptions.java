@@ -1,0 +1,165 @@
+package dev.tidemark.cli.common;
+
+import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.Placeholders;
+import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.config.ConfigFile;
+import dev.tidemark.server.config.ConfigProviders;
+import dev.tidemark.server.tls.CheckedEngineFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say how a client command connects to the cluster. */
+public final class BootstrapOptions {
+  @Option(
+      names = {"-b", "--bootstrap-server"},
+      paramLabel = "HOST:PORT",
+      description =
+          "The broker, or several separated by commas. Default: bootstrap.servers of --command-config, the environment variable TIDEMARK_BOOTSTRAP_SERVER, or localhost:9092.")
+  @Nullable String servers;
+
+  @Option(
+      names = "--command-config",
+      paramLabel = "FILE",
+      description =
+          "A properties file with a Kafka client's connection configs, such as security.protocol, ssl.* and sasl.*. Default: the environment variable TIDEMARK_COMMAND_CONFIG.")
+  @Nullable String commandConfig;
+
+  private @Nullable Map<String, String> configs;
+  private @Nullable Caller caller;
+
+  private static String variable(String name, String defaultValue) {
+    String value = System.getenv(name);
+    return value == null || value.isBlank() ? defaultValue : value;
+  }
+
+  private String servers() throws CommandException {
+    return servers != null
+        ? servers
+        : configs().getOrDefault("bootstrap.servers", defaultServers());
+  }
+
+  private static String defaultServers() {
+    return variable("TIDEMARK_BOOTSTRAP_SERVER", "localhost:9092");
+  }
+
+  /**
+   * Loads {@code --command-config}, without producer and consumer configs, which would override a
+   * command's own options.
+   */
+  private Map<String, String> configs() throws CommandException {
+    if (configs == null) {
+      String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
+      try {
+        Map<String, String> read =
+            file.isEmpty() ? new HashMap<>() : ConfigFile.read(Path.of(file), Map.of());
+        read.keySet()
+            .removeIf(
+                key ->
+                    !key.matches("(ssl|sasl)\\..*")
+                        && !Placeholders.isProviderKey(key)
+                        && !AdminClientConfig.configNames().contains(key));
+        configs = ConfigProviders.resolveAll(read);
+      } catch (IOException e) {
+        throw CommandException.failed("--command-config: " + FailureText.of(e));
+      } catch (InvalidConfigException e) {
+        throw CommandException.failed(file + ": " + FailureText.of(e));
+      }
+    }
+    return configs;
+  }
+
+  /** Returns the caller for requests that Kafka's clients cannot send. */
+  public Caller caller() throws CommandException {
+    if (caller == null) {
+      caller = Caller.of(configs());
+    }
+    return caller;
+  }
+
+  /**
+   * Returns the configs of a short-lived client. It bootstraps only from the first server that
+   * responded, because a hung server would block the client for 30 seconds.
+   */
+  public Properties clientProperties() throws CommandException {
+    return properties(requireBroker(caller()).toString());
+  }
+
+  /**
+   * Returns the configs of a long-running client, with all bootstrap servers and the user's
+   * overrides.
+   */
+  public Properties clientProperties(Properties overrides) throws CommandException {
+    Properties properties =
+        properties(
+            addresses().stream().map(ServerAddress::toString).collect(Collectors.joining(",")));
+    properties.putAll(overrides);
+    Map<String, String> all = new HashMap<>();
+    properties.forEach((key, value) -> all.put(key.toString(), value.toString()));
+    try (Caller withOverrides = Caller.of(all)) {
+      ServerAddress unused = requireBroker(withOverrides);
+    }
+    return properties;
+  }
+
+  /** Returns a sender of direct requests, which starts with the first server that responds. */
+  public ClusterCalls calls() throws CommandException {
+    ServerAddress address = requireBroker(caller());
+    return new ClusterCalls(caller(), address.host(), address.port());
+  }
+
+  /** Formats these options for a suggested command, so that it reaches the same cluster. */
+  public String asOption() {
+    boolean isDefault =
+        servers == null || (commandConfig == null && servers.equals(defaultServers()));
+    return (isDefault ? "" : " --bootstrap-server " + CommandText.quote(String.valueOf(servers)))
+        + (commandConfig == null ? "" : " --command-config " + CommandText.quote(commandConfig));
+  }
+
+  private Properties properties(String addresses) throws CommandException {
+    Properties properties = new Properties();
+    properties.setProperty("client.id", "tidemark-cli");
+    properties.setProperty("enable.metrics.push", "false");
+    properties.putAll(configs());
+    CheckedEngineFactory.addTo(properties);
+    properties.setProperty("bootstrap.servers", addresses);
+    return properties;
+  }
+
+  private List<ServerAddress> addresses() throws CommandException {
+    List<ServerAddress> addresses = new ArrayList<>();
+    for (String server : servers().split(",", -1)) {
+      if (!server.isBlank()) {
+        addresses.add(ServerAddress.parse(server.strip()));
+      }
+    }
+    return addresses.isEmpty() ? List.of(ServerAddress.parse(servers())) : addresses;
+  }
+
+  /** Returns the first bootstrap server that responds. */
+  private ServerAddress requireBroker(Caller probeCaller) throws CommandException {
+    List<String> reasons = new ArrayList<>();
+    for (ServerAddress address : addresses()) {
+      try {
+        BootstrapProbe.check(address, probeCaller);
+        return address;
+      } catch (IOException e) {
+        reasons.add(address + " (" + FailureText.of(e) + ")");
+      }
+    }
+    throw CommandException.failed(
+        "no broker responds at "
+            + String.join(", or at ", reasons)
+            + "; start one with 'tidemark dev' or give --bootstrap-server");
+  }
+}

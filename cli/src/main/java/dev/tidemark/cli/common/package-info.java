@@ -1,0 +1,5 @@
+/** What all commands share: connection options, output, errors and exit codes. */
+@NullMarked
+package dev.tidemark.cli.common;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The {@code feature} commands. */
+@NullMarked
+package dev.tidemark.cli.feature;
+
+import org.jspecify.annotations.NullMarked;

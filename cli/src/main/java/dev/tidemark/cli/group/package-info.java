@@ -1,0 +1,5 @@
+/** The {@code group} commands. */
+@NullMarked
+package dev.tidemark.cli.group;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,173 @@
+package dev.tidemark.cli.health;
+
+import dev.tidemark.cli.cluster.Topics;
+import dev.tidemark.cli.common.BootstrapOptions;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.DurationConverter;
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.survey.HiddenTopics;
+import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.server.contract.Contract;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark contract}. */
+@Command(
+    name = "contract",
+    description = "Shows what topics promise: durability, ordering, freshness and a single writer.")
+public final class ContractCommand implements Callable<Integer> {
+  record Report(List<Contract> topics, List<String> unmet, List<String> unknown) {}
+
+  private static final String FORMS =
+      "durability=N (broker losses), power-loss, ordering, freshness=DURATION or single-writer";
+
+  @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
+  @Mixin OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      paramLabel = "TOPIC",
+      arity = "0..1",
+      description = "Default: all topics except internal ones.")
+  @Nullable String topic;
+
+  @Option(
+      names = "--require",
+      paramLabel = "PROMISE",
+      split = ",",
+      description = "Exit with 1 unless each topic promises this: " + FORMS + ".")
+  List<String> required = new ArrayList<>();
+
+  @Option(
+      names = "--acks",
+      paramLabel = "all|1|0",
+      description = "The producers' acks, for --require. Default: all.")
+  String acks = "all";
+
+  @Override
+  public Integer call() throws CommandException, IOException {
+    if (!List.of("all", "1", "0").contains(acks)) {
+      throw CommandException.usage("--acks " + acks + " is not one of all, 1, 0");
+    }
+    Map<String, Predicate<Contract>> requirements = new LinkedHashMap<>();
+    for (String text : required) {
+      requirements.put(text, parse(text));
+    }
+    Survey survey = Survey.take(bootstrap.calls());
+    List<Contract> contracts =
+        survey.contracts().stream()
+            .filter(
+                one -> topic == null ? !Topic.isInternal(one.topic()) : one.topic().equals(topic))
+            .toList();
+    if (contracts.isEmpty() && topic != null) {
+      throw Topics.unknown(topic);
+    }
+    List<String> unmet = new ArrayList<>();
+    requirements.forEach(
+        (text, isMet) ->
+            contracts.stream()
+                .filter(isMet.negate())
+                .forEach(one -> unmet.add(one.topic() + " does not promise " + text)));
+    List<String> unknown = unknown(survey);
+    if (topic == null && survey.hidesTopics()) {
+      unknown.add(HiddenTopics.CAUSE + ".");
+      requirements
+          .keySet()
+          .forEach(text -> unmet.add(HiddenTopics.CAUSE + ", which may not promise " + text));
+    }
+    output.print(
+        new Report(contracts, unmet, unknown),
+        () -> {
+          if (contracts.isEmpty() && !survey.hidesTopics()) {
+            System.out.println("There are no topics.");
+          }
+          contracts.forEach(this::print);
+          unknown.forEach(line -> System.out.println("Not known: " + line));
+        });
+    if (!unmet.isEmpty()) {
+      throw CommandException.failed("with acks=" + acks + ", " + String.join("; ", unmet));
+    }
+    return ExitCodes.OK;
+  }
+
+  private Predicate<Contract> parse(String text) throws CommandException {
+    String value = text.substring(text.indexOf('=') + 1);
+    if (text.matches("durability=\\d{1,4}")) {
+      return contract -> contract.withAcks(acks).brokerLosses() >= Integer.parseInt(value);
+    }
+    if (text.startsWith("freshness=")) {
+      try {
+        long boundMs = new DurationConverter().convert(value).toMillis();
+        return contract -> contract.freshness().kept() && contract.maxStalenessMs() <= boundMs;
+      } catch (CommandLine.TypeConversionException e) {
+        throw CommandException.usage("--require freshness: " + e.getMessage());
+      }
+    }
+    return switch (text) {
+      case "power-loss" -> contract -> contract.withAcks(acks).survivesPowerLoss();
+      case "ordering" -> contract -> contract.ordering().kept();
+      case "single-writer" -> contract -> contract.singleWriter().kept();
+      default -> throw CommandException.usage("--require " + text + " is not one of " + FORMS);
+    };
+  }
+
+  private static List<String> unknown(Survey survey) {
+    List<String> unknown = new ArrayList<>(List.of("Each producer chooses its own acks."));
+    if (!survey.tidemark()) {
+      unknown.add(
+          "Apache Kafka does not report how stale a replica is, or whether a deposed leader still serves.");
+    }
+    survey.brokers().stream()
+        .filter(node -> !survey.reports().containsKey(node.id()))
+        .forEach(node -> unknown.add("Broker " + node.id() + " did not report its configs."));
+    if (survey.tidemark() && survey.snapshots().size() < survey.reports().size()) {
+      unknown.add(
+          "Tidemark 0.1.0 (commit 57ce7a5) does not report tidemark.leader.lease; the default is assumed.");
+    }
+    return unknown;
+  }
+
+  private void print(Contract contract) {
+    System.out.println(
+        contract.topic()
+            + ": "
+            + (contract.copiesNow() == 0
+                ? "acks=all is rejected now"
+                : "acks=all now waits for "
+                    + contract.copiesNow()
+                    + (contract.copiesNow() == 1 ? " replica" : " replicas")));
+    TextTable table = new TextTable("PROMISE", "STATE", "ENFORCED-BY");
+    contract
+        .durability()
+        .forEach(
+            one -> table.add("durability, acks=" + one.acks(), one.statement(), one.enforcedBy()));
+    table.add("ordering", contract.ordering().statement(), contract.ordering().enforcedBy());
+    table.add("freshness", contract.freshness().statement(), contract.freshness().enforcedBy());
+    table.add(
+        "single writer", contract.singleWriter().statement(), contract.singleWriter().enforcedBy());
+    table.print();
+    System.out.println();
+    TextTable links = new TextTable("ACKS", "WEAKEST-LINK");
+    contract.durability().forEach(one -> links.add(one.acks(), one.weakestLink()));
+    links.print();
+    System.out.println();
+    if (topic != null && !contract.warnings().isEmpty()) {
+      FindingsTable.print(
+          contract.warnings().stream().map(one -> one.withOptions(bootstrap.asOption())).toList());
+      System.out.println();
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code quorum} commands. */
+@NullMarked
+package dev.tidemark.cli.quorum;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package dev.tidemark.cli.records;
+
+import dev.tidemark.config.EditedText;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads lines as bytes, whatever their encoding. A line ends with LF, CR LF or the end of the
+ * input.
+ */
+final class LineReader {
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+
+  private final InputStream in;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private int position;
+  private int limit;
+  private boolean started;
+
+  LineReader(InputStream in) {
+    this.in = in;
+  }
+
+  /**
+   * Returns the next line without its terminator, or null at the end. Drops a leading byte order
+   * mark.
+   */
+  byte @Nullable [] next() throws IOException {
+    byte[] line = readLine();
+    if (started || line == null) {
+      return line;
+    }
+    started = true;
+    if (EditedText.startsWithUtf16Mark(line)) {
+      throw new IOException("the input is UTF-16; convert it with 'iconv -f UTF-16 -t UTF-8'");
+    }
+    boolean marked = Arrays.equals(Arrays.copyOf(line, UTF_8_MARK.length), UTF_8_MARK);
+    return marked ? Arrays.copyOfRange(line, UTF_8_MARK.length, line.length) : line;
+  }
+
+  private byte @Nullable [] readLine() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    while (true) {
+      if (position == limit) {
+        limit = in.read(buffer);
+        position = 0;
+        if (limit <= 0) {
+          limit = 0;
+          return line.size() == 0 ? null : line.toByteArray();
+        }
+      }
+      int end = position;
+      while (end < limit && buffer[end] != '\n') {
+        end++;
+      }
+      line.write(buffer, position, end - position);
+      boolean ended = end < limit;
+      position = ended ? end + 1 : end;
+      if (ended) {
+        byte[] bytes = line.toByteArray();
+        boolean cr = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
+        return cr ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
+      }
+    }
+  }
+
+  /** Whether the next read would block. */
+  boolean wouldBlock() throws IOException {
+    return position == limit && in.available() == 0;
+  }
+}

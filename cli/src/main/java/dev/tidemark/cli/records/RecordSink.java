@@ -1,0 +1,102 @@
+package dev.tidemark.cli.records;
+
+import dev.tidemark.client.TidemarkClient;
+import dev.tidemark.client.Token;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Where {@code produce} sends records. Each outcome is reported once: null, or the failure. */
+interface RecordSink extends AutoCloseable {
+  void send(ProducerRecord<byte[], byte[]> record);
+
+  /** Waits for the outcomes of all records sent. */
+  void flush();
+
+  @Override
+  void close();
+
+  /** Kafka's producer. */
+  final class Plain implements RecordSink {
+    /** Matters only for records that a failure left unsent; all others were flushed. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Producer<byte[], byte[]> producer;
+    private final Callback callback;
+
+    Plain(Properties configs, Consumer<@Nullable Exception> outcomes) {
+      producer = new KafkaProducer<>(configs, new ByteArraySerializer(), new ByteArraySerializer());
+      callback = (metadata, error) -> outcomes.accept(error);
+    }
+
+    @Override
+    public void send(ProducerRecord<byte[], byte[]> record) {
+      var unused = producer.send(record, callback);
+    }
+
+    @Override
+    public void flush() {
+      producer.flush();
+    }
+
+    @Override
+    public void close() {
+      producer.close(CLOSE_TIMEOUT);
+    }
+  }
+
+  /** Prints a token per record in input order, up to the first failure. */
+  final class WithTokens implements RecordSink {
+    private static final int MAX_PENDING = 10_000;
+
+    private final TidemarkClient client;
+    private final Consumer<@Nullable Exception> outcomes;
+    private final Deque<CompletableFuture<Token>> pending = new ArrayDeque<>();
+    private boolean failed;
+
+    WithTokens(Properties configs, Consumer<@Nullable Exception> outcomes) {
+      this.client = TidemarkClient.connect(Utils.propsToMap(configs));
+      this.outcomes = outcomes;
+    }
+
+    @Override
+    public void send(ProducerRecord<byte[], byte[]> record) {
+      pending.add(client.send(record));
+      if (pending.size() == MAX_PENDING || pending.getLast().isCompletedExceptionally()) {
+        flush();
+      }
+    }
+
+    @Override
+    public void flush() {
+      while (!pending.isEmpty()) {
+        try {
+          Token token = pending.remove().join();
+          if (!failed) {
+            System.out.println(token);
+          }
+          outcomes.accept(null);
+        } catch (CompletionException e) {
+          failed = true;
+          outcomes.accept(e);
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
+  }
+}

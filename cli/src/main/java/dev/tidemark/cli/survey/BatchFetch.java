@@ -1,0 +1,50 @@
+package dev.tidemark.cli.survey;
+
+import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.server.call.Caller;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** One Fetch request for raw batches. */
+public final class BatchFetch {
+  private static final int FETCH_VERSION = 12;
+  private static final int FETCH_BYTES = 1 << 20;
+
+  private BatchFetch() {}
+
+  /** Returns up to 1 MiB of committed batches, or null at the high watermark. */
+  public static @Nullable ByteBuffer from(
+      Caller caller, Node leader, TopicPartition partition, long offset) throws IOException {
+    FetchPartition position =
+        new FetchPartition()
+            .setPartition(partition.partition())
+            .setFetchOffset(offset)
+            .setPartitionMaxBytes(FETCH_BYTES);
+    FetchRequestData request = new FetchRequestData();
+    request
+        .topics()
+        .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
+    FetchResponseData response =
+        (FetchResponseData) caller.call(leader.host(), leader.port(), request, FETCH_VERSION);
+    PartitionData data =
+        response.responses().isEmpty()
+            ? new PartitionData().setErrorCode(response.errorCode())
+            : response.responses().get(0).partitions().get(0);
+    if (data.errorCode() != Errors.NONE.code()) {
+      throw new IOException(
+          "reading %s at offset %d failed with %s."
+              .formatted(partition, offset, Errors.forCode(data.errorCode())));
+    }
+    return FetchedPartitionData.recordsOf(data);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.tidemark.cli.survey;
+
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.server.call.SnapshotCall;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One broker's configs, log directories and replication snapshot.
+ *
+ * @param snapshot null from Apache Kafka and Tidemark 0.1.0
+ */
+public record BrokerReport(
+    Node node,
+    Map<String, String> configs,
+    List<DescribeLogDirsResult> logDirs,
+    @Nullable ReplicationSnapshot snapshot) {
+  /**
+   * Longer than usual: the broker has just responded, but its first snapshot loads the JSON
+   * library.
+   */
+  private static final int SNAPSHOT_TIMEOUT_MS = 15_000;
+
+  private static final String LEASE = "tidemark.leader.lease";
+  private static final String SELECTOR = "replica.selector.class";
+  private static final List<String> KEYS =
+      List.of(
+          LEASE,
+          SELECTOR,
+          "leader.replication.throttled.rate",
+          "follower.replication.throttled.rate");
+
+  static BrokerReport fetch(ClusterCalls calls, Node node) throws IOException {
+    Map<String, String> configs =
+        calls
+            .configs(node, ConfigResource.Type.BROKER, List.of(node.idString()), KEYS)
+            .getOrDefault(node.idString(), Map.of());
+    var dirs =
+        (DescribeLogDirsResponseData)
+            calls.call(node, new DescribeLogDirsRequestData(), ClusterCalls.TIMEOUT_MS);
+    ClusterCalls.check("DescribeLogDirs", dirs.errorCode(), null);
+    return new BrokerReport(
+        node,
+        configs,
+        dirs.results(),
+        calls.isTidemark()
+            ? SnapshotCall.fetch(calls.caller(), node, SnapshotQuery.ALL, SNAPSHOT_TIMEOUT_MS)
+                .orElse(null)
+            : null);
+  }
+
+  /**
+   * Returns whether the broker reports that its leaders serve without a lease. Tidemark 0.1.0 does
+   * not report that.
+   */
+  public boolean isLeaseOff() {
+    return "off".equalsIgnoreCase(configs.get(LEASE));
+  }
+
+  boolean allowsFollowerReads() {
+    return !configs.getOrDefault(SELECTOR, "").isBlank();
+  }
+}

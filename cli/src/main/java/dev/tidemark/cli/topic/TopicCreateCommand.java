@@ -1,0 +1,106 @@
+package dev.tidemark.cli.topic;
+
+import dev.tidemark.cli.cluster.CommitRule;
+import dev.tidemark.cli.cluster.ConfigWarnings;
+import dev.tidemark.cli.cluster.Topics;
+import dev.tidemark.cli.common.AdminCommand;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.metadata.CommitConfig;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark topic create}. */
+@Command(name = "create", description = "Creates a topic.")
+final class TopicCreateCommand extends AdminCommand {
+  @Parameters(paramLabel = "NAME", description = "The topic's name.")
+  String name = "";
+
+  @Option(
+      names = {"-p", "--partitions"},
+      paramLabel = "N",
+      description = "The number of partitions. Default: the broker's num.partitions.")
+  @Nullable Integer partitions;
+
+  @Option(
+      names = {"-r", "--replication-factor"},
+      paramLabel = "N",
+      description = "The number of replicas. Default: the broker's default.replication.factor.")
+  @Nullable Short replicationFactor;
+
+  @Option(
+      names = "--config",
+      paramLabel = "KEY=VALUE",
+      description = "A topic config; may be repeated.")
+  Map<String, String> configs = new LinkedHashMap<>();
+
+  @Option(
+      names = "--commit",
+      paramLabel = "RULE",
+      converter = CommitRule.Converter.class,
+      description = CommitRule.HELP + " Default: isr.")
+  @Nullable CommitRule commit;
+
+  @Override
+  protected void validateArguments() throws CommandException {
+    Topics.requireName(name);
+    if (commit != null) {
+      rejectConfig(CommitConfig.SLACK);
+      if (commit.isQuorum()) {
+        rejectConfig(CommitRule.MIN_ISR);
+      }
+    }
+  }
+
+  private void rejectConfig(String key) throws CommandException {
+    if (configs.containsKey(key)) {
+      throw CommandException.usage("--commit determines " + key + "; give only one of them");
+    }
+  }
+
+  @Override
+  protected boolean needsController() {
+    return true;
+  }
+
+  @Override
+  protected void run(Admin admin) throws CommandException, InterruptedException {
+    NewTopic topic =
+        new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor))
+            .configs(configs);
+    if (commit != null && commit.isQuorum()) {
+      // Only the controller knows the default replication factor.
+      int replicas =
+          await(
+              admin
+                  .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
+                  .replicationFactor(name));
+      configs.putAll(commit.configs(replicas));
+      topic =
+          new NewTopic(name, Optional.ofNullable(partitions), Optional.of((short) replicas))
+              .configs(configs);
+    }
+    CreateTopicsResult created = admin.createTopics(List.of(topic));
+    await(created.all());
+    System.out.println("Created topic " + name + ".");
+    try {
+      ConfigWarnings.ofTopic(configs, await(created.replicationFactor(name)))
+          .forEach(System.err::println);
+    } catch (CommandException e) {
+      // The response has the replication factor only for a user who may describe configs.
+      if (!(e.getCause() instanceof TopicAuthorizationException)) {
+        throw e;
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.tidemark.cli.topic;
+
+import dev.tidemark.cli.cluster.CommitRule;
+import dev.tidemark.cli.cluster.Topics;
+import dev.tidemark.cli.common.AdminCommand;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.survey.HiddenTopics;
+import dev.tidemark.metadata.CommitConfig;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark topic describe}. */
+@Command(name = "describe", description = "Prints a topic's partitions and config overrides.")
+final class TopicDescribeCommand extends AdminCommand {
+  @Mixin OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "The topic's name. Default: all topics, as a list in JSON.")
+  @Nullable String name;
+
+  @Option(
+      names = "--under-replicated",
+      description = "Only partitions that have a replica outside the ISR, or no leader.")
+  boolean underReplicated;
+
+  @Override
+  protected void validateArguments() throws CommandException {
+    if (name != null) {
+      Topics.requireName(name);
+    }
+  }
+
+  @Override
+  protected void run(Admin admin) throws CommandException, InterruptedException {
+    Map<TopicDescription, Map<String, String>> topics = new LinkedHashMap<>();
+    for (TopicDescription topic :
+        name == null ? Topics.describeAll(admin) : List.of(Topics.describe(admin, name))) {
+      if (name != null || !selected(topic).isEmpty()) {
+        topics.put(topic, Topics.ownConfigs(admin, topic.name()));
+      }
+    }
+    boolean isPartial = name == null && Topics.areSomeHidden(bootstrap.calls());
+    List<Object> documents = new ArrayList<>();
+    topics.forEach((topic, configs) -> documents.add(document(topic, configs)));
+    output.print(
+        name == null ? documents : documents.get(0),
+        () -> {
+          topics.forEach(this::printText);
+          if (!isPartial && topics.keySet().stream().allMatch(topic -> selected(topic).isEmpty())) {
+            System.err.println(
+                underReplicated ? "No partition is under-replicated." : "No topics.");
+          }
+        });
+    if (isPartial && underReplicated) {
+      throw CommandException.failed(
+          HiddenTopics.CAUSE + ", which may be under-replicated; " + HiddenTopics.REMEDY);
+    }
+    if (isPartial) {
+      System.err.println(HiddenTopics.CAUSE + "; they are left out.");
+    }
+  }
+
+  private List<TopicPartitionInfo> selected(TopicDescription topic) {
+    return topic.partitions().stream()
+        .filter(
+            one ->
+                !underReplicated
+                    || one.leader() == null
+                    || one.isr().size() < one.replicas().size())
+        .toList();
+  }
+
+  private Map<String, Object> document(TopicDescription topic, Map<String, String> configs) {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("name", topic.name());
+    document.put("id", topic.topicId().toString());
+    document.put("configs", configs);
+    document.put("commit", commitRule(topic, configs).name());
+    document.put("partitions", selected(topic).stream().map(this::document).toList());
+    return document;
+  }
+
+  private Map<String, @Nullable Object> document(TopicPartitionInfo partition) {
+    Map<String, @Nullable Object> document = new LinkedHashMap<>();
+    document.put("partition", partition.partition());
+    document.put("leader", partition.leader() == null ? null : partition.leader().id());
+    document.put("replicas", partition.replicas().stream().map(Node::id).toList());
+    document.put("isr", partition.isr().stream().map(Node::id).toList());
+    return document;
+  }
+
+  private void printText(TopicDescription topic, Map<String, String> configs) {
+    System.out.printf(
+        "%s  id %s  partitions %d%s%n",
+        topic.name(),
+        topic.topicId(),
+        topic.partitions().size(),
+        configs.isEmpty() ? "" : "  " + configs);
+    CommitRule commit = commitRule(topic, configs);
+    if (commit.isQuorum()) {
+      System.out.println(
+          "  commit "
+              + commit.name()
+              + (CommitConfig.of(configs).draining() ? ", switching to isr" : ""));
+    }
+    for (TopicPartitionInfo partition : selected(topic)) {
+      System.out.printf(
+          "  %d  leader %s  replicas %s  in sync %s%n",
+          partition.partition(),
+          partition.leader() == null ? "none" : partition.leader().idString(),
+          ids(partition.replicas()),
+          ids(partition.isr()));
+    }
+  }
+
+  private static CommitRule commitRule(TopicDescription topic, Map<String, String> configs) {
+    return CommitRule.of(configs, Topics.replicationFactor(topic));
+  }
+
+  private static String ids(List<Node> nodes) {
+    return nodes.stream().map(Node::idString).collect(Collectors.joining(","));
+  }
+}

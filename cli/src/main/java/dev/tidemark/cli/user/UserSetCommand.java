@@ -1,0 +1,115 @@
+package dev.tidemark.cli.user;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.tidemark.cli.common.AdminCommand;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.config.EditedText;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code tidemark user set}. The password is not an argument, because other users could read it in
+ * the process list.
+ */
+@Command(
+    name = "set",
+    description =
+        "Creates a SCRAM user or changes its password, which is read from the terminal or standard input.")
+final class UserSetCommand extends AdminCommand {
+  private static final int MIN_ITERATIONS = 4096;
+  private static final int MAX_ITERATIONS = 16_384;
+
+  @Mixin UserOptions user = new UserOptions();
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Reads the password from the first line of this file.")
+  @Nullable Path passwordFile;
+
+  @Option(
+      names = "--iterations",
+      paramLabel = "COUNT",
+      description = "From 4096 to 16384. Default: ${DEFAULT-VALUE}.")
+  int iterations = MIN_ITERATIONS;
+
+  private List<ScramMechanism> mechanisms = List.of();
+  private String password = "";
+
+  @Override
+  protected void validateArguments() throws CommandException {
+    mechanisms = user.mechanisms();
+    if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
+      throw CommandException.usage("--iterations must be from 4096 to 16384");
+    }
+    // Kafka's SCRAM messages allow only ASCII names, so any other user could never log in.
+    if (!user.name.matches("\\p{ASCII}+") || user.name.startsWith("User:")) {
+      throw CommandException.usage("give the user's name in ASCII, without the prefix User:");
+    }
+    String read;
+    try {
+      read = readPassword();
+    } catch (IOException e) {
+      throw CommandException.failed("the password cannot be read: " + e);
+    }
+    if (read == null || read.isEmpty()) {
+      throw CommandException.usage(
+          "the password is empty; type it, pipe it to standard input, or give --password-file");
+    }
+    if (!read.equals(read.strip())) {
+      System.err.println("The password starts or ends with whitespace, which is kept.");
+    }
+    password = read;
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on Java 17 and 25
+  private @Nullable String readPassword() throws IOException, CommandException {
+    if (passwordFile != null) {
+      return EditedText.decode(Files.readAllBytes(passwordFile)).lines().findFirst().orElse(null);
+    }
+    Console terminal = System.console();
+    if (terminal == null) {
+      return new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
+    }
+    char[] typed = terminal.readPassword("Password for %s: ", user.name);
+    if (typed != null && !Arrays.equals(typed, terminal.readPassword("Again: "))) {
+      throw CommandException.failed("the passwords differ; nothing was changed");
+    }
+    return typed == null ? null : new String(typed);
+  }
+
+  @Override
+  protected boolean needsController() {
+    return true;
+  }
+
+  @Override
+  protected void run(Admin admin) throws CommandException, InterruptedException {
+    for (ScramMechanism mechanism :
+        mechanisms) { // a request can change only one credential per user
+      var info = new ScramCredentialInfo(mechanism, iterations);
+      await(
+          admin
+              .alterUserScramCredentials(
+                  List.of(new UserScramCredentialUpsertion(user.name, info, password)))
+              .all());
+      System.out.println(
+          "Set the " + mechanism.mechanismName() + " password of " + user.name + ".");
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.tidemark.cli.verify;
+
+import dev.tidemark.cli.health.Units;
+import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.cli.verify.ReplicaComparison.Bounds;
+import dev.tidemark.compare.ReplicaDifference;
+import dev.tidemark.log.RangeCheck;
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.scrub.CheckField;
+import dev.tidemark.scrub.CheckQuery;
+import dev.tidemark.server.call.Caller;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Compares partitions one after the other, within a read rate, and reports progress. */
+public final class ClusterVerification {
+  private static final int TIMEOUT_MS = 30_000;
+  private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Caller caller;
+  private final Survey survey;
+  private final List<TopicPartition> partitions;
+  private final Map<TopicPartition, Map<Integer, ReplicaStatus>> replicas;
+  private final List<ReplicaDifference> differences;
+  private final double bytesPerSecond;
+  private final Consumer<String> progress;
+  private final List<PartitionVerdict> verdicts = new ArrayList<>();
+  private final double totalBytes;
+
+  /** A hung broker costs one timeout, and not one per partition. */
+  private final Map<Integer, String> unreachable = new HashMap<>();
+
+  private long bytesRead;
+  private long lastProgressNs = System.nanoTime();
+
+  public ClusterVerification(
+      Caller caller,
+      Survey survey,
+      List<TopicPartition> partitions,
+      double bytesPerSecond,
+      Consumer<String> progress) {
+    this.caller = caller;
+    this.survey = survey;
+    this.partitions = partitions;
+    this.replicas = survey.replicas();
+    this.differences = survey.differences();
+    this.bytesPerSecond = bytesPerSecond;
+    this.progress = progress;
+    this.totalBytes =
+        (double)
+            partitions.stream()
+                .flatMap(one -> replicas.getOrDefault(one, Map.of()).values().stream())
+                .mapToLong(ReplicaStatus::sizeBytes)
+                .sum();
+  }
+
+  /** Blocks, and returns the verdicts in the order of the partitions. */
+  public List<PartitionVerdict> run() throws InterruptedException {
+    for (TopicPartition partition : partitions) {
+      verdicts.add(comparison(partition).run());
+    }
+    return verdicts;
+  }
+
+  private ReplicaComparison comparison(TopicPartition partition) {
+    Map<Integer, Bounds> bounds = new HashMap<>();
+    replicas
+        .getOrDefault(partition, Map.of())
+        .forEach(
+            (id, one) -> bounds.put(id, new Bounds(one.logStartOffset(), one.highWatermark())));
+    boolean isCompacted =
+        survey
+            .topicConfigs()
+            .getOrDefault(partition.topic(), Map.of())
+            .getOrDefault("cleanup.policy", "")
+            .contains("compact");
+    ReplicaComparison comparison =
+        new ReplicaComparison(this::check, partition, isCompacted, bounds);
+    for (int id : Objects.requireNonNull(survey.partitions().get(partition)).replicas()) {
+      if (!bounds.containsKey(id)) {
+        comparison.skip(
+            id,
+            survey.reports().containsKey(id)
+                ? "the broker does not report this replica"
+                : "the broker is down or does not respond");
+      }
+    }
+    for (ReplicaDifference one : differences) {
+      if (one.topic().equals(partition.topic()) && one.partition() == partition.partition()) {
+        comparison.add(one);
+      }
+    }
+    return comparison;
+  }
+
+  private RangeCheck check(int brokerId, CheckQuery query)
+      throws IOException, InterruptedException {
+    long startNs = System.nanoTime();
+    RangeCheck check = CheckField.checkIn(call(survey.broker(brokerId), query));
+    bytesRead += check.bytesRead();
+    TimeUnit.NANOSECONDS.sleep(
+        (long) (check.bytesRead() * 1e9 / bytesPerSecond) - (System.nanoTime() - startNs));
+    if (System.nanoTime() - lastProgressNs >= PROGRESS_NS) {
+      lastProgressNs = System.nanoTime();
+      progress.accept(
+          "Read %s of about %s; %d of %d partitions done."
+              .formatted(
+                  Units.megabytes((double) bytesRead),
+                  Units.megabytes(totalBytes),
+                  verdicts.size(),
+                  partitions.size()));
+    }
+    return check;
+  }
+
+  private ApiMessage call(Node broker, CheckQuery query) throws IOException {
+    if (!unreachable.containsKey(broker.id())) {
+      try {
+        return caller.call(
+            broker.host(),
+            broker.port(),
+            CheckField.request(query),
+            CheckField.VERSION,
+            TIMEOUT_MS);
+      } catch (IOException e) {
+        unreachable.put(broker.id(), Objects.toString(e.getMessage(), "connection closed"));
+      }
+    }
+    throw new IOException("the broker stopped responding: " + unreachable.get(broker.id()));
+  }
+}

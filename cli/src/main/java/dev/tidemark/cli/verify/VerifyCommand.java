@@ -1,0 +1,163 @@
+package dev.tidemark.cli.verify;
+
+import dev.tidemark.cli.cluster.Reassignments;
+import dev.tidemark.cli.cluster.Topics;
+import dev.tidemark.cli.common.BootstrapOptions;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.health.Units;
+import dev.tidemark.cli.survey.HiddenTopics;
+import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.cli.verify.PartitionVerdict.Status;
+import dev.tidemark.compare.ReplicaDifference;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark verify}. */
+@Command(
+    name = "verify",
+    description = {
+      "Checks every committed batch on every replica, and compares the replicas' checksums.",
+      "Exits with 1 if a replica is damaged, differs or cannot be read."
+    })
+public final class VerifyCommand implements Callable<Integer> {
+  /** {@code repaired}: replicas that differed within the last day, and match again. */
+  record Report(
+      boolean ok,
+      long bytesRead,
+      List<PartitionVerdict> partitions,
+      List<ReplicaDifference> repaired) {}
+
+  @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
+  @Mixin OutputOptions output = new OutputOptions();
+
+  @Parameters(arity = "0..*", paramLabel = "TOPIC", description = "The topics. Default: all.")
+  List<String> topics = new ArrayList<>();
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Only this partition; needs exactly one topic.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = "--max-rate",
+      paramLabel = "RATE",
+      defaultValue = "100MB/s",
+      converter = Units.Converter.class,
+      description = "The maximum read rate of all brokers together. Default: ${DEFAULT-VALUE}.")
+  double bytesPerSecond;
+
+  @Override
+  public Integer call() throws CommandException, IOException, InterruptedException {
+    for (String topic : topics) {
+      Topics.requireName(topic);
+    }
+    if (partition != null && topics.size() != 1) {
+      throw CommandException.usage("--partition needs exactly one topic");
+    }
+    if (bytesPerSecond <= 0) {
+      throw CommandException.usage("--max-rate must be above 0, such as 20MB/s");
+    }
+    Survey survey = Survey.take(bootstrap.calls());
+    survey.requireSnapshots("verify");
+    if (topics.isEmpty() && survey.hidesTopics()) {
+      throw CommandException.failed(
+          HiddenTopics.CAUSE + "; name the topics, or " + HiddenTopics.REMEDY);
+    }
+    List<TopicPartition> selected = select(survey);
+    List<PartitionVerdict> verdicts =
+        new ClusterVerification(
+                bootstrap.caller(), survey, selected, bytesPerSecond, System.err::println)
+            .run();
+    Report report =
+        new Report(
+            verdicts.stream().allMatch(one -> one.status() == Status.OK),
+            verdicts.stream().mapToLong(PartitionVerdict::bytesRead).sum(),
+            verdicts,
+            survey.differences().stream()
+                .filter(one -> one.state() == ReplicaDifference.State.REPAIRED)
+                .filter(one -> selected.contains(new TopicPartition(one.topic(), one.partition())))
+                .toList());
+    output.print(report, () -> printText(report));
+    return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
+  }
+
+  private List<TopicPartition> select(Survey survey) throws CommandException {
+    for (String topic : topics) {
+      if (!survey.topicConfigs().containsKey(topic)) {
+        throw Topics.unknown(topic);
+      }
+    }
+    List<TopicPartition> all =
+        survey.partitions().keySet().stream()
+            .filter(one -> topics.isEmpty() || topics.contains(one.topic()))
+            .toList();
+    return partition == null
+        ? all
+        : List.of(Topics.requirePartition(topics.get(0), partition, all.size()));
+  }
+
+  private static void printText(Report report) {
+    TextTable table =
+        new TextTable("PARTITION", "STATUS", "BROKERS", "OFFSETS", "COMPARED", "COMPACTED");
+    TextTable problems = new TextTable("PARTITION", "PROBLEM", "BROKERS", "OFFSETS", "DETAIL");
+    int empty = 0;
+    for (PartitionVerdict one : report.partitions()) {
+      String name = one.topic() + "-" + one.partition();
+      if (one.status() == Status.OK && one.startOffset() >= one.endOffset()) {
+        empty++;
+        continue;
+      }
+      table.add(
+          name,
+          one.status(),
+          Reassignments.text(one.brokers()),
+          offsets(one.startOffset(), one.endOffset()),
+          one.comparedOffsets(),
+          one.compactedOffsets());
+      for (PartitionVerdict.Problem problem : one.problems()) {
+        problems.add(
+            name,
+            problem.status(),
+            Reassignments.text(problem.brokers()),
+            offsets(problem.startOffset(), problem.endOffset()),
+            problem.detail());
+      }
+    }
+    if (empty < report.partitions().size()) {
+      table.print();
+    }
+    if (!report.ok()) {
+      System.out.println();
+      problems.print();
+    }
+    for (ReplicaDifference one : report.repaired()) {
+      System.out.printf("%s-%d: %s%n", one.topic(), one.partition(), one.describe());
+    }
+    System.out.printf(
+        "Partitions: %d, of which %d are empty and %d have problems. Read %s.%n",
+        report.partitions().size(),
+        empty,
+        report.partitions().stream().filter(one -> one.status() != Status.OK).count(),
+        Units.megabytes((double) report.bytesRead()));
+    if (!report.ok()) {
+      System.out.println(
+          "Brokers repair damage from another replica unless their scrubber is off; run this again. If a problem persists, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");
+    }
+  }
+
+  private static String offsets(long start, long endExclusive) {
+    return start >= endExclusive ? "" : start + " to " + (endExclusive - 1);
+  }
+}

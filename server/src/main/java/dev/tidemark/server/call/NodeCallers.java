@@ -1,0 +1,55 @@
+package dev.tidemark.server.call;
+
+import dev.tidemark.config.BrokerConfig;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Callers that connect to other nodes with this node's own credentials. Thread-safe. */
+public final class NodeCallers implements AutoCloseable {
+  private final BrokerConfig config;
+  private final Map<String, Caller> byListener = new ConcurrentHashMap<>();
+
+  public NodeCallers(BrokerConfig config) {
+    this.config = config;
+  }
+
+  /** For the inter-broker listener. */
+  public Caller brokers() {
+    return of(config.cluster().interBrokerListener(), "sasl.mechanism.inter.broker.protocol");
+  }
+
+  /** For the controller listener. */
+  public Caller controllers() {
+    return of(config.cluster().controllerListener(), "sasl.mechanism.controller.protocol");
+  }
+
+  private Caller of(String listener, String mechanismKey) {
+    return byListener.computeIfAbsent(
+        listener, name -> Caller.of(clientConfigs(name, mechanismKey)));
+  }
+
+  private Map<String, String> clientConfigs(String listener, String mechanismKey) {
+    Map<String, String> own = config.security().ofListener(listener);
+    Map<String, String> configs = new HashMap<>(own);
+    configs.put("security.protocol", config.allListeners().protocolOf(listener));
+    String mechanism = own.get(mechanismKey);
+    if (mechanism != null) {
+      configs.put("sasl.mechanism", mechanism);
+      String prefix = mechanism.toLowerCase(Locale.ROOT) + ".";
+      own.forEach(
+          (key, value) -> {
+            if (key.startsWith(prefix)) {
+              configs.put(key.substring(prefix.length()), value);
+            }
+          });
+    }
+    return configs;
+  }
+
+  @Override
+  public void close() {
+    byListener.values().forEach(Caller::close);
+  }
+}

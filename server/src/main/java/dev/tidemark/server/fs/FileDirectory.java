@@ -1,0 +1,265 @@
+package dev.tidemark.server.fs;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.server.Embedding;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** A directory of the file system. Thread-safe. */
+public final class FileDirectory implements Directory {
+  private static final String TEMPORARY_SUFFIX = ".tmp";
+
+  private final Path path;
+
+  /** The directory from which this one was reached, or itself. */
+  private final Path root;
+
+  /** Shared by all directories with the same root. */
+  private final OpenFiles openFiles;
+
+  /** The directory need not exist. */
+  public FileDirectory(Path path) {
+    this(path, new OpenFiles(Embedding.NONE));
+  }
+
+  FileDirectory(Path path, OpenFiles openFiles) {
+    this.path = path.toAbsolutePath().normalize();
+    this.root = this.path;
+    this.openFiles = openFiles;
+  }
+
+  private FileDirectory(FileDirectory parent, String name) {
+    this.path = parent.resolve(name);
+    this.root = parent.root;
+    this.openFiles = parent.openFiles;
+  }
+
+  @Override
+  public String path() {
+    return path.toString();
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    try {
+      return openFiles.retrying(path, this::readNames);
+    } catch (IOException e) {
+      throw FileOperationException.of("list", path, e);
+    }
+  }
+
+  private List<String> readNames() throws IOException {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+      for (Path entry : entries) {
+        names.add(entry.getFileName().toString());
+      }
+    }
+    Collections.sort(names);
+    return names;
+  }
+
+  @Override
+  public boolean exists(String name) {
+    return Files.exists(resolve(name));
+  }
+
+  @Override
+  public boolean isDirectory(String name) {
+    return Files.isDirectory(resolve(name));
+  }
+
+  @Override
+  public Directory directory(String name) {
+    return new FileDirectory(this, name);
+  }
+
+  @Override
+  public void create() throws IOException {
+    try {
+      openFiles.retrying(path, () -> FileAccess.createDirectories(path));
+    } catch (IOException e) {
+      throw FileOperationException.of("create the directory", path, e);
+    }
+  }
+
+  @Override
+  public LogFile open(String name, OpenMode mode) throws IOException {
+    Path file = resolve(name);
+    try {
+      return new ChannelLogFile(OpenFile.open(file, mode, openFiles));
+    } catch (IOException e) {
+      throw FileOperationException.of("open", file, e);
+    }
+  }
+
+  @Override
+  public long size(String name) throws IOException {
+    Path file = resolve(name);
+    try {
+      return Files.size(file);
+    } catch (IOException e) {
+      throw FileOperationException.of("measure", file, e);
+    }
+  }
+
+  @Override
+  public long lastModifiedMs(String name) throws IOException {
+    Path file = resolve(name);
+    try {
+      return Files.getLastModifiedTime(file).toMillis();
+    } catch (IOException e) {
+      throw FileOperationException.of("examine", file, e);
+    }
+  }
+
+  @Override
+  public String fileIdentity(String name) throws IOException {
+    Path file = resolve(name);
+    if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return "";
+    }
+    try {
+      // Inode numbers are reused at once, but no copying tool can preserve the change time.
+      return Files.getAttribute(file, "unix:ctime").toString();
+    } catch (IOException e) {
+      throw FileOperationException.of("examine", file, e);
+    }
+  }
+
+  @Override
+  public byte[] readAll(String name) throws IOException {
+    Path file = resolve(name);
+    try {
+      return openFiles.retrying(path, () -> Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw FileOperationException.of("read", file, e);
+    }
+  }
+
+  @Override
+  public void writeAtomically(String name, byte[] content) throws IOException {
+    Path target = resolve(name);
+    Path temporary = resolve(name + TEMPORARY_SUFFIX);
+    try {
+      try (FileChannel channel =
+          openFiles.retrying(
+              temporary,
+              () ->
+                  FileAccess.open(
+                      temporary,
+                      StandardOpenOption.WRITE,
+                      StandardOpenOption.CREATE,
+                      StandardOpenOption.TRUNCATE_EXISTING))) {
+        ByteBuffer source = ByteBuffer.wrap(content);
+        while (source.hasRemaining()) {
+          openFiles.retrying(temporary, () -> channel.write(source));
+        }
+        openFiles.sync(temporary, channel);
+      }
+      openFiles.move(root, temporary, target);
+    } catch (IOException e) {
+      throw FileOperationException.of("write", target, e);
+    }
+    sync();
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    Path source = resolve(from);
+    Path target = resolve(to);
+    try {
+      openFiles.move(root, source, target);
+    } catch (IOException e) {
+      throw FileOperationException.of("rename to " + target.getFileName(), source, e);
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Path victim = resolve(name);
+    try {
+      openFiles.delete(root, victim);
+    } catch (IOException e) {
+      throw FileOperationException.of("delete", victim, e);
+    }
+  }
+
+  /** Deletes a file, or a directory with its contents. Has no effect if the path does not exist. */
+  public static void deleteAll(Path victim) throws IOException {
+    try {
+      WindowsFiles.whenUnused(victim, () -> FileTrees.delete(victim));
+    } catch (IOException e) {
+      throw FileOperationException.of("delete", victim, e);
+    }
+  }
+
+  @Override
+  public void syncFile(String name) throws IOException {
+    Path file = resolve(name);
+    StandardOpenOption access = // Windows syncs only what is open for writing
+        WindowsFiles.isOnWindows(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ;
+    try (FileChannel channel = openFiles.retrying(file, () -> FileChannel.open(file, access))) {
+      openFiles.sync(file, channel);
+    } catch (NoSuchFileException e) {
+      return; // a deleted file needs no sync
+    } catch (IOException e) {
+      throw FileOperationException.of("sync", file, e);
+    }
+  }
+
+  @Override
+  public void sync() throws IOException {
+    try {
+      openFiles.syncDirectory(path);
+    } catch (IOException e) {
+      throw FileOperationException.of("sync the directory", path, e);
+    }
+  }
+
+  @Override
+  public long totalBytes() throws IOException {
+    try {
+      return Files.getFileStore(path).getTotalSpace();
+    } catch (IOException e) {
+      throw FileOperationException.of("examine the volume of", path, e);
+    }
+  }
+
+  @Override
+  public boolean syncAll() {
+    return openFiles.syncAll(path);
+  }
+
+  @Override
+  public long usableBytes() throws IOException {
+    try {
+      // java.io.File needs no descriptor, but reports a failure only as a size of 0.
+      File volume = path.toFile();
+      return volume.getTotalSpace() > 0
+          ? volume.getUsableSpace()
+          : Files.getFileStore(path).getUsableSpace();
+    } catch (IOException e) {
+      throw FileOperationException.of("examine the volume of", path, e);
+    }
+  }
+
+  private Path resolve(String name) {
+    if (name.isEmpty() || name.indexOf('/') >= 0 || name.equals(".") || name.equals("..")) {
+      throw new IllegalArgumentException(
+          "'" + name + "' is not a valid name for an entry of " + path);
+    }
+    return path.resolve(name);
+  }
+}

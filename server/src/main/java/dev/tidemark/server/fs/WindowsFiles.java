@@ -1,0 +1,54 @@
+package dev.tidemark.server.fs;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * File handling for Windows, where the testkit has to run. There, a directory cannot be opened, nor
+ * renamed while a file below it is open, and an open file keeps its name when it is deleted or
+ * replaced. {@link OpenFiles} therefore pins a file only for one call, and closes descriptors
+ * before a rename. A file that is deleted or replaced while in use is set aside until it is closed.
+ */
+public final class WindowsFiles {
+  private static final String SET_ASIDE = "tidemark-deleted.";
+  private static final int MAX_ATTEMPTS = 50;
+  private static final long BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private WindowsFiles() {}
+
+  public static boolean isOnWindows(Path path) {
+    return !FileAccess.isPosix(path);
+  }
+
+  /**
+   * The temporary name of a file that is still in use, outside any directory that may be deleted.
+   */
+  static Path setAsideName(Path root, OpenFile file) {
+    return root.resolve(SET_ASIDE + file.id());
+  }
+
+  static boolean isSetAside(Path file) {
+    return String.valueOf(file.getFileName()).startsWith(SET_ASIDE);
+  }
+
+  /**
+   * Runs a rename or a deletion. On Windows it is repeated while another thread or a virus scanner
+   * has a file open for a moment.
+   */
+  static <T> T whenUnused(Path path, OpenFiles.Call<T> call) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.run();
+      } catch (AccessDeniedException | DirectoryNotEmptyException e) {
+        if (attempt == MAX_ATTEMPTS || !isOnWindows(path)) {
+          throw e;
+        }
+        LockSupport.parkNanos(BACKOFF_NS);
+      }
+    }
+  }
+}

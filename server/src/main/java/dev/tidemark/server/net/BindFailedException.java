@@ -1,0 +1,42 @@
+package dev.tidemark.server.net;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.UnresolvedAddressException;
+
+/**
+ * A listener could not bind its address. The message has the listener, the cause and the remedy.
+ */
+public final class BindFailedException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  public BindFailedException(String listener, InetSocketAddress address, Throwable cause) {
+    super(message(listener, address, cause), cause);
+  }
+
+  private static String message(String listener, InetSocketAddress address, Throwable cause) {
+    String hostPort = address.getHostString() + ":" + address.getPort();
+    String reason = String.valueOf(cause.getMessage());
+    if (reason.contains("in use")) {
+      return "port "
+          + address.getPort()
+          + " on "
+          + address.getHostString()
+          + " is in use by another process; stop that process or choose another port for listener "
+          + listener;
+    }
+    if (reason.contains("ermission denied")) {
+      return "no permission to listen on "
+          + hostPort
+          + "; choose a port above 1023 for listener "
+          + listener;
+    }
+    if (cause instanceof UnresolvedAddressException || address.isUnresolved()) {
+      return "the host name of "
+          + hostPort
+          + " cannot be resolved; correct the listeners config for "
+          + listener;
+    }
+    return "cannot listen on " + hostPort + " for listener " + listener + ": " + reason;
+  }
+}

@@ -1,0 +1,116 @@
+package dev.tidemark.server.net;
+
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.Errors;
+import java.net.ConnectException;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Netty transport. */
+public enum NettyIo {
+  /** Linux's epoll, through Netty's native library. */
+  EPOLL {
+    @Override
+    IoHandlerFactory handlers() {
+      return EpollIoHandler.newFactory();
+    }
+
+    @Override
+    public ServerSocketChannel newServerChannel() {
+      return new EpollServerSocketChannel();
+    }
+
+    @Override
+    SocketChannel newChannel() {
+      return new EpollSocketChannel();
+    }
+  },
+
+  /** The JDK's selectors; works everywhere. */
+  NIO {
+    @Override
+    IoHandlerFactory handlers() {
+      return NioIoHandler.newFactory();
+    }
+
+    @Override
+    public ServerSocketChannel newServerChannel() {
+      return new NioServerSocketChannel();
+    }
+
+    @Override
+    SocketChannel newChannel() {
+      return new NioSocketChannel();
+    }
+  };
+
+  /** The system property that forces a transport: {@code epoll} or {@code nio}. */
+  public static final String PROPERTY = "tidemark.transport";
+
+  /** The initial retransmission timeout of TCP (RFC 6298). */
+  private static final long MIN_KERNEL_CONNECT_TIMEOUT_MS = 1_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NettyIo");
+
+  abstract IoHandlerFactory handlers();
+
+  public abstract ServerSocketChannel newServerChannel();
+
+  abstract SocketChannel newChannel();
+
+  /** Whether a connect failed with ECONNREFUSED, in any language of the system's messages. */
+  boolean isRefusal(Throwable failure, long elapsedMs) {
+    if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
+      return false;
+    }
+    String message = String.valueOf(failure.getMessage());
+    return switch (this) {
+      case EPOLL -> message.contains("error(" + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
+      // The JDK hides the error number and throws the same exception for ETIMEDOUT.
+      case NIO -> elapsedMs < MIN_KERNEL_CONNECT_TIMEOUT_MS || message.contains("refused");
+    };
+  }
+
+  /**
+   * Returns the transport that {@code tidemark.transport} names, else epoll if available, else NIO.
+   *
+   * @throws IllegalArgumentException if the property names an unknown or unavailable transport
+   */
+  public static NettyIo choose() {
+    String requested = System.getProperty(PROPERTY, "").trim().toLowerCase(Locale.ROOT);
+    return switch (requested) {
+      case "nio" -> NIO;
+      case "epoll" -> {
+        if (!Epoll.isAvailable()) {
+          throw new IllegalArgumentException(
+              PROPERTY
+                  + "=epoll is not available: "
+                  + Epoll.unavailabilityCause()
+                  + "; remove the property to use NIO");
+        }
+        yield EPOLL;
+      }
+      case "" -> {
+        if (Epoll.isAvailable()) {
+          yield EPOLL;
+        }
+        LOG.info("The native transport is not available here; using NIO.");
+        yield NIO;
+      }
+      default ->
+          throw new IllegalArgumentException(
+              PROPERTY + "=" + requested + " is unknown; use epoll or nio, or remove the property");
+    };
+  }
+}

@@ -1,0 +1,90 @@
+package dev.tidemark.server.node;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.FOUND;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+
+import dev.tidemark.server.http.HttpCall;
+import dev.tidemark.server.http.HttpReply;
+import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.RouteRule;
+import dev.tidemark.server.metrics.Scrape;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * The routes for health checks and metrics. They respond even while the node starts, stops or
+ * hangs.
+ */
+record MonitoringRoutes(
+    ProcessProbe probe,
+    Supplier<Optional<NodeScraper>> scraper,
+    Executor worker,
+    boolean publicMetrics) {
+  List<Route> routes() {
+    return List.of(
+        Route.get(
+            "/livez",
+            Route.Access.OPEN,
+            RouteRule.PUBLIC,
+            (call, parameters) -> probe.checkLiveness().thenApply(MonitoringRoutes::health)),
+        Route.get(
+            "/readyz",
+            Route.Access.OPEN,
+            RouteRule.PUBLIC,
+            (call, parameters) -> probe.checkReadiness().thenApply(MonitoringRoutes::health)),
+        Route.get(
+            "/metrics",
+            Route.Access.PRIVATE_NAME,
+            publicMetrics ? RouteRule.PUBLIC : RouteRule.cluster(DESCRIBE),
+            (call, parameters) -> CompletableFuture.supplyAsync(this::metrics, worker)),
+        Route.get(
+            "/",
+            Route.Access.OPEN,
+            RouteRule.PUBLIC,
+            (call, parameters) -> CompletableFuture.completedFuture(index(call))));
+  }
+
+  private static HttpReply health(Optional<String> problem) {
+    return HttpReply.text(problem.isEmpty() ? OK : SERVICE_UNAVAILABLE, problem.orElse("ok"));
+  }
+
+  /** Only browsers send this header, so a monitor that checks the root still gets 200. */
+  private static HttpReply index(HttpCall call) {
+    return call.header("Sec-Fetch-Dest").equals("document")
+        ? HttpReply.text(FOUND, "/dashboard/").withHeader("Location", "dashboard/")
+        : HttpReply.text(OK, "/metrics /livez /readyz /dashboard/ /v1/openapi.json");
+  }
+
+  private HttpReply metrics() {
+    try {
+      Scrape scrape = new Scrape();
+      boolean serving =
+          probe.isServing(); // read first: the scraper is replaced before this flag is set
+      Optional<NodeScraper> node = scraper.get();
+      if (node.isPresent() && serving) {
+        node.get().collect(scrape);
+      } else if (node.isPresent()) {
+        node.get().collectController(scrape);
+      }
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      scrape.writeTo(text);
+      return HttpReply.ok(Scrape.CONTENT_TYPE, text.toByteArray());
+    } catch (TimeoutException e) {
+      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker is not responding; see /livez");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker is shutting down");
+    } catch (IOException | ExecutionException e) {
+      throw new IllegalStateException("Cannot collect the metrics", e);
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package dev.tidemark.server.node;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ConfigParser;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.ListenerConfig;
+import dev.tidemark.config.ListenerProtocols;
+import dev.tidemark.config.Placeholders;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.server.config.ApacheVariables;
+import dev.tidemark.server.config.BitnamiVariables;
+import dev.tidemark.server.config.ConfigEntry;
+import dev.tidemark.server.config.ConfigFile;
+import dev.tidemark.server.config.ConfigOrigins;
+import dev.tidemark.server.config.ConfigProviders;
+import dev.tidemark.server.config.EnvironmentConfig;
+import dev.tidemark.server.config.Variables;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's configs from all their sources. Variables override the file, and {@code --override}
+ * overrides both; then config providers resolve the placeholders.
+ */
+public final class NodeConfigs {
+  /**
+   * Synonyms of one config. A source that sets one of them replaces all of them from weaker
+   * sources.
+   */
+  private static final List<List<String>> SYNONYMS =
+      List.of(
+          List.of("node.id", "broker.id"),
+          List.of("log.dirs", "log.dir"),
+          List.of("log.retention.ms", "log.retention.minutes", "log.retention.hours"),
+          List.of("log.roll.ms", "log.roll.hours"),
+          List.of("log.roll.jitter.ms", "log.roll.jitter.hours"));
+
+  private final Map<String, ConfigEntry> all = new TreeMap<>();
+  private final ConfigOrigins origins = new ConfigOrigins(all);
+  private final List<String> warnings = new ArrayList<>();
+  private final ApacheVariables apache;
+  private final BitnamiVariables bitnami;
+
+  /**
+   * Reads and validates the configs.
+   *
+   * @param environment empty to ignore environment variables
+   * @param root the file system's root, below which the images' scripts look for secrets
+   * @throws InvalidConfigException naming the variable, or the file and line
+   */
+  public NodeConfigs(
+      Path file, Map<String, String> environment, Map<String, String> overrides, Path root)
+      throws IOException {
+    Variables variables = new Variables(environment);
+    this.apache = new ApacheVariables(variables, root, warnings);
+    this.bitnami = new BitnamiVariables(variables, root);
+    all.putAll(ConfigFile.entries(file, warnings::add));
+    ConfigEntry logDirsOfFile = logDirs();
+    override(bitnami.clientAuth());
+    override(EnvironmentConfig.entries(variables.rest()));
+    Map<String, ConfigEntry> options = new TreeMap<>();
+    overrides.forEach((key, value) -> options.put(key, new ConfigEntry(value, "--override")));
+    override(options);
+    try {
+      resolvePlaceholders();
+      applyImageRules();
+      ConfigParser.parse(values()).unknownKeys().forEach(this::dropUnknown);
+    } catch (InvalidConfigException e) {
+      throw new InvalidConfigException(explain(String.valueOf(e.getMessage())));
+    }
+    requireNoDataLeftIn(logDirsOfFile);
+  }
+
+  private @Nullable ConfigEntry logDirs() {
+    return all.getOrDefault("log.dirs", all.get("log.dir"));
+  }
+
+  /**
+   * Release 0.1.0 ignored these variables, so an upgraded node would start empty beside its data.
+   */
+  private void requireNoDataLeftIn(@Nullable ConfigEntry ofFile) {
+    ConfigEntry chosen = logDirs();
+    if (ofFile != null
+        && chosen != null
+        && chosen.origin().matches("KAFKA_LOG_DIR|KAFKA_CFG_LOG_DIRS?")
+        && hasData(ofFile)
+        && !hasData(chosen)) {
+      throw new InvalidConfigException(
+          "%s names %s, but this node's data are in %s (%s). Move them there, or remove the variable."
+              .formatted(chosen.origin(), chosen.value(), ofFile.value(), ofFile));
+    }
+  }
+
+  private static boolean hasData(ConfigEntry logDirs) {
+    return Arrays.stream(logDirs.value().split(",", -1))
+        .anyMatch(directory -> new File(directory.strip(), "meta.properties").exists());
+  }
+
+  private void override(Map<String, ConfigEntry> stronger) {
+    for (List<String> names : SYNONYMS) {
+      if (names.stream().anyMatch(name -> isSet(name, stronger.get(name)))) {
+        all.keySet().removeAll(replaced(names, stronger));
+      }
+    }
+    for (String key : stronger.keySet()) {
+      if (key.startsWith("listener.name.")) {
+        all.keySet().removeIf(key::equalsIgnoreCase);
+      }
+    }
+    all.putAll(stronger);
+  }
+
+  /**
+   * Keeps a retention config in a finer unit, as Kafka does: replacing it could delete records on
+   * an upgrade.
+   */
+  private List<String> replaced(List<String> names, Map<String, ConfigEntry> stronger) {
+    String finest = names.stream().filter(stronger::containsKey).findFirst().orElseThrow();
+    if (!finest.startsWith("log.retention.")) {
+      return names;
+    }
+    for (String name : names.subList(0, names.indexOf(finest))) {
+      if (all.containsKey(name)) {
+        warnings.add(
+            "%s (from %s) has no effect beside %s (from %s); remove one of them."
+                .formatted(finest, stronger.get(finest), name, all.get(name)));
+      }
+    }
+    return names.subList(names.indexOf(finest), names.size());
+  }
+
+  /** A broker.id of -1 is Kafka's way to leave it unset. */
+  private static boolean isSet(String key, @Nullable ConfigEntry entry) {
+    return entry != null
+        && !entry.value().isEmpty()
+        && !(key.equals("broker.id") && entry.value().startsWith("-"));
+  }
+
+  private void resolvePlaceholders() {
+    try (ConfigProviders providers = new ConfigProviders(values())) {
+      all.replaceAll(
+          (key, entry) ->
+              Placeholders.isProviderKey(key) || Placeholders.isPemKey(key)
+                  ? entry
+                  : resolve(providers, key, entry));
+    }
+  }
+
+  private ConfigEntry resolve(ConfigProviders providers, String key, ConfigEntry entry) {
+    try {
+      String value =
+          providers.resolve(
+              key, entry.value(), (placeholder, secret) -> origins.hide(key, secret, placeholder));
+      return new ConfigEntry(value.strip(), entry.origin());
+    } catch (InvalidConfigException e) {
+      if (SupportedConfigs.find(key) != null) {
+        throw e;
+      }
+      // The key may be unused on this node. If it is used, the parser rejects the placeholder.
+      origins.recordUnresolved(key, String.valueOf(e.getMessage()));
+      return entry;
+    }
+  }
+
+  private void applyImageRules() {
+    ApacheVariables.deriveListeners(all);
+    ListenerConfig listeners = ListenerConfig.of(values());
+    for (String key : List.copyOf(all.keySet())) {
+      ConfigEntry entry = all.get(key);
+      if (entry != null && entry.origin().startsWith("KAFKA_")) {
+        all.remove(key);
+        String spelled = EnvironmentConfig.withListenerName(key, listeners.protocols().keySet());
+        setUnlessOverridden(spelled, entry);
+        origins.respell(key, spelled);
+      }
+    }
+    if (listeners.protocols().values().stream().anyMatch(ListenerProtocols::usesTls)
+        || all.containsKey(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE.name())) {
+      apache.tlsConfigs().forEach(this::setUnlessOverridden);
+    } else {
+      apache.warnThatTlsIsOff();
+    }
+    bitnami.addDefaults(all, listeners, warnings);
+  }
+
+  private void setUnlessOverridden(String key, ConfigEntry entry) {
+    all.merge(key, entry, (old, same) -> old.origin().equals("--override") ? old : entry);
+  }
+
+  /** Removes the key, or the node would warn about it again, without the origin. */
+  private void dropUnknown(String key, String warning) {
+    ConfigEntry entry = all.remove(key);
+    warnings.add(warning + " (from " + entry + ")");
+  }
+
+  /** The configs by key. PEM text keeps its placeholders, see {@link Placeholders#PEM_KEYS}. */
+  public Map<String, String> values() {
+    return ConfigFile.values(all);
+  }
+
+  /** One warning for each variable or line that has no effect. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** Adds the origin of each key in an error message, and hides the values of its placeholders. */
+  public String explain(String message) {
+    return origins.explain(message);
+  }
+
+  /** The system properties that environment variables set. */
+  public Map<String, String> systemProperties() {
+    return apache.systemProperties();
+  }
+
+  /** As in Bitnami's image, a formatted node keeps its cluster id regardless of the variables. */
+  private boolean isFormatted() {
+    return BrokerConfig.parse(values()).logDirs().stream()
+        .anyMatch(directory -> Files.exists(Path.of(directory, "meta.properties")));
+  }
+
+  /** Completes the options of {@code format} from variables, and resolves their placeholders. */
+  public FormatOptions complete(FormatOptions given) {
+    List<String> users = new ArrayList<>(bitnami.scramUsers(all));
+    users.forEach(user -> Placeholders.requireNone("A password variable", user));
+    try (ConfigProviders providers = new ConfigProviders(values())) {
+      given.scram().forEach(user -> users.add(providers.require("--add-scram", user)));
+    }
+    String clusterId =
+        given.clusterId() == null && !isFormatted() ? bitnami.clusterId() : given.clusterId();
+    String controllers = bitnami.initialControllers();
+    return controllers != null
+            && given.voters() == FormatOptions.Voters.DEFAULT
+            && !ListenerConfig.of(values()).controllers().isEmpty()
+        ? new FormatOptions(clusterId, FormatOptions.Voters.LISTED, controllers, users)
+        : new FormatOptions(clusterId, given.voters(), given.initialControllers(), users);
+  }
+}

@@ -1,0 +1,199 @@
+package dev.tidemark.server.node;
+
+import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.HostPort;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.env.Shard;
+import dev.tidemark.server.call.NodeCallers;
+import dev.tidemark.server.dashboard.DashboardRoutes;
+import dev.tidemark.server.dashboard.DevControls;
+import dev.tidemark.server.http.HttpAddresses;
+import dev.tidemark.server.http.HttpEndpoint;
+import dev.tidemark.server.http.HttpSecurity;
+import dev.tidemark.server.http.Https;
+import dev.tidemark.server.http.LocalBroker;
+import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.Router;
+import dev.tidemark.server.net.BindFailedException;
+import dev.tidemark.server.net.NettyShard;
+import dev.tidemark.server.records.RecordRoutes;
+import dev.tidemark.server.sasl.HttpAuthenticator;
+import dev.tidemark.server.tls.ListenerTls;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Wires a node's HTTP listener. It has its own event loop, so that it responds even if the shards
+ * hang.
+ */
+final class NodeHttp {
+  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeHttp");
+  private static final int WORKER_IDLE_SECONDS = 60;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
+  private static final int SNAPSHOT_THREADS = 4;
+
+  private final NettyShard loop;
+  private final ProcessProbe probe;
+  private final LocalBroker local;
+  private final LocalBroker authorizing;
+  private final HttpSecurity security;
+  private final InetSocketAddress address;
+  private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
+  private volatile @Nullable NodeScraper scraper;
+  private int port;
+  private volatile @Nullable DevControls controls;
+
+  NodeHttp(
+      BrokerConfig config,
+      NodeCallers callers,
+      HttpAuthenticator credentials,
+      NettyShard loop,
+      Shard data,
+      Shard control,
+      ProcessProbe probe) {
+    HostPort configured = config.httpListener().orElseThrow();
+    this.address =
+        configured.host().isEmpty()
+            ? new InetSocketAddress(configured.port())
+            : new InetSocketAddress(configured.host(), configured.port());
+    this.loop = loop;
+    this.probe = probe;
+    this.local = new LocalBroker(config, callers, data, loop.loop());
+    this.authorizing =
+        new LocalBroker(config, callers, config.cluster().isBroker() ? data : control, loop.loop());
+    this.security =
+        new HttpSecurity(
+            config, credentials, loop, AuthorizerConfigs.isEnabled(config) ? authorizing : null);
+  }
+
+  void bind(@Nullable ListenerTls tls) throws IOException, InterruptedException {
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(loop.loop())
+            .channelFactory(() -> loop.io().newServerChannel())
+            .childOption(ChannelOption.ALLOCATOR, loop.frames());
+    ChannelFuture bound =
+        new HttpEndpoint(this::router, tls == null ? channel -> {} : new Https(tls, loop))
+            .bind(bootstrap, address)
+            .await();
+    if (!bound.isSuccess()) {
+      throw new BindFailedException(
+          SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
+    }
+    port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    if (security.requiresAuthentication()
+        && tls == null
+        && !address.getAddress().isLoopbackAddress()) {
+      LOG.warn(
+          "HTTP credentials and records cross the network unencrypted; set tidemark.http.ssl.enable=true.");
+    }
+  }
+
+  private Router router() {
+    return new Router(routes(), address, security);
+  }
+
+  List<Route> routes() {
+    List<Route> routes =
+        new ArrayList<>(new RecordRoutes(local, workers("http-records", 1)).routes());
+    routes.addAll(
+        new MonitoringRoutes(
+                probe,
+                () -> Optional.ofNullable(scraper),
+                workers("http-metrics", 1),
+                local.config().get(SupportedConfigs.TIDEMARK_HTTP_PUBLIC_METRICS))
+            .routes());
+    routes.addAll(
+        new DashboardRoutes(
+                local,
+                workers("http-dashboard", 1),
+                workers("http-snapshots", SNAPSHOT_THREADS),
+                () -> Optional.ofNullable(controls))
+            .routes());
+    return routes;
+  }
+
+  /**
+   * Threads start with their first task and end when idle. The connection limit bounds the queue.
+   */
+  private Executor workers(String name, int threads) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            WORKER_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory(name, true));
+    pool.allowCoreThreadTimeOut(true);
+    workers.add(pool);
+    return pool;
+  }
+
+  void enable(DevControls dev) {
+    controls = dev;
+  }
+
+  int port() {
+    return port;
+  }
+
+  /**
+   * The endpoint that other brokers redirect to, if this listener serves records.
+   *
+   * @param brokerHost advertised in place of a wildcard address
+   */
+  Optional<BrokerIncarnation.Listener> advertised(String brokerHost) {
+    InetAddress bound = address.getAddress();
+    if (!bound.isLoopbackAddress() && !security.requiresAuthentication()) {
+      return Optional.empty();
+    }
+    String host =
+        bound.isLoopbackAddress()
+            ? bound.getHostAddress()
+            : bound.isAnyLocalAddress() ? brokerHost : address.getHostString();
+    return Optional.of(HttpAddresses.endpoint(host, port, local.config().usesHttps()));
+  }
+
+  void onStarting(NodeScraper node) {
+    scraper = node;
+  }
+
+  void onServing(NodeScraper node) {
+    scraper = node;
+    authorizing.set(node.broker());
+    local.set(node.isBroker() ? node.broker() : null);
+  }
+
+  /** Rejects further requests for records; health checks continue. */
+  void closeClients() {
+    local.set(null);
+  }
+
+  void close() throws InterruptedException {
+    loop.stop();
+    workers.forEach(ExecutorService::shutdownNow);
+    for (ExecutorService pool : workers) {
+      boolean unused = pool.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.tidemark.server.node;
+
+import dev.tidemark.env.Shard;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a node's health from outside its shards. A check is one small event on each serving shard,
+ * and blocks no thread.
+ */
+final class ProcessProbe {
+  private final List<? extends Shard> serving;
+  private final Duration timeout;
+  private volatile Supplier<Optional<String>> readiness = Optional::empty;
+  private volatile UnaryOperator<String> explanation = reason -> reason;
+  private volatile @Nullable String notServing = "the broker is starting";
+  private volatile @Nullable String fatalFailure;
+  private volatile @Nullable String internalError;
+
+  /**
+   * @param serving a broker's data shards, or the control shard of a controller-only node
+   * @param timeout a shard that has not run the check after this long counts as hung
+   */
+  ProcessProbe(List<? extends Shard> serving, Duration timeout) {
+    this.serving = serving;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Called after startup. Readiness is then decided by the supplier, which runs on the first shard.
+   */
+  void onServing(Supplier<Optional<String>> notReadyReason) {
+    readiness = notReadyReason;
+    notServing = null;
+  }
+
+  /**
+   * Sets a function that adds details to the reason for not being ready. It may run on any thread.
+   */
+  void explainWith(UnaryOperator<String> addDetails) {
+    explanation = addDetails;
+  }
+
+  void onStopping() {
+    notServing = "the broker is shutting down";
+  }
+
+  void onFatalFailure(String problem) {
+    fatalFailure = problem;
+  }
+
+  /** The node keeps serving what it can, but is not ready until it is restarted. */
+  void onInternalError(String problem) {
+    if (internalError == null) {
+      internalError = problem;
+    }
+  }
+
+  boolean isServing() {
+    return notServing == null;
+  }
+
+  /** Returns the reason to restart the process; empty if it is alive. */
+  CompletableFuture<Optional<String>> checkLiveness() {
+    return check(Optional::empty);
+  }
+
+  /** Returns the reason why the node is not ready for clients; empty if it is ready. */
+  CompletableFuture<Optional<String>> checkReadiness() {
+    String problem = notServing;
+    problem = problem == null ? internalError : problem;
+    return (problem == null
+            ? check(readiness)
+            : CompletableFuture.completedFuture(Optional.of(problem)))
+        .thenApply(reason -> reason.map(explanation));
+  }
+
+  private CompletableFuture<Optional<String>> check(Supplier<Optional<String>> onShard) {
+    String failure = fatalFailure;
+    if (failure != null) {
+      return CompletableFuture.completedFuture(Optional.of(failure));
+    }
+    CompletableFuture<Optional<String>> result = check(serving.get(0), onShard);
+    for (Shard other : serving.subList(1, serving.size())) {
+      result =
+          result.thenCombine(
+              check(other, Optional::empty), (problem, next) -> problem.or(() -> next));
+    }
+    return result;
+  }
+
+  private CompletableFuture<Optional<String>> check(
+      Shard shard, Supplier<Optional<String>> onShard) {
+    return CompletableFuture.supplyAsync(onShard, shard::execute)
+        .completeOnTimeout(
+            Optional.of(
+                shard.name()
+                    + " has not responded for "
+                    + timeout.toMillis()
+                    + " ms; it may be hung"),
+            timeout.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+}

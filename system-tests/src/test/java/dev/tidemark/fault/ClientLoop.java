@@ -1,0 +1,81 @@
+package dev.tidemark.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.client.PositionException;
+import dev.tidemark.testing.Await;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+
+/** A thread that repeats a client's step. An error that faults do not explain ends it. */
+final class ClientLoop {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
+
+  interface Step {
+    void run() throws Exception;
+  }
+
+  private final Thread thread;
+  private final AtomicInteger steps = new AtomicInteger();
+  private volatile boolean stopped;
+  private volatile @Nullable Throwable failure;
+
+  /** Pausing {@code pauseMs} after each step leaves CPU time for the nodes. */
+  ClientLoop(String name, long pauseMs, Step step) {
+    thread = new Thread(() -> repeat(step, pauseMs), name);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void repeat(Step step, long pauseMs) {
+    try {
+      while (!stopped) {
+        try {
+          step.run();
+          steps.incrementAndGet();
+        } catch (KafkaException | ExecutionException e) {
+          if (!isRetriable(e)) {
+            throw e;
+          }
+        }
+        Thread.sleep(pauseMs);
+      }
+    } catch (Exception | AssertionError e) {
+      failure = e;
+    }
+  }
+
+  static boolean isRetriable(Throwable error) {
+    return error instanceof RetriableException
+        || (error instanceof PositionException position
+            && position.reason() == PositionException.Reason.POSITION_PENDING)
+        || (error.getCause() != null && isRetriable(error.getCause()));
+  }
+
+  /**
+   * Stops once one more step has succeeded and the load has reached its goal, which a busy machine
+   * may not allow during the faults. Throws the error that ended the loop early, if any.
+   */
+  void stopWhen(String goal, Callable<Boolean> isReached) throws Exception {
+    int before = steps.get();
+    Await.until(goal, () -> failure != null || (steps.get() > before && isReached.call()));
+    stopped = true;
+    thread.join(STOP_TIMEOUT.toMillis());
+    assertThat(thread.isAlive()).as("%s runs after %s", thread.getName(), STOP_TIMEOUT).isFalse();
+    if (failure != null) {
+      throw new AssertionError(thread.getName() + " failed", failure);
+    }
+  }
+
+  void abandon() {
+    stopped = true;
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,295 @@
+package dev.tidemark.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.testing.Ran;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Tag("slow")
+class CommandLineIT {
+  private final Installation installation = Installation.get();
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void theReleaseContainsEverythingItNeeds() throws Exception {
+    Path home = installation.home();
+    assertThat(home.resolve("LICENSE")).content().contains("Apache License");
+    assertThat(home.resolve("NOTICE")).content().contains("Kafka");
+    assertThat(home.resolve("config/server.properties")).content().contains("listeners=");
+    try (var lib = Files.list(home.resolve("lib"))) {
+      assertThat(lib.map(path -> path.getFileName().toString()))
+          .as("a class archive for short starts")
+          .anyMatch(name -> name.matches("tidemark-[0-9.]+\\.(jsa|aot)"));
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aReadyBrokerSuggestsCommandsThatWork() throws Exception {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newDirectory("data"))) {
+      assertThat(broker.announcement()).hasSize(6);
+      for (String line : broker.announcement().subList(1, 3)) {
+        String command = line.strip() + (line.contains("consume") ? " --max-messages 1" : "");
+        ProcessBuilder shell = installation.command(Map.of());
+        shell.command("sh", "-c", command);
+        Ran ran = Ran.of(shell, "").requireSuccess();
+        assertThat(ran.out()).isEqualTo(line.contains("consume") ? "Hello, tide\n" : "");
+      }
+      assertThat(broker.stop()).as("exit code after SIGTERM").isZero();
+      assertThat(broker.log()).doesNotContain("ERROR").doesNotContain("Exception");
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void topicsAreCreatedListedDescribedAndDeleted() throws Exception {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newDirectory("data"))) {
+      broker
+          .tidemark(
+              "", "topic", "create", "tides", "--partitions", "3", "--config", "retention.ms=1000")
+          .requireSuccess();
+      assertThat(broker.tidemark("", "topic", "list").requireSuccess().out()).isEqualTo("tides\n");
+      assertThat(broker.tidemark("", "topic", "describe", "tides").requireSuccess().out())
+          .contains("partitions 3", "retention.ms=1000");
+      failsWith(1, broker.tidemark("", "topic", "create", "tides"), "already exists");
+      broker.tidemark("", "topic", "delete", "tides").requireSuccess();
+      assertThat(broker.tidemark("", "topic", "list").requireSuccess().out()).isEmpty();
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void workDoneBeforeAnErrorIsReported() throws Exception {
+    try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newDirectory("data"))) {
+      broker.tidemark("", "topic", "create", "a").requireSuccess();
+      Ran deletion = broker.tidemark("", "topic", "delete", "a", "nope");
+      assertThat(deletion.out()).isEqualTo("Deleted a.\n");
+      failsWith(1, deletion, "not deleted: nope");
+      failsWith(1, broker.tidemark("", "topic", "describe", "nope"), "there is no topic nope; ");
+      failsWith(
+          1,
+          broker.tidemark("k:v\nw\n", "produce", "t", "--key-separator", ":"),
+          "line 2 ('w') has no ':'; 1 record written before it");
+      Ran written = broker.tidemark("v\n", "produce", "t").requireSuccess();
+      assertThat(written.err()).contains("1 record written to t.");
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void theClassArchiveIsCreatedOnceAndTheJvmUsesIt() throws Exception {
+    Path cache = installation.newDirectory("cache");
+    Path data = installation.newDirectory("data");
+    String config = installation.home().resolve("config/server.properties").toString();
+    String[] format = {"format", "--config", config, "--override", "log.dirs=" + data};
+    Map<String, String> environment =
+        Map.of("XDG_CACHE_HOME", cache.toString(), "TIDEMARK_JVM_OPTS", failsWithoutArchive());
+    Ran.of(installation.command(environment, format), "").requireSuccess();
+    Ran again = Ran.of(installation.command(environment, format), "").requireSuccess();
+    assertThat(again.err()).as("it is there already").doesNotContain("preparing fast starts");
+    if (Runtime.version().feature() < 25) { // newer JVMs use the release's archive at any path
+      try (var made = Files.list(cache.resolve("tidemark"))) {
+        assertThat(made).singleElement().satisfies(archive -> assertThat(archive).isNotEmptyFile());
+      }
+    }
+  }
+
+  /** The flag that makes the JVM fail if it cannot use its archive. */
+  private static String failsWithoutArchive() {
+    return Runtime.version().feature() >= 25 ? "-XX:AOTMode=on" : "-Xshare:on";
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aTransactionalIdIsRejectedAtOnce() throws Exception {
+    failsWith(
+        1,
+        tidemark("produce", "t", "--property", "transactional.id=x"),
+        "this command does not use transactions; remove it");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void anUnusableJavaHomeIsNamed() throws Exception {
+    Ran ran = Ran.of(installation.command(Map.of("JAVA_HOME", "/none"), "--version"), "");
+    assertThat(ran.requireSuccess().err()).contains("JAVA_HOME=/none", "using /");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aServerRunsOnlyFromAFormattedLogDir() throws Exception {
+    Path data = installation.newDirectory("data");
+    String config = installation.home().resolve("config/server.properties").toString();
+    String[] overrides = {
+      "--override", "log.dirs=" + data, "--override", "listeners=PLAINTEXT://127.0.0.1:0"
+    };
+    failsWith(1, tidemark(with(overrides, "server", "--config", config)), "format");
+    Ran first = tidemark(with(overrides, "format", "--config", config)).requireSuccess();
+    assertThat(first.out()).startsWith(data + ": formatted for cluster ");
+    Ran second = tidemark(with(overrides, "format", "--config", config)).requireSuccess();
+    assertThat(second.out()).startsWith(data + ": formatted already for cluster ");
+    Process server =
+        installation
+            .command(Map.of(), with(overrides, "server", "--config=" + config))
+            .redirectErrorStream(true)
+            .start();
+    try (var lines = server.inputReader()) {
+      String line = lines.readLine();
+      while (line != null && !line.contains("is ready")) {
+        line = lines.readLine();
+      }
+      assertThat(line).contains("node 1 of cluster ", "PLAINTEXT://127.0.0.1:", data.toString());
+      assertThat(server.toHandle().destroy())
+          .as("asked to stop")
+          .isTrue(); // keeps our end of the pipes open
+      assertThat(lines.lines()).filteredOn(last -> last.contains("Tidemark stopped.")).hasSize(1);
+      assertThat(server.waitFor()).isZero();
+    }
+  }
+
+  private static String[] with(String[] overrides, String... command) {
+    String[] all = java.util.Arrays.copyOf(command, command.length + overrides.length);
+    System.arraycopy(overrides, 0, all, command.length, overrides.length);
+    return all;
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aPortInUseIsNamed() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String port = String.valueOf(taken.getLocalPort());
+      failsWith(1, tidemark("dev", "--ephemeral", "--port", port), "port " + port, "in use");
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aPrivilegedPortIsReported() throws Exception {
+    Path first = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
+    try (var lines =
+        Files.newBufferedReader(first)) { // a smaller read of a /proc file returns only part of it
+      Needed.of(Integer.parseInt(lines.readLine()) > 1, "ports for root alone");
+    }
+    failsWith(1, tidemark("dev", "--ephemeral", "--port", "1"), "no permission", "port above 1023");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void anEphemeralBrokerLeavesNothing() throws Exception {
+    try (BrokerUnderTest broker = BrokerUnderTest.startEphemeral()) {
+      broker.tidemark("v\n", "produce", "t").requireSuccess();
+      assertThat(broker.dataDir().resolve("t-0")).isDirectory();
+      assertThat(broker.stop()).isZero();
+      assertThat(broker.dataDir()).doesNotExist();
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void controlCShutsDownCleanly() throws Exception {
+    Path data = installation.newDirectory("data");
+    try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
+      assertThat(broker.dataDir()).isEqualTo(data);
+      assertThat(data.resolve(".kafka_cleanshutdown")).doesNotExist();
+      assertThat(broker.interrupt()).as("exit code").isZero();
+      assertThat(data.resolve(".kafka_cleanshutdown")).exists();
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aLogDirInUseIsReported() throws Exception {
+    Path data = installation.newDirectory("data");
+    try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
+      assertThat(broker.bootstrap()).isNotEmpty();
+      failsWith(
+          1,
+          tidemark("dev", "--port", "0", "--brokers", "1", "--data-dir", data.toString()),
+          data.toString(),
+          "another process",
+          "choose another directory with --data-dir, or --ephemeral");
+    }
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aLogDirWithoutPermissionIsReported() throws Exception {
+    Path data = installation.home().resolve("data");
+    failsWith(
+        1,
+        tidemark("dev", "--port", "0", "--data-dir", data.toString()),
+        data.toString(),
+        "permission",
+        "choose another directory");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void invalidArgumentsExitWithTwo() throws Exception {
+    failsWith(2, tidemark("dev", "--prot", "1"), "--prot", "--help");
+    failsWith(2, tidemark("fly"), "fly", "--help");
+    failsWith(2, tidemark(), "command");
+    failsWith(2, tidemark("server"), "--config");
+    failsWith(2, tidemark("tpoic", "list"), "unknown command 'tpoic'; did you mean 'topic'?");
+    failsWith(2, tidemark("dev", "--port", "99999"), "--port", "65533");
+    failsWith(2, tidemark("dev", "--brokers", "0"), "--brokers", "1 to 9");
+    failsWith(2, tidemark("dev", "--voters", "2"), "--voters 2", "1, 3 or 5");
+    failsWith(2, tidemark("dev", "--voters", "3", "--brokers", "1"), "--voters 3", "brokers");
+    failsWith(2, tidemark("consume", "t", "--max-messages", "0"), "--max-messages", "at least 1");
+    failsWith(2, tidemark("consume", "t", "--timeout-ms", "0"), "--timeout-ms", "at least 1");
+    failsWith(2, tidemark("produce", "t", "--key-separator", ""), "--key-separator", "empty");
+    failsWith(2, tidemark("produce", "t", "--acks", "2"), "--acks", "all, 1, 0");
+    failsWith(2, tidemark("produce", "t", "--compression", "zip"), "--compression", "zstd");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void invalidConfigsAreReported() throws Exception {
+    Path config = Files.createTempFile("server", ".properties");
+    assertThat(config.toFile().setReadable(true, false)).isTrue();
+    Files.writeString(config, "num.partitions=many\nlog.dirs=" + installation.newDirectory("data"));
+    failsWith(1, tidemark("server", "--config", config.toString()), "num.partitions", "many");
+    failsWith(1, tidemark("server", "--config", "/none"), "/none", "does not exist");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void aMissingBrokerIsNamed() throws Exception {
+    failsWith(
+        1,
+        tidemark("topic", "list", "--bootstrap-server", "127.0.0.1:1"),
+        "127.0.0.1:1",
+        "tidemark dev");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void versionAndHelpSucceed() throws Exception {
+    assertThat(tidemark("--version").requireSuccess().out())
+        .isEqualTo("tidemark " + Installation.property("tidemark.test.version") + "\n");
+    assertThat(tidemark("--help").requireSuccess().out()).contains("produce", "consume", "dev");
+    assertThat(tidemark("dev", "--help").requireSuccess().out()).contains("--ephemeral");
+  }
+
+  private Ran tidemark(String... args) throws Exception {
+    return Ran.of(installation.command(Map.of(), args), "");
+  }
+
+  private static void failsWith(int exitCode, Ran ran, String... parts) {
+    assertThat(ran.err().lines().filter(line -> !line.contains("INFO Tidemark ")))
+        .as("one line, after the one of the log that says what starts")
+        .singleElement(InstanceOfAssertFactories.STRING)
+        .startsWith("tidemark: ")
+        .contains(parts);
+    assertThat(ran.exitCode()).isEqualTo(exitCode);
+  }
+}

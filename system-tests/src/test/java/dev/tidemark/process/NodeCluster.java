@@ -1,0 +1,343 @@
+package dev.tidemark.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.server.call.Caller;
+import dev.tidemark.testing.Await;
+import dev.tidemark.testing.Ran;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster of combined broker and controller nodes, each in its own process. */
+public final class NodeCluster implements AutoCloseable {
+
+  private final List<NodeUnderTest> nodes;
+  private final NodeNetwork network;
+  private final @Nullable TestSecurity security;
+  private final Admin admin;
+
+  private NodeCluster(
+      List<NodeUnderTest> nodes, NodeNetwork network, @Nullable TestSecurity security) {
+    this.nodes = nodes;
+    this.network = network;
+    this.security = security;
+    Map<String, Object> configs = new HashMap<>(connection(TestSecurity.ADMIN));
+    configs.putAll(Map.of("request.timeout.ms", 3000, "default.api.timeout.ms", 10_000));
+    this.admin = Admin.create(configs);
+  }
+
+  /**
+   * Three nodes with {@link LeakDetection}, and with {@link #links} where possible.
+   *
+   * @param secured adds TLS, SCRAM and an authorizer
+   */
+  public static NodeCluster startForFaults(boolean secured, String more) throws Exception {
+    TestSecurity security = secured ? TestSecurity.create() : null;
+    NodeNetwork network = LinkedNetwork.isPossible() ? new LinkedNetwork(3) : new DirectNetwork(3);
+    String config = secured ? security.nodeConfigs() + more : more;
+    List<NodeUnderTest> nodes = format(3, network, config, Installation.get(), security);
+    nodes.forEach(node -> node.addJvmOptions(LeakDetection.JVM_OPTIONS + " " + compilerOptions()));
+    return startFormatted(nodes, network, security);
+  }
+
+  /**
+   * The test JVM's compiler options. In a short run, nodes that restart often would spend most CPU
+   * time in the optimizing compiler. The nightly profile leaves it on.
+   */
+  public static String compilerOptions() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("-XX:TieredStopAtLevel"))
+        .collect(Collectors.joining(" "));
+  }
+
+  /** A client's addresses and, for a secured cluster, its trust store and that user's login. */
+  public Map<String, String> connection(String user) {
+    return security == null
+        ? Map.of("bootstrap.servers", bootstrap())
+        : security.clientConfigs(bootstrap(), user);
+  }
+
+  /** Formats and starts this many nodes, and waits until all are ready. */
+  public static NodeCluster start(int count) throws Exception {
+    return start(count, "");
+  }
+
+  /** Starts a cluster with additional lines in each server.properties. */
+  public static NodeCluster start(int count, String more) throws Exception {
+    return start(count, new DirectNetwork(count), more);
+  }
+
+  /** Starts a cluster whose {@link #links} can be cut. */
+  public static NodeCluster startLinked(int count) throws Exception {
+    return startLinked(count, "");
+  }
+
+  /** Starts a linked cluster with additional lines in each server.properties. */
+  public static NodeCluster startLinked(int count, String more) throws Exception {
+    return start(count, new LinkedNetwork(count), more);
+  }
+
+  /** Starts the nodes from another distribution than the current one. */
+  public static NodeCluster start(int count, String more, Installation installation)
+      throws Exception {
+    return start(count, new DirectNetwork(count), more, installation);
+  }
+
+  private static NodeCluster start(int count, NodeNetwork network, String more) throws Exception {
+    return start(count, network, more, Installation.get());
+  }
+
+  static NodeCluster start(int count, NodeNetwork network, String more, Installation installation)
+      throws Exception {
+    return startFormatted(format(count, network, more, installation, null), network, null);
+  }
+
+  private static List<NodeUnderTest> format(
+      int count,
+      NodeNetwork network,
+      String more,
+      Installation installation,
+      @Nullable TestSecurity security)
+      throws Exception {
+    List<NodeUnderTest> nodes = new ArrayList<>();
+    List<String> controllers = new ArrayList<>();
+    for (int id = 1; id <= count; id++) {
+      nodes.add(
+          new NodeUnderTest(id, Installation.get().newDirectory("node-" + id), network, more));
+      controllers.add("%d@%s:%s".formatted(id, network.controller(id), Uuid.randomUuid()));
+    }
+    String clusterId = Uuid.randomUuid().toString();
+    List<Callable<Boolean>> formats = new ArrayList<>();
+    for (NodeUnderTest node : nodes) {
+      node.install(installation);
+      List<String> options =
+          new ArrayList<>(
+              List.of(
+                  "--cluster-id",
+                  clusterId,
+                  "--initial-controllers",
+                  String.join(",", controllers)));
+      if (security != null) {
+        options.addAll(
+            List.of(
+                "--add-scram",
+                TestSecurity.scramOption(TestSecurity.ADMIN),
+                "--add-scram",
+                TestSecurity.scramOption(TestSecurity.USER)));
+      }
+      formats.add(
+          () -> {
+            node.format(options);
+            return true;
+          });
+    }
+    Together.call(formats);
+    return nodes;
+  }
+
+  /** Starts nodes that find each other by controller.quorum.voters alone. */
+  static NodeCluster startWithStaticVoters(int count) throws Exception {
+    NodeNetwork network = new DirectNetwork(count);
+    String voters =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(id -> id + "@" + network.controller(id))
+            .collect(Collectors.joining(","));
+    String config = "controller.quorum.bootstrap.servers=\ncontroller.quorum.voters=" + voters;
+    String clusterId = Uuid.randomUuid().toString();
+    List<NodeUnderTest> nodes = new ArrayList<>();
+    for (int id = 1; id <= count; id++) {
+      NodeUnderTest node =
+          new NodeUnderTest(id, Installation.get().newDirectory("node-" + id), network, config);
+      node.formatWith(clusterId).requireSuccess();
+      nodes.add(node);
+    }
+    return startFormatted(nodes, network, null);
+  }
+
+  private static NodeCluster startFormatted(
+      List<NodeUnderTest> nodes, NodeNetwork network, @Nullable TestSecurity security)
+      throws Exception {
+    NodeCluster cluster = new NodeCluster(nodes, network, security);
+    try {
+      for (NodeUnderTest node : nodes) {
+        node.start();
+      }
+      for (NodeUnderTest node : nodes) {
+        node.awaitReady();
+      }
+      return cluster;
+    } catch (Throwable e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  public List<NodeUnderTest> nodes() {
+    return nodes;
+  }
+
+  /** The network between the nodes. The cluster must have been started with links. */
+  public LinkedNetwork links() {
+    if (network instanceof LinkedNetwork linked) {
+      return linked;
+    }
+    throw new IllegalStateException("the nodes of this cluster have nothing between them");
+  }
+
+  NodeUnderTest node(int id) {
+    return nodes.get(id - 1);
+  }
+
+  public Admin admin() {
+    return admin;
+  }
+
+  /** The controller addresses of all nodes. */
+  public String controllers() {
+    return nodes.stream()
+        .map(node -> network.controller(node.id()))
+        .collect(Collectors.joining(","));
+  }
+
+  public String bootstrap() {
+    return nodes.stream().map(NodeUnderTest::bootstrap).collect(Collectors.joining(","));
+  }
+
+  /** Runs {@code bin/tidemark} with these arguments and the cluster's addresses. */
+  public Ran run(String... command) throws Exception {
+    List<String> words = new ArrayList<>(List.of(command));
+    words.addAll(List.of("--bootstrap-server", bootstrap()));
+    awaitMetadata();
+    Ran ran = Ran.of(Installation.get().command(Map.of(), words.toArray(String[]::new)), "");
+    awaitMetadata();
+    return ran;
+  }
+
+  /** Lets every broker that can catch up apply the changes that are acknowledged so far. */
+  public void awaitMetadata() {
+    if (!(network instanceof LinkedNetwork linked && linked.hasCuts())) {
+      try (Caller caller = Caller.of(connection(TestSecurity.ADMIN))) {
+        MetadataPropagation.await(
+            caller,
+            nodes.stream()
+                .filter(NodeUnderTest::isResponsive)
+                .map(NodeUnderTest::bootstrap)
+                .toList());
+      }
+    }
+  }
+
+  /** Returns a command's output with {@code --format json}. The command must succeed. */
+  JsonNode json(String... command) throws Exception {
+    List<String> words = new ArrayList<>(List.of(command));
+    words.addAll(List.of("--format", "json"));
+    Ran ran = run(words.toArray(String[]::new)).requireSuccess();
+    return new ObjectMapper().readTree(ran.out());
+  }
+
+  /** Waits until all nodes serve as brokers. */
+  public void awaitBrokers() throws Exception {
+    await("all brokers", () -> admin.describeCluster().nodes().get().size() == nodes.size());
+  }
+
+  /** Waits until every replica of the topic is in sync. */
+  public void awaitInSync(String topic) throws Exception {
+    await(
+        "all in-sync replicas of " + topic,
+        () -> describe(topic).partitions().stream().allMatch(NodeCluster::isComplete));
+  }
+
+  /** Waits until that node leads partition 0 of the topic. */
+  void awaitLeader(String topic, int id) throws Exception {
+    await(
+        "leader " + id + " of " + topic,
+        () -> {
+          Node leader = describe(topic).partitions().get(0).leader();
+          return leader != null && leader.id() == id;
+        });
+  }
+
+  static boolean isComplete(TopicPartitionInfo partition) {
+    return partition.leader() != null && partition.isr().size() == partition.replicas().size();
+  }
+
+  public TopicDescription describe(String topic) throws Exception {
+    return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
+  }
+
+  /** Waits until the condition holds, and then until all brokers have applied the same metadata. */
+  void await(String what, Callable<Boolean> condition) throws Exception {
+    try {
+      Await.until(what, condition);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + logs(), e);
+    }
+    awaitMetadata();
+  }
+
+  /** The output of all nodes. */
+  public String logs() throws Exception {
+    StringBuilder all = new StringBuilder();
+    for (NodeUnderTest node : nodes) {
+      all.append("\n--- node ").append(node.id()).append('\n').append(node.log());
+    }
+    return all.toString();
+  }
+
+  /** Shuts the nodes down cleanly, one after the other, so that their files can be inspected. */
+  public void stopAll() throws Exception {
+    for (NodeUnderTest node : nodes) {
+      node.stop();
+    }
+  }
+
+  @Override
+  public void close() {
+    admin.close(Duration.ZERO);
+    for (NodeUnderTest node : nodes) {
+      try {
+        node.kill();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    network.close();
+  }
+
+  /** Runs a command line in this process, which is quicker than {@link #run}. */
+  public CommandUnderTest command(String line) {
+    awaitMetadata();
+    CommandUnderTest command = CommandUnderTest.against(bootstrap(), "", line);
+    awaitMetadata();
+    return command;
+  }
+
+  /** Creates a topic of one partition, and waits until every node knows it. */
+  void createTopic(String name, List<Integer> replicas, Map<String, String> configs)
+      throws Exception {
+    admin
+        .createTopics(List.of(new NewTopic(name, Map.of(0, replicas)).configs(configs)))
+        .all()
+        .get();
+    for (NodeUnderTest node : nodes) {
+      await(
+          name,
+          () -> CommandUnderTest.against(node.bootstrap(), "", "contract " + name).exitCode() == 0);
+    }
+  }
+}

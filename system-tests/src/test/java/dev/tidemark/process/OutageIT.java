@@ -1,0 +1,103 @@
+package dev.tidemark.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.testing.Await;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A power outage of three processes, after which one disk is dead. */
+@Tag("slow")
+class OutageIT {
+  private static final int RECORDS = 1_000;
+  private static final List<String> TOPICS = List.of("synced", "unsynced");
+
+  @Test
+  void noRecordIsLostAndTheSyncedTopicDoesNotWaitForTheDeadDisk() throws Exception {
+    try (NodeCluster cluster = NodeCluster.start(3)) {
+      fill(cluster);
+      String clusterId = cluster.admin().describeCluster().clusterId().get();
+      // Freezes all nodes first, so that none sees another die.
+      for (NodeUnderTest node : cluster.nodes()) {
+        node.freeze();
+      }
+      for (NodeUnderTest node : cluster.nodes()) {
+        node.kill();
+        changeBootId(node);
+      }
+      NodeUnderTest dead = cluster.nodes().get(2);
+      Files.move(dead.dataDir(), dead.dataDir().resolveSibling("dead"));
+
+      cluster.nodes().get(0).start();
+      cluster.nodes().get(1).start();
+      Await.until(
+          "an ISR of the survivors",
+          () -> cluster.describe("synced").partitions().get(0).isr().size() == 2);
+      assertThat(cluster.run("topic", "elect", "unsynced").err())
+          .contains("broker 3 has not reported", "--unclean");
+
+      dead.format(List.of("--cluster-id", clusterId, "--no-initial-controllers"));
+      dead.start();
+      cluster.awaitBrokers();
+      for (String topic : TOPICS) {
+        cluster.awaitInSync(topic);
+      }
+      cluster.stopAll();
+
+      for (NodeUnderTest node : cluster.nodes()) {
+        for (String topic : TOPICS) {
+          byte[] log =
+              Files.readAllBytes(node.dataDir().resolve(topic + "-0/00000000000000000000.log"));
+          assertThat(MemoryRecords.readableRecords(ByteBuffer.wrap(log)).records())
+              .as("%s on %d", topic, node.id())
+              .hasSize(RECORDS);
+        }
+      }
+      assertThat(cluster.logs()).doesNotContain("delete the topic");
+    }
+  }
+
+  private static void fill(NodeCluster cluster) throws Exception {
+    cluster
+        .admin()
+        .createTopics(
+            List.of(
+                new NewTopic("synced", 1, (short) 3).configs(Map.of("flush.messages", "1")),
+                new NewTopic("unsynced", 1, (short) 3)))
+        .all()
+        .get();
+    Map<String, Object> config = Map.of("bootstrap.servers", cluster.bootstrap());
+    try (var producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      for (String topic : TOPICS) {
+        cluster.awaitInSync(topic);
+        for (int i = 0; i < RECORDS; i++) {
+          var unused = producer.send(new ProducerRecord<>(topic, "record " + i));
+        }
+      }
+    }
+  }
+
+  /** The checkpoint starts with a version and the boot id, and ends with its checksum. */
+  private static void changeBootId(NodeUnderTest node) throws IOException {
+    Path file = node.dataDir().resolve("tidemark-checkpoint");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[Integer.BYTES + Short.BYTES] = 'x';
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, bytes.length - Integer.BYTES);
+    ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, (int) crc.getValue());
+    Files.write(file, bytes);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.tidemark.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.testing.Ran;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The script that packs the release, with this system's tar and with that of macOS. */
+@Tag("slow")
+class PackScriptIT {
+  private static final String ARCHIVE = "tidemark-9.tar.gz";
+
+  @TempDir Path target;
+  private Path tools;
+
+  @BeforeEach
+  void makeARelease() throws Exception {
+    tools = Files.createDirectory(target.resolve("tools"));
+    Files.writeString(Files.createDirectories(target.resolve("dist/lib")).resolve("a b.jar"), "a");
+    script(Files.createDirectories(target.resolve("dist/bin")).resolve("tidemark"), "exit 0");
+  }
+
+  @Test
+  void bsdtarPacksTheSameEntriesAsGnuTar() throws Exception {
+    Needed.program("bsdtar");
+    pack().requireSuccess();
+    List<String> entries = entries();
+    assertThat(entries)
+        .hasSize(5)
+        .anyMatch(entry -> entry.matches("-rwx.* tidemark-9/bin/tidemark"))
+        .anyMatch(entry -> entry.endsWith(" tidemark-9/lib/a b.jar"));
+
+    script(tools.resolve("tar"), "exec bsdtar \"$@\"");
+    pack().requireSuccess();
+
+    assertThat(entries()).isEqualTo(entries);
+  }
+
+  @Test
+  void aTarThatFailsFailsTheBuild() throws Exception {
+    script(tools.resolve("tar"), "exit 1");
+
+    assertThat(pack().exitCode()).isNotZero();
+    assertThat(target.resolve(ARCHIVE)).doesNotExist();
+    assertThat(target.resolve("built")).doesNotExist();
+  }
+
+  private Ran pack() throws Exception {
+    var sh =
+        new ProcessBuilder(
+            "sh", "../distribution/src/main/assembly/pack.sh", target.toString(), "9", "none");
+    sh.environment().merge("PATH", tools.toString(), (path, first) -> first + ":" + path);
+    return Ran.of(sh, "");
+  }
+
+  private List<String> entries() throws Exception {
+    var list = new ProcessBuilder("bsdtar", "-tvf", target.resolve(ARCHIVE).toString());
+    return Ran.of(list, "").requireSuccess().out().lines().toList();
+  }
+
+  private static void script(Path file, String line) throws Exception {
+    Files.writeString(file, "#!/bin/sh\n" + line + "\n");
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+  }
+}

@@ -1,0 +1,221 @@
+package dev.tidemark.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
+import dev.tidemark.server.Embedding;
+import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.testing.Await;
+import dev.tidemark.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The current code serves everything that a release stored, and accepts further writes. */
+class UpgradeFixturesTest {
+  @TempDir Path root;
+  private final List<BrokerProcess> nodes = new CopyOnWriteArrayList<>();
+  private List<Integer> ports;
+
+  @AfterEach
+  void killNodes() throws Exception {
+    nodes.forEach(BrokerProcess::crash);
+    for (BrokerProcess node : nodes) {
+      node.kill();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyRecordOffsetConfigAndLostTailIsServed(UpgradeFixture fixture) throws Exception {
+    List<String> expected = withoutMajorityEnd(fixture.unpack(root));
+    List<String> kinds = expected.stream().map(line -> line.split(" ", 2)[0]).toList();
+    assertThat(kinds).contains("record", "commit", "config");
+    assertThat(kinds.contains("lost-record")).isEqualTo(fixture.nodes > 1);
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 1);
+    startAll(fixture);
+
+    String bootstrap = network().clients(1);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+      ClusterContents.awaitInSync(admin);
+      assertThat(withoutMajorityEnd(fixture.contents(bootstrap, admin)))
+          .containsExactlyElementsOf(expected);
+    }
+    assertWritesContinue(bootstrap, expected);
+    assertTransactionsWork(bootstrap);
+    if (fixture.hasSecondReleaseState()) {
+      SecondReleaseState.assertInEffect(bootstrap, saslAddress());
+    }
+    try (Stream<Path> entries = Files.walk(root, 2)) {
+      assertThat(entries.map(Path::toString))
+          .as("replicas that were set aside and copied again")
+          .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aReplicaThatHadDivergedIsRepairedAfterTheUpgrade(int node) throws Exception {
+    UpgradeFixture fixture = UpgradeFixture.SECOND_THREE_NODES_STOPPED;
+    fixture.unpack(root);
+    Path segment =
+        UpgradeFixture.logDirectory(root, node).resolve("ledger-0/00000000000000000000.log");
+    byte[] intact = Files.readAllBytes(segment);
+    ForgedBatch.writeInto(segment);
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 1);
+    startAll(fixture);
+    Await.until("the repair", () -> startsWith(segment, intact));
+    assertThat(segment.resolveSibling("lost-tails")).exists();
+  }
+
+  private static boolean startsWith(Path file, byte[] bytes) throws IOException {
+    int mismatch = Arrays.mismatch(Files.readAllBytes(file), bytes);
+    return mismatch < 0 || mismatch == bytes.length;
+  }
+
+  /** Every election appends a marker to a majority partition, so a restart moves its end. */
+  private static List<String> withoutMajorityEnd(List<String> contents) {
+    return contents.stream()
+        .map(
+            line ->
+                line.replaceFirst(
+                    "^(offsets " + SecondReleaseState.MAJORITY + "-0 \\d+) \\d+$", "$1"))
+        .toList();
+  }
+
+  private DirectNetwork network() {
+    return new DirectNetwork(ports.subList(0, UpgradeFixture.PORTS.size()));
+  }
+
+  private String saslAddress() {
+    return "127.0.0.1:" + ports.get(UpgradeFixture.PORTS.size());
+  }
+
+  private static void assertWritesContinue(String bootstrap, List<String> expected)
+      throws Exception {
+    Pattern offsets = Pattern.compile("offsets (.+)-(\\d+) \\d+ (\\d+)");
+    try (var producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", bootstrap),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (Matcher line :
+          expected.stream().map(offsets::matcher).filter(Matcher::matches).toList()) {
+        var record =
+            new ProducerRecord<>(line.group(1), Integer.valueOf(line.group(2)), "key", "new");
+        assertThat(producer.send(record).get().offset())
+            .as(line.group())
+            .isEqualTo(Long.parseLong(line.group(3)));
+      }
+    }
+  }
+
+  private static void assertTransactionsWork(String bootstrap) {
+    TopicPartition partition = new TopicPartition("transactional", 0);
+    try (var producer =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap, "transactional.id", "new"),
+                new StringSerializer(),
+                new StringSerializer());
+        var consumer = SecondReleaseState.committedReader(bootstrap)) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, "key", "committed"));
+      producer.commitTransaction();
+      consumer.assign(List.of(partition));
+      consumer.seek(partition, 0);
+      assertThat(consumer.poll(Duration.ofSeconds(60)))
+          .extracting(ConsumerRecord::value)
+          .containsExactly("committed");
+    }
+  }
+
+  /** Starts the nodes in parallel, since no voter starts without a majority. */
+  private void startAll(UpgradeFixture fixture) throws Exception {
+    List<Callable<Boolean>> starts = new ArrayList<>();
+    for (int id = 1; id <= fixture.nodes; id++) {
+      Map<String, String> config = config(fixture, id);
+      starts.add(() -> nodes.add(BrokerProcess.start(config, null, new AnotherMachine())));
+    }
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      for (Future<Boolean> start : threads.invokeAll(starts)) {
+        start.get();
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private Map<String, String> config(UpgradeFixture fixture, int id) {
+    Map<String, String> config = new HashMap<>();
+    fixture
+        .config()
+        .lines()
+        .map(line -> line.split("=", 2))
+        .forEach(pair -> config.put(pair[0], pair[1]));
+    DirectNetwork actual = network();
+    String clients = "PLAINTEXT://" + actual.clients(id);
+    if (fixture.hasSecondReleaseState() && id == 1) {
+      clients += ",SASL_PLAINTEXT://" + saslAddress();
+      config.put(
+          "listener.security.protocol.map",
+          "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT");
+      config.put("sasl.enabled.mechanisms", SecondReleaseState.MECHANISM.mechanismName());
+    }
+    config.put("node.id", "" + id);
+    config.put("tidemark.replica.compare.interval.ms", "200");
+    config.put("log.dirs", UpgradeFixture.logDirectory(root, id).toString());
+    config.put("listeners", clients);
+    if (fixture.nodes > 1) {
+      DirectNetwork stored = new DirectNetwork(UpgradeFixture.PORTS);
+      config.put("controller.listener.names", "CONTROLLER");
+      config.put("listeners", clients + ",CONTROLLER://" + actual.controller(id));
+      config.put("advertised.listeners", clients + ",CONTROLLER://" + stored.controller(id));
+      config.put("controller.quorum.bootstrap.servers", stored.controllers(fixture.nodes));
+    }
+    return config;
+  }
+
+  /** Has another boot id, and forwards the ports in the stored metadata to free ones. */
+  private final class AnotherMachine implements Embedding {
+    @Override
+    public String bootId() {
+      return "another-boot";
+    }
+
+    @Override
+    public Dialer wrapDialer(Shard from, Dialer dialer) {
+      return (host, port, timeoutMs, attempt) -> {
+        int index = UpgradeFixture.PORTS.indexOf(port);
+        dialer.connect(host, index < 0 ? port : ports.get(index), timeoutMs, attempt);
+      };
+    }
+  }
+}
