@@ -1,5 +1,7 @@
 package dev.tidemark.config;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown for a value in server.properties that prevents startup. The message is one line that names
  * the key, the value and the valid values.
@@ -7,8 +9,20 @@ package dev.tidemark.config;
 public final class InvalidConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final @Nullable String unresolvedKey;
+
   public InvalidConfigException(String message) {
+    this(message, null);
+  }
+
+  InvalidConfigException(String message, @Nullable String unresolvedKey) {
     super(message);
+    this.unresolvedKey = unresolvedKey;
+  }
+
+  /** The key whose value still has a placeholder, or null if the error is of another kind. */
+  public @Nullable String unresolvedKey() {
+    return unresolvedKey;
   }
 
   /** Builds the standard message for one invalid value. */

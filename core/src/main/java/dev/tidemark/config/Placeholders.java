@@ -45,7 +45,8 @@ public final class Placeholders {
     if (!key.endsWith(".rules") && UNRESOLVED.matcher(value).find()) {
       throw new InvalidConfigException(
           key
-              + " has a placeholder ${...} that is not resolved. Write ${PROVIDER:KEY} or ${PROVIDER:PATH:KEY}, list the provider in config.providers, and set config.providers.PROVIDER.class.");
+              + " has a placeholder ${...} that is not resolved. Write ${PROVIDER:KEY} or ${PROVIDER:PATH:KEY}, list the provider in config.providers, and set config.providers.PROVIDER.class.",
+          key);
     }
   }
 }

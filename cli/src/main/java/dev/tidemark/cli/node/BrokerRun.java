@@ -4,6 +4,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.fs.LogDirLock;
 import dev.tidemark.server.net.BindFailedException;
@@ -94,11 +95,9 @@ public final class BrokerRun {
 
   /** Returns the text to append for the common errors, or an empty string. */
   private static String remedy(IOException failure, boolean isDev) {
-    if (failure instanceof BindFailedException) {
-      String option =
-          FailureText.of(failure).contains("tidemark.http.listener")
-              ? " (--http-port)"
-              : " (--port)";
+    if (failure instanceof BindFailedException bind) {
+      boolean isHttp = bind.listener().equals(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name());
+      String option = isHttp ? " (--http-port)" : " (--port)";
       return isDev ? option : ""; // the message already has a remedy
     }
     String message = FailureText.of(failure);
@@ -106,6 +105,7 @@ public final class BrokerRun {
     if (failure instanceof LogDirLock.LockedException) {
       return options;
     }
+    // For most errno values, Java has only the text of the C library.
     if (message.contains("No space left")) {
       return "; free some space on that volume";
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.server.config;
 
+import dev.tidemark.config.InvalidConfigException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,15 +38,22 @@ public final class ConfigOrigins {
     placeholders.computeIfAbsent(spelled, same -> placeholders.get(key));
   }
 
+  /** For an unresolved placeholder, the provider's own problem replaces the message. */
+  public String explain(InvalidConfigException error) {
+    String key = error.unresolvedKey();
+    if (key != null && unresolved.containsKey(key) && entries.containsKey(key)) {
+      return "%s (from %s)".formatted(unresolved.get(key), entries.get(key));
+    }
+    return explain(String.valueOf(error.getMessage()));
+  }
+
   public String explain(String message) {
     String text = message;
     List<String> origins = new ArrayList<>();
     for (Map.Entry<String, ConfigEntry> config : entries.entrySet()) {
       String key = config.getKey();
       if (mentions(message, key)) {
-        if (message.startsWith(key + " has a placeholder") && unresolved.containsKey(key)) {
-          return "%s (from %s)".formatted(unresolved.get(key), config.getValue());
-        }
+
         for (Map.Entry<String, String> hidden :
             placeholders.getOrDefault(key, Map.of()).entrySet()) {
           text =

@@ -10,8 +10,16 @@ import java.nio.channels.UnresolvedAddressException;
 public final class BindFailedException extends IOException {
   private static final long serialVersionUID = 1L;
 
+  private final String listener;
+
   public BindFailedException(String listener, InetSocketAddress address, Throwable cause) {
     super(message(listener, address, cause), cause);
+    this.listener = listener;
+  }
+
+  /** The listener's name, or its config key if it is the HTTP listener. */
+  public String listener() {
+    return listener;
   }
 
   private static String message(String listener, InetSocketAddress address, Throwable cause) {

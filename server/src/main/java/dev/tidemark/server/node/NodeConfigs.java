@@ -74,7 +74,7 @@ public final class NodeConfigs {
       applyImageRules();
       ConfigParser.parse(values()).unknownKeys().forEach(this::dropUnknown);
     } catch (InvalidConfigException e) {
-      throw new InvalidConfigException(explain(String.valueOf(e.getMessage())));
+      throw new InvalidConfigException(origins.explain(e));
     }
     requireNoDataLeftIn(logDirsOfFile);
   }

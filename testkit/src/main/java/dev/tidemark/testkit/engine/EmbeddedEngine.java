@@ -3,6 +3,7 @@ package dev.tidemark.testkit.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ConfigParser;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.server.SecureRandomness;
@@ -95,7 +96,7 @@ public final class EmbeddedEngine implements Engine {
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
       return BrokerConfig.parse(nodeConfigs).warnings().stream()
-          .filter(warning -> warning.startsWith("Unknown key"))
+          .filter(ConfigParser.parse(nodeConfigs).unknownKeys()::containsValue)
           .toList();
     } finally {
       caller.setContextClassLoader(before);
