@@ -189,10 +189,12 @@ class BoundedConsumersIT {
 
     @Override
     public List<Integer> route() throws IOException {
-      return MOVE.matcher(Files.readString(folder.resolve("err")))
+      // The log has only the moves, and none while the client stays at the leader.
+      List<Integer> route = new ArrayList<>(List.of(LEADER));
+      MOVE.matcher(Files.readString(folder.resolve("err")))
           .results()
-          .map(move -> Integer.valueOf(move.group(1)))
-          .toList();
+          .forEach(move -> route.add(Integer.valueOf(move.group(1))));
+      return route;
     }
 
     @Override
