@@ -25,12 +25,13 @@
     <module>cli</module>
     <module>distribution</module>
     <module>system-tests</module>
+    <module>packer</module>
     <module>testkit</module>
     <module>examples</module>
     <module>bench</module>
   </modules>
 
-  <!-- Every version stands here and nowhere else. -->
+  <!-- All versions are set here. -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -107,7 +108,9 @@
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Coverage slows the tests down; -Djacoco.skip=false writes the reports. -->
     <jacoco.skip>true</jacoco.skip>
-    <!-- The default build starts no JVM for the race tests, which are all slow or nightly. -->
+    <!-- Phases of the test executions that have a JVM of their own; none leaves one out. -->
+    <tidemark.fast.phase>integration-test</tidemark.fast.phase>
+    <tidemark.slow.phase>none</tidemark.slow.phase>
     <tidemark.races.phase>none</tidemark.races.phase>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
@@ -138,6 +141,7 @@
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-distribution</artifactId><version>${project.version}</version><type>pom</type></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-packer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
@@ -419,15 +423,11 @@
 
   <profiles>
     <!--
-      Error Prone and the formatter use the compiler's internals, and a new JDK adds warnings. So they run only on the
-      JDKs that they are tested with, and newer ones just compile. -Dtidemark.lint=false turns them off.
+      The static checks, which triple the time to compile. CI runs them. Error Prone and the formatter use the compiler's
+      internals, and are tested with JDK 17 to 25.
     -->
     <profile>
       <id>lint</id>
-      <activation>
-        <jdk>[17,26)</jdk>
-        <property><name>tidemark.lint</name><value>!false</value></property>
-      </activation>
       <properties>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
@@ -492,6 +492,8 @@
       <properties>
         <tidemark.includedTags>slow</tidemark.includedTags>
         <tidemark.excludedTags>nightly</tidemark.excludedTags>
+        <tidemark.fast.phase>none</tidemark.fast.phase>
+        <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>
       </properties>
@@ -508,6 +510,7 @@
         <tidemark.rounds>50</tidemark.rounds>
         <tidemark.fuzz.frames>10000000</tidemark.fuzz.frames>
         <tidemark.excludedTags/>
+        <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>

@@ -44,10 +44,14 @@
       <artifactId>slf4j-api</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- The build changes the engine's classes with it, so that they start quicker. -->
     <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-tree</artifactId>
+      <groupId>dev.tidemark</groupId>
+      <artifactId>tidemark-packer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -143,7 +147,7 @@
                 <argument>-Xlog:class+load:file=${project.build.directory}/loaded-classes.txt</argument>
                 <argument>-classpath</argument>
                 <classpath/>
-                <argument>dev.tidemark.testkit.pack.EnginePack</argument>
+                <argument>dev.tidemark.testkit.PackEngine</argument>
                 <argument>${project.build.outputDirectory}</argument>
                 <argument>${project.build.directory}/loaded-classes.txt</argument>
               </arguments>
@@ -191,6 +195,7 @@
         <executions>
           <execution>
             <id>with-clients-3</id>
+            <phase>${tidemark.fast.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <excludes>
@@ -209,6 +214,7 @@
           <!-- It counts what closed clusters leave behind, so it needs a JVM of its own. -->
           <execution>
             <id>footprint</id>
+            <phase>${tidemark.slow.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <includes>
@@ -221,6 +227,7 @@
           </execution>
           <execution>
             <id>with-clients-2-and-other-libraries</id>
+            <phase>${tidemark.slow.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <test>ClientsIT,TidemarkClientsIT,HistoryIT,PartitionFaultsIT,OtherLibrariesIT</test>
@@ -237,6 +244,7 @@
           </execution>
           <execution>
             <id>with-clients-4</id>
+            <phase>${tidemark.slow.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <test>ClientsIT,HistoryIT,PartitionFaultsIT,RebalanceIT,TidemarkClientsIT</test>
@@ -247,6 +255,7 @@
           </execution>
           <execution>
             <id>in-parallel</id>
+            <phase>${tidemark.slow.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <test>ConcurrentResetIT</test>
@@ -261,6 +270,7 @@
           </execution>
           <execution>
             <id>under-the-rules-of-windows</id>
+            <phase>${tidemark.slow.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <test>WindowsRulesIT,PowerLossIT,LostTailIT,ResetIT,SecureIT</test>

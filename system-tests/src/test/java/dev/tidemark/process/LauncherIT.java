@@ -73,7 +73,7 @@ class LauncherIT {
   void aMissingBuildIsMadeOnceAndAgainWhenASourceIsNewer() throws Exception {
     Ran first = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
     assertThat(first.err())
-        .contains(BUILDING, "-pl distribution -am package", "-Dtidemark.lint=false");
+        .contains(BUILDING, "-pl distribution -am package", "-Dmaven.test.skip=true");
     assertThat(first.out()).isEqualTo("run by " + jdk + "/bin/java\n");
 
     Ran second = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();

@@ -1,19 +1,16 @@
-package dev.tidemark.testkit.pack;
+package dev.tidemark.packer;
 
-import dev.tidemark.server.fs.FileDirectory;
-import dev.tidemark.testkit.BareWrite;
-import dev.tidemark.testkit.TidemarkCluster;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.logging.LogManager;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,11 +18,8 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.tree.ClassNode;
 
-/**
- * A build step that prepares the engine's classes for a quick first start. Its JVM must log the
- * classes that it loads: {@code -Xlog:class+load:file=LOG}.
- */
-final class EnginePack {
+/** Prepares the engine's classes for a quick first start. */
+public final class EnginePack {
   private static final String ENGINE = "tidemark-engine";
   private static final String FILE = "start.classes";
   private static final Pattern LOADED = Pattern.compile("\\] ([\\w.$]+) source: (jrt:/java)?");
@@ -36,10 +30,8 @@ final class EnginePack {
 
   private EnginePack() {}
 
-  /** The arguments are the directory of the testkit's classes and this JVM's class loading log. */
-  public static void main(String[] args) throws IOException {
-    LogManager.getLogManager().reset(); // keeps the clusters' logs out of the build output
-    Path classes = Path.of(args[0]);
+  /** Rewrites the testkit's classes in place. None of them may be loaded yet. */
+  public static void rewrite(Path classes) throws IOException {
     Path engine = classes.resolve(ENGINE);
     gatherRare(engine);
     for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit"))) {
@@ -49,14 +41,6 @@ final class EnginePack {
     }
     gatherSchemas(engine);
     Files.deleteIfExists(engine.resolve(FILE)); // left by the last build, which had other classes
-    // One broker first, so that it does not wait for classes that only a cluster needs.
-    for (int brokers : List.of(1, 3)) {
-      try (TidemarkCluster cluster =
-          TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
-        BareWrite.acknowledged(cluster, "orders");
-      }
-    }
-    writeStart(engine, Path.of(args[1]));
   }
 
   private static List<Path> classFiles(Path root) throws IOException {
@@ -96,7 +80,11 @@ final class EnginePack {
       }
     }
     writeClasses(engine.resolve("rare.classes"), classes);
-    FileDirectory.deleteAll(library);
+    try (Stream<Path> all = Files.walk(library)) {
+      for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
   }
 
   private static void gatherSchemas(Path engine) throws IOException {
@@ -124,8 +112,9 @@ final class EnginePack {
     Files.write(file, writer.toByteArray());
   }
 
-  /** Writes the file that StartClasses reads. */
-  private static void writeStart(Path engine, Path log) throws IOException {
+  /** Writes the file that StartClasses reads, with the classes in a JVM's class loading log. */
+  public static void packLoaded(Path classes, Path log) throws IOException {
+    Path engine = classes.resolve(ENGINE);
     Map<String, byte[]> loaded = new LinkedHashMap<>();
     for (String line : Files.readAllLines(log)) {
       Matcher entry = LOADED.matcher(line);

@@ -1,9 +1,10 @@
-package dev.tidemark.testkit.pack;
+package dev.tidemark.packer;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
@@ -42,7 +43,7 @@ final class PlainCalls {
     return calls.functions.values().stream().map(FunctionClass::node).toList();
   }
 
-  private MethodInsnNode plain(InvokeDynamicInsnNode site) {
+  private @Nullable MethodInsnNode plain(InvokeDynamicInsnNode site) {
     return switch (site.bsm.getOwner() + "." + site.bsm.getName()) {
       case "java/lang/invoke/StringConcatFactory.makeConcatWithConstants" ->
           callTo(JoinedString.method(newName(), site));
@@ -73,7 +74,7 @@ final class PlainCalls {
         Opcodes.INVOKESTATIC, host.name, method.name, method.desc, isInterface());
   }
 
-  private MethodInsnNode function(InvokeDynamicInsnNode site) {
+  private @Nullable MethodInsnNode function(InvokeDynamicInsnNode site) {
     MethodNode body = FunctionBody.method(newName(), site);
     if (body == null) {
       return null;

@@ -1,4 +1,4 @@
-package dev.tidemark.testkit.pack;
+package dev.tidemark.packer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

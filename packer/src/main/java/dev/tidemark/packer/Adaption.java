@@ -1,4 +1,4 @@
-package dev.tidemark.testkit.pack;
+package dev.tidemark.packer;
 
 import java.util.List;
 import java.util.Map;

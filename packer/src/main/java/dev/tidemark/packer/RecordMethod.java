@@ -1,4 +1,4 @@
-package dev.tidemark.testkit.pack;
+package dev.tidemark.packer;
 
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Label;

@@ -1,9 +1,10 @@
-package dev.tidemark.testkit.pack;
+package dev.tidemark.packer;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
@@ -18,7 +19,7 @@ final class FunctionBody {
   private FunctionBody() {}
 
   /** Returns null if the lambda has an unsupported form. */
-  static MethodNode method(String name, InvokeDynamicInsnNode site) {
+  static @Nullable MethodNode method(String name, InvokeDynamicInsnNode site) {
     Type erased = (Type) site.bsmArgs[0];
     Handle called = (Handle) site.bsmArgs[1];
     Type exact = (Type) site.bsmArgs[2];

@@ -1,0 +1,180 @@
+package dev.tidemark.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.tidemark.cli.Tidemark;
+import dev.tidemark.client.Token;
+import dev.tidemark.env.Shard;
+import dev.tidemark.server.Version;
+import dev.tidemark.sim.cli.SimCommand;
+import dev.tidemark.virtual.VirtualNetwork;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** The rules of the modules in the distribution. The core checks its own packages. */
+class ModulesTest {
+  /** Each row is a package and those that it may use. A dot is the module's root package. */
+  private static final String SERVER =
+      """
+      .:
+      fs:        .
+      config:    fs
+      tls:       config
+      sasl:
+      metrics:
+      contract:
+      net:       . fs metrics tls
+      call:      sasl tls
+      http:      call sasl tls
+      records:   http
+      dashboard: call contract http
+      node:      . call config dashboard fs http metrics net records sasl tls
+      """;
+
+  private static final String CLI =
+      """
+      survey:
+      common:      survey
+      cluster:     common survey
+      acl:         common
+      broker:      common cluster survey
+      config:      common cluster
+      feature:     common
+      group:       common cluster survey
+      losttail:    common cluster survey
+      node:        common
+      quota:       common
+      records:     common cluster
+      topic:       common cluster survey
+      transaction: common survey
+      user:        common
+      dev:         common node
+      quorum:      common cluster survey node
+      failover:    common survey losttail
+      health:      common cluster survey losttail
+      verify:      common cluster survey health
+      .:           common acl broker config dev failover feature group health losttail node \
+                   quorum quota records topic transaction user verify
+      """;
+
+  private static final String SIM =
+      """
+      .:        check fault load
+      check:    . fault
+      fault:    . check
+      load:     . check fault
+      stage:    . check
+      scenario: . stage
+      cli:      . check fault load scenario
+      """;
+
+  @Test
+  void thePortsNeedOnlyTheJdkAndTheirVirtualImplementationsAreDeterministic() {
+    requireOnly(moduleOf(Shard.class), "dev.tidemark.env");
+    JavaClasses virtual = moduleOf(VirtualNetwork.class);
+    requireOnly(virtual, "dev.tidemark.env", "dev.tidemark.virtual", "org.apache.kafka.common..");
+    requireDeterminism(virtual);
+  }
+
+  @Test
+  void theClientNeedsOnlyKafkasClients() {
+    requireOnly(moduleOf(Token.class), "dev.tidemark.client", "org.apache.kafka..");
+  }
+
+  @Test
+  void theServersPackagesAreLayered() {
+    JavaClasses server = moduleOf(Version.class);
+    requireTable(server, "dev.tidemark.server", SERVER);
+    slices().matching("dev.tidemark.(**)").should().beFreeOfCycles().check(server);
+    noClasses()
+        .that(resideInAnyPackage("..server", "..server.fs", "..server.config", "..server.contract"))
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.netty.."))
+        .check(server);
+  }
+
+  @Test
+  void theCommandFamiliesAreLayeredAndOnlySomeRunNodes() {
+    JavaClasses cli = moduleOf(Tidemark.class);
+    requireTable(cli, "dev.tidemark.cli", CLI);
+    slices().matching("dev.tidemark.(**)").should().beFreeOfCycles().check(cli);
+    noClasses()
+        .that(not(resideInAnyPackage("..cli", "..cli.node", "..cli.dev", "..cli.quorum")))
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("..server.node", "..server.net", "..server.fs"))
+        .check(cli);
+  }
+
+  @Test
+  void theSimulatorIsDeterministicOutsideItsCommandLine() {
+    JavaClasses sim = moduleOf(SimCommand.class);
+    requireTable(sim, "dev.tidemark.sim", SIM);
+    requireDeterminism(sim.that(not(resideInAPackage("dev.tidemark.sim.cli"))));
+  }
+
+  private static JavaClasses moduleOf(Class<?> member) {
+    return new ClassFileImporter()
+        .importUrl(member.getProtectionDomain().getCodeSource().getLocation());
+  }
+
+  private static void requireOnly(JavaClasses module, String... packages) {
+    classes()
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage(packages).or(resideInAnyPackage("java..", "org.jspecify..")))
+        .check(module);
+  }
+
+  private static void requireTable(JavaClasses module, String root, String table) {
+    List<String[]> rows =
+        table
+            .lines()
+            .map(
+                line ->
+                    Arrays.stream(line.split("[: ]+"))
+                        .map(name -> name.equals(".") ? root : root + "." + name)
+                        .toArray(String[]::new))
+            .toList();
+    classes()
+        .should()
+        .resideInAnyPackage(rows.stream().map(row -> row[0]).toArray(String[]::new))
+        .check(module);
+    for (String[] row : rows) {
+      noClasses()
+          .that(resideInAPackage(row[0]))
+          .should()
+          .dependOnClassesThat(resideInAPackage(root + "..").and(not(resideInAnyPackage(row))))
+          .check(module);
+    }
+  }
+
+  private static void requireDeterminism(JavaClasses module) {
+    noClasses()
+        .should()
+        .callMethod(System.class, "currentTimeMillis")
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(Math.class, "random")
+        .orShould()
+        .callMethod(UUID.class, "randomUUID")
+        .orShould()
+        .callConstructor(Random.class)
+        .orShould()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "java\\.lang\\.Thread|java\\.util\\.concurrent\\.(Executor.+|ThreadLocalRandom)")
+        .because("the simulator must be able to repeat a run from its seed")
+        .check(module);
+  }
+}
