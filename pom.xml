@@ -79,6 +79,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
+    <clean-plugin.version>3.5.0</clean-plugin.version>
     <compiler-plugin.version>3.14.0</compiler-plugin.version>
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
     <failsafe-plugin.version>3.5.4</failsafe-plugin.version>
@@ -423,7 +424,7 @@
 
   <profiles>
     <!--
-      The static checks, which triple the time to compile. CI runs them. Error Prone and the formatter use the compiler's
+      The static checks, which are too slow for the default build. CI runs them. Error Prone and the formatter use the compiler's
       internals, and are tested with JDK 17 to 25.
     -->
     <profile>
@@ -432,6 +433,20 @@
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
       <build>
+        <plugins>
+          <!-- The compiler would skip, and so not check, what an earlier build has compiled. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <version>${clean-plugin.version}</version>
+            <executions>
+              <execution>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>

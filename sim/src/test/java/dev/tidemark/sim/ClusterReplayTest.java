@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed determines a cluster's whole history, in any process. */
+@Tag("slow")
 class ClusterReplayTest {
   private static final int PROCESSES = 2;
   private static final String BOTH = "broker,controller";

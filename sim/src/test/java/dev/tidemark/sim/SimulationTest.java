@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs of {@link Simulation}. For other seeds, pass {@code -Dtidemark.sim.seed=N}. */
+@Tag("slow")
 class SimulationTest {
   private static final long SEED = Long.getLong("tidemark.sim.seed", 1);
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
@@ -33,7 +34,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void theGuaranteesHoldUnderAllFaults() {
     SimulationBatch batch = assertHolds(USUAL, RUNS);
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
@@ -47,7 +47,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void theGuaranteesHoldWithSeparateVotersAndManyPartitions() {
     var unused =
         assertHolds(new Simulation.Plan(new Layout(3, true, 30, 200), 60), IS_LONG ? 20 : 2);
@@ -60,7 +59,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void theGuaranteesHoldWithFiveNodes() {
     var unused =
         assertHolds(new Simulation.Plan(new Layout(5, false, 3, 200), 60), IS_LONG ? 20 : 2);

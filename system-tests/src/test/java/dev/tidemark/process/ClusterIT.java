@@ -8,9 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three processes of the release form a cluster and survive the loss of the active controller. */
+@Tag("slow")
 class ClusterIT {
   private static final int NODES = 3;
   private static final int TIMEOUT_SECONDS = 60;

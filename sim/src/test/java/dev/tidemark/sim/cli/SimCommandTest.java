@@ -9,10 +9,12 @@ import dev.tidemark.sim.fault.FaultShape;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** The arguments of {@code tidemark sim}. */
+@Tag("slow")
 class SimCommandTest {
   private final StringWriter told = new StringWriter();
 

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** The shipped scenarios pass, and their pictures are up to date. */
+@Tag("slow")
 class ShippedScenariosTest {
   private static final Path DIR = Path.of("..", "scenarios");
 

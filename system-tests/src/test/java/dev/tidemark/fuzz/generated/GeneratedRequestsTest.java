@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dtidemark.fuzz.requests=N} and {@code -Dtidemark.fuzz.seed=N} choose how many and which; a
  * failure names the seed that repeats it as the first episode.
  */
+@Tag("slow")
 class GeneratedRequestsTest {
   private static final int REQUESTS =
       Integer.getInteger(
