@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimExchange;
+import dev.tidemark.protocol.AdminRequests;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -295,13 +295,7 @@ class RequestVersionsTest {
   }
 
   private static ApiMessage createTopics(int version) {
-    CreateTopicsRequestData data = new CreateTopicsRequestData();
-    data.topics()
-        .mustAdd(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName("v" + version)
-                .setNumPartitions(1)
-                .setReplicationFactor((short) 1));
+    var data = AdminRequests.createTopic("v" + version, 1, 1, Map.of());
     return data;
   }
 

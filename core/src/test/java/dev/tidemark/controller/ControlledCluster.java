@@ -4,6 +4,7 @@ import dev.tidemark.log.EpochStart;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.SyncedTopicsField;
 import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
@@ -24,11 +24,7 @@ import org.apache.kafka.common.message.AlterPartitionResponseData;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
@@ -240,18 +236,7 @@ final class ControlledCluster {
   }
 
   Uuid create(String name, List<List<Integer>> assignment) {
-    CreatableTopic topic =
-        new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
-    for (int i = 0; i < assignment.size(); i++) {
-      topic
-          .assignments()
-          .mustAdd(
-              new CreatableReplicaAssignment()
-                  .setPartitionIndex(i)
-                  .setBrokerIds(assignment.get(i)));
-    }
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request.topics().mustAdd(topic);
+    var request = AdminRequests.createTopic(name, assignment, Map.of());
     CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     controller.createTopics(request, answer);
     data.runAll();
@@ -335,19 +320,7 @@ final class ControlledCluster {
 
   CapturedReply<IncrementalAlterConfigsResponseData> trySetConfig(
       ConfigResource.Type type, String name, String key, String value) {
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(type.id())
-            .setResourceName(name);
-    resource
-        .configs()
-        .mustAdd(
-            new IncrementalAlterConfigsRequestData.AlterableConfig()
-                .setName(key)
-                .setValue(value)
-                .setConfigOperation(OpType.SET.id()));
-    request.resources().mustAdd(resource);
+    var request = AdminRequests.alterConfig(type, name, key, value);
     CapturedReply<IncrementalAlterConfigsResponseData> answer = new CapturedReply<>();
     controller.incrementalAlterConfigs(request, answer);
     data.runAll();

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.AdminRequests;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.junit.jupiter.api.Test;
 
@@ -20,11 +19,7 @@ class ControllerRoleTest {
   private final ControlledCluster cluster = ControlledCluster.of(1);
 
   private CapturedReply<CreateTopicsResponseData> create(String name) {
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request
-        .topics()
-        .mustAdd(
-            new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
+    var request = AdminRequests.createTopic(name, 1, 1, Map.of());
     CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     cluster.controller.createTopics(request, answer);
     return answer;

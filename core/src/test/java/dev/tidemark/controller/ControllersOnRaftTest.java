@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumNodeConfig;
@@ -24,8 +25,6 @@ import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -156,14 +155,7 @@ class ControllersOnRaftTest {
   }
 
   private CallResult<CreateTopicsResponseData> create(ControllerNode on, String topic) {
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request
-        .topics()
-        .mustAdd(
-            new CreatableTopic()
-                .setName(topic)
-                .setNumPartitions(2)
-                .setReplicationFactor((short) 1));
+    var request = AdminRequests.createTopic(topic, 2, 1, Map.of());
     CallResult<CreateTopicsResponseData> got = new CallResult<>();
     on.call(controller -> controller.createTopics(request, got));
     await("topic " + topic, () -> got.result != null || got.failure != null);

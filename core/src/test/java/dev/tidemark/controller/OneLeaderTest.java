@@ -3,15 +3,15 @@ package dev.tidemark.controller;
 import static dev.tidemark.controller.ControlledCluster.SESSION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DuplicateBrokerRegistrationException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.junit.jupiter.api.Test;
@@ -23,11 +23,7 @@ class OneLeaderTest {
   private final ControlledCluster cluster = ControlledCluster.of(3);
 
   private CapturedReply<CreateTopicsResponseData> create(String name) {
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request
-        .topics()
-        .mustAdd(
-            new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
+    var request = AdminRequests.createTopic(name, 1, 1, Map.of());
     CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     cluster.controller.createTopics(request, answer);
     cluster.data.runAll();

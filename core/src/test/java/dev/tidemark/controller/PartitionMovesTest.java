@@ -2,12 +2,10 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
@@ -36,15 +34,7 @@ class PartitionMovesTest {
   }
 
   private Errors move(boolean mayResize, @Nullable List<Integer> target) {
-    AlterPartitionReassignmentsRequestData request =
-        new AlterPartitionReassignmentsRequestData().setAllowReplicationFactorChange(mayResize);
-    request
-        .topics()
-        .add(
-            new ReassignableTopic()
-                .setName("t")
-                .setPartitions(
-                    List.of(new ReassignablePartition().setPartitionIndex(0).setReplicas(target))));
+    var request = AdminRequests.reassign("t", 0, target).setAllowReplicationFactorChange(mayResize);
     CapturedReply<AlterPartitionReassignmentsResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartitionReassignments(request, answer);
     cluster.data.runAll();

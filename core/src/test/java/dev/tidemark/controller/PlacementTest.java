@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,6 @@ import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -28,14 +27,7 @@ class PlacementTest {
   private final ControlledCluster cluster = new ControlledCluster();
 
   private CreatableTopicResult create(String name, int partitions, int replicationFactor) {
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request
-        .topics()
-        .mustAdd(
-            new CreatableTopic()
-                .setName(name)
-                .setNumPartitions(partitions)
-                .setReplicationFactor((short) replicationFactor));
+    var request = AdminRequests.createTopic(name, partitions, replicationFactor, Map.of());
     CapturedReply<CreateTopicsResponseData> answer = new CapturedReply<>();
     cluster.controller.createTopics(request, answer);
     cluster.data.runAll();

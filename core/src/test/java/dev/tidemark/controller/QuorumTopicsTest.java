@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.protocol.AdminRequests;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -172,15 +172,10 @@ class QuorumTopicsTest {
   }
 
   private Errors reassign(@Nullable List<Integer> replicas) {
-    var partition =
-        new AlterPartitionReassignmentsRequestData.ReassignablePartition().setReplicas(replicas);
-    var topic =
-        new AlterPartitionReassignmentsRequestData.ReassignableTopic()
-            .setName("t")
-            .setPartitions(List.of(partition));
+
     CapturedReply<AlterPartitionReassignmentsResponseData> answer = new CapturedReply<>();
     cluster.controller.alterPartitionReassignments(
-        new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)), answer);
+        AdminRequests.reassign("t", 0, replicas), answer);
     cluster.data.runAll();
     return Errors.forCode(answer.get().responses().get(0).partitions().get(0).errorCode());
   }

@@ -8,6 +8,7 @@ import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.metadata.TopicKeys;
+import dev.tidemark.protocol.AdminRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -261,13 +261,7 @@ class DynamicConfigsTest {
   }
 
   private void createTopic(String name) {
-    CreateTopicsRequestData data = new CreateTopicsRequestData();
-    data.topics()
-        .add(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName(name)
-                .setNumPartitions(1)
-                .setReplicationFactor((short) 1));
+    var data = AdminRequests.createTopic(name, 1, 1, Map.of());
     CreateTopicsResponse answer =
         node.call(new CreateTopicsRequest.Builder(data).build(), CreateTopicsResponse.class);
     assertThat(answer.data().topics().find(name).errorCode()).isZero();

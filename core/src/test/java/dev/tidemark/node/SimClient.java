@@ -1,38 +1,22 @@
 package dev.tidemark.node;
 
 import dev.tidemark.log.Batches;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.virtual.VirtualClock;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirCollection;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopicCollection;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopicCollection;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -114,18 +98,11 @@ public final class SimClient {
   }
 
   private static CreateTopicsRequest creation(String topic, int partitions, String... configs) {
-    CreateTopicsRequestData data = new CreateTopicsRequestData();
-    CreatableTopic creatable =
-        new CreatableTopic()
-            .setName(topic)
-            .setNumPartitions(partitions)
-            .setReplicationFactor((short) 1);
+    Map<String, String> values = new LinkedHashMap<>();
     for (int i = 0; i < configs.length; i += 2) {
-      creatable
-          .configs()
-          .mustAdd(new CreatableTopicConfig().setName(configs[i]).setValue(configs[i + 1]));
+      values.put(configs[i], configs[i + 1]);
     }
-    data.topics().add(creatable);
+    var data = AdminRequests.createTopic(topic, partitions, 1, values);
     return new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion());
   }
 
@@ -273,12 +250,7 @@ public final class SimClient {
   }
 
   private static AlterReplicaLogDirsRequest moveRequest(String topic, String path) {
-    AlterReplicaLogDirTopicCollection topics = new AlterReplicaLogDirTopicCollection();
-    topics.add(new AlterReplicaLogDirTopic().setName(topic).setPartitions(List.of(0)));
-    AlterReplicaLogDirCollection dirs = new AlterReplicaLogDirCollection();
-    dirs.add(new AlterReplicaLogDir().setPath(path).setTopics(topics));
-    return new AlterReplicaLogDirsRequest.Builder(
-            new AlterReplicaLogDirsRequestData().setDirs(dirs))
+    return new AlterReplicaLogDirsRequest.Builder(AdminRequests.moveReplica(topic, 0, path))
         .build();
   }
 
@@ -350,18 +322,7 @@ public final class SimClient {
   }
 
   private Errors alter(ConfigResource.Type type, String name, String key, @Nullable String value) {
-    AlterConfigOp.OpType operation =
-        value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
-    AlterableConfigCollection configs = new AlterableConfigCollection();
-    configs.add(
-        new AlterableConfig().setName(key).setValue(value).setConfigOperation(operation.id()));
-    IncrementalAlterConfigsRequestData data = new IncrementalAlterConfigsRequestData();
-    data.resources()
-        .add(
-            new AlterConfigsResource()
-                .setResourceType(type.id())
-                .setResourceName(name)
-                .setConfigs(configs));
+    var data = AdminRequests.alterConfig(type, name, key, value);
     IncrementalAlterConfigsResponse response =
         broker.call(
             new IncrementalAlterConfigsRequest.Builder(data).build(),
@@ -371,15 +332,13 @@ public final class SimClient {
 
   /** Increases a topic's partition count. */
   public Errors partitions(String topic, int count) {
-    CreatePartitionsTopicCollection topics = new CreatePartitionsTopicCollection();
-    topics.add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
-    CreatePartitionsResponse response =
-        broker.call(
-            new CreatePartitionsRequest.Builder(
-                    new CreatePartitionsRequestData().setTopics(topics).setTimeoutMs(1000))
-                .build(),
-            CreatePartitionsResponse.class);
-    return Errors.forCode(response.data().results().get(0).errorCode());
+    var request = AdminRequests.createPartitions(topic, count).setTimeoutMs(1000);
+    return AdminErrors.first(
+        broker
+            .call(
+                new CreatePartitionsRequest.Builder(request).build(),
+                CreatePartitionsResponse.class)
+            .data());
   }
 
   /** Requests the end offset of {@code epoch}, with {@code current} as the current leader epoch. */
@@ -411,17 +370,6 @@ public final class SimClient {
   }
 
   private static DeleteRecordsRequest deleteRecordsRequest(String topic, long offset) {
-    return new DeleteRecordsRequest.Builder(
-            new DeleteRecordsRequestData()
-                .setTopics(
-                    List.of(
-                        new DeleteRecordsTopic()
-                            .setName(topic)
-                            .setPartitions(
-                                List.of(
-                                    new DeleteRecordsPartition()
-                                        .setPartitionIndex(0)
-                                        .setOffset(offset))))))
-        .build();
+    return new DeleteRecordsRequest.Builder(AdminRequests.deleteRecords(topic, 0, offset)).build();
   }
 }

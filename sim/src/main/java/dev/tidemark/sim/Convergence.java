@@ -1,6 +1,7 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.log.LogId;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.Availability;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
@@ -25,8 +26,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -95,13 +94,7 @@ final class Convergence {
     cluster.scheduler.runForMs(STEP_TIMEOUT_MS); // the controller's own election comes first
     for (LogId id : replicas.offlineAndDiverged()) {
       checks.expectUncleanElection(id);
-      var request = new ElectLeadersRequestData().setElectionType(ElectionType.UNCLEAN.value);
-      request
-          .topicPartitions()
-          .add(
-              new ElectLeadersRequestData.TopicPartitions()
-                  .setTopic(id.topic())
-                  .setPartitions(List.of(id.partition())));
+      var request = AdminRequests.elect(true, id.topic(), id.partition());
       var unused =
           cluster.send(
               cluster.brokers().get(0).id(), ClusterNode.PORT, ApiKeys.ELECT_LEADERS, 2, request);

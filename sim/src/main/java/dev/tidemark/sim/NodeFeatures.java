@@ -3,9 +3,11 @@ package dev.tidemark.sim;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.load.DeniedClient;
 import dev.tidemark.virtual.SeededRandomness;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +18,6 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -180,21 +181,11 @@ final class NodeFeatures {
               .errorCode());
     }
     if (has(Feature.THROTTLED_REPLICATION)) {
-      var resource =
-          new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-              .setResourceType(ConfigResource.Type.BROKER.id())
-              .setResourceName("");
-      for (String key :
-          List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate")) {
-        resource
-            .configs()
-            .add(
-                new IncrementalAlterConfigsRequestData.AlterableConfig()
-                    .setName(key)
-                    .setValue(String.valueOf(4 * bytesPerSecond)));
+      Map<String, String> rates = new LinkedHashMap<>();
+      for (String role : List.of("leader", "follower")) {
+        rates.put(role + ".replication.throttled.rate", String.valueOf(4 * bytesPerSecond));
       }
-      var request = new IncrementalAlterConfigsRequestData();
-      request.resources().add(resource);
+      var request = AdminRequests.alterConfigs(ConfigResource.Type.BROKER, "", rates);
       require(
           cluster
               .call(

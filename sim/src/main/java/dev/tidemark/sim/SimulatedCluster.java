@@ -1,6 +1,8 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
@@ -22,13 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -254,55 +249,23 @@ public final class SimulatedCluster {
   /** Creates a topic with configs, and returns the response's error. */
   Errors create(
       int nodeId, String topic, int partitions, int replicas, Map<String, String> configs) {
-    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(10_000);
-    var topicConfigs = new CreateTopicsRequestData.CreatableTopicConfigCollection();
     Map<String, String> all = new TreeMap<>(addedTopicConfigs.apply(topic));
     all.putAll(configs);
-    all.forEach(
-        (name, value) ->
-            topicConfigs.add(
-                new CreateTopicsRequestData.CreatableTopicConfig().setName(name).setValue(value)));
-    request
-        .topics()
-        .add(
-            new CreatableTopic()
-                .setName(topic)
-                .setNumPartitions(partitions)
-                .setConfigs(topicConfigs)
-                .setReplicationFactor((short) replicas));
-    CreateTopicsResponseData response =
-        call(nodeId, ApiKeys.CREATE_TOPICS, 7, request, CreateTopicsResponseData.class);
-    return Errors.forCode(response.topics().iterator().next().errorCode());
+    var request = AdminRequests.createTopic(topic, partitions, replicas, all).setTimeoutMs(10_000);
+    return AdminErrors.first(call(nodeId, ApiKeys.CREATE_TOPICS, 7, request, ApiMessage.class));
   }
 
   /** Reassigns partition 0 of a topic, and returns the response's error. */
   Errors reassign(int nodeId, String topic, List<Integer> replicas) {
-    var partition = new AlterPartitionReassignmentsRequestData.ReassignablePartition();
-    AlterPartitionReassignmentsRequestData request =
-        new AlterPartitionReassignmentsRequestData()
-            .setTimeoutMs(10_000)
-            .setTopics(
-                List.of(
-                    new AlterPartitionReassignmentsRequestData.ReassignableTopic()
-                        .setName(topic)
-                        .setPartitions(
-                            List.of(partition.setPartitionIndex(0).setReplicas(replicas)))));
-    AlterPartitionReassignmentsResponseData response =
-        call(
-            nodeId,
-            ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-            0,
-            request,
-            AlterPartitionReassignmentsResponseData.class);
-    return Errors.forCode(response.responses().get(0).partitions().get(0).errorCode());
+    var request = AdminRequests.reassign(topic, 0, replicas).setTimeoutMs(10_000);
+    return AdminErrors.first(
+        call(nodeId, ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, request, ApiMessage.class));
   }
 
   public void delete(int nodeId, String topic) {
-    DeleteTopicsRequestData request =
-        new DeleteTopicsRequestData().setTopicNames(List.of(topic)).setTimeoutMs(10_000);
-    DeleteTopicsResponseData response =
-        call(nodeId, ApiKeys.DELETE_TOPICS, 5, request, DeleteTopicsResponseData.class);
-    Errors error = Errors.forCode(response.responses().find(topic).errorCode());
+    var request = AdminRequests.deleteTopics(List.of(topic), 5).setTimeoutMs(10_000);
+    Errors error =
+        AdminErrors.first(call(nodeId, ApiKeys.DELETE_TOPICS, 5, request, ApiMessage.class));
     if (error != Errors.NONE) {
       throw new AssertionError("delete " + topic + ": " + error);
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
@@ -16,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,32 +26,13 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
-import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitionsCollection;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -221,57 +205,32 @@ final class ClusterDriver {
 
   /** Creates a topic whose partitions all have these replicas. */
   void create(String topic, int partitions, List<Integer> replicas, String... configs) {
-    CreatableTopic creatable = new CreatableTopic().setName(topic);
-    creatable.setNumPartitions(-1).setReplicationFactor((short) -1);
-    for (int i = 0; i < partitions; i++) {
-      creatable
-          .assignments()
-          .add(new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(replicas));
-    }
+    Map<String, String> values = new LinkedHashMap<>();
     for (int i = 0; i < configs.length; i += 2) {
-      creatable
-          .configs()
-          .mustAdd(new CreatableTopicConfig().setName(configs[i]).setValue(configs[i + 1]));
+      values.put(configs[i], configs[i + 1]);
     }
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request.topics().add(creatable);
-    var response = (CreateTopicsResponseData) callController(request);
-    assertThat(Errors.forCode(response.topics().find(topic).errorCode())).isEqualTo(Errors.NONE);
+    var request =
+        AdminRequests.createTopic(topic, Collections.nCopies(partitions, replicas), values);
+    assertThat(AdminErrors.first(callController(request))).isEqualTo(Errors.NONE);
     await(() -> replicas.stream().allMatch(id -> role(id, topic) != null));
   }
 
   /** Reassigns partition 0 to these replicas. */
   void reassign(String topic, List<Integer> replicas) {
-    AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData();
-    request
-        .topics()
-        .add(
-            new ReassignableTopic()
-                .setName(topic)
-                .setPartitions(
-                    List.of(
-                        new ReassignablePartition().setPartitionIndex(0).setReplicas(replicas))));
-    var response = (AlterPartitionReassignmentsResponseData) callController(request);
-    assertThat(Errors.forCode(response.responses().get(0).partitions().get(0).errorCode()))
-        .isEqualTo(Errors.NONE);
+    var request = AdminRequests.reassign(topic, 0, replicas);
+    assertThat(AdminErrors.first(callController(request))).isEqualTo(Errors.NONE);
   }
 
   /** Elects the preferred leader of partition 0. */
   void elect(String topic) {
-    TopicPartitionsCollection topics = new TopicPartitionsCollection();
-    topics.add(new TopicPartitions().setTopic(topic).setPartitions(List.of(0)));
-    ElectLeadersRequestData request =
-        new ElectLeadersRequestData().setTopicPartitions(topics).setTimeoutMs(10_000);
+    var request = AdminRequests.elect(false, topic, 0).setTimeoutMs(10_000);
     assertThat(((ElectLeadersResponseData) callController(request)).errorCode()).isZero();
   }
 
   /** Deletes a topic. Its files are deleted later. */
   void delete(String topic) {
-    DeleteTopicsRequestData request =
-        new DeleteTopicsRequestData()
-            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(topic)));
-    var response = (DeleteTopicsResponseData) callController(request);
-    assertThat(Errors.forCode(response.responses().find(topic).errorCode())).isEqualTo(Errors.NONE);
+    var request = AdminRequests.deleteTopics(List.of(topic), 6);
+    assertThat(AdminErrors.first(callController(request))).isEqualTo(Errors.NONE);
   }
 
   /**
@@ -281,17 +240,7 @@ final class ClusterDriver {
    * @return the error
    */
   Errors configure(ConfigResource.Type type, String name, String key, @Nullable String value) {
-    AlterConfigsResource resource =
-        new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
-    OpType operation = value == null ? OpType.DELETE : OpType.SET;
-    resource
-        .configs()
-        .mustAdd(
-            new AlterableConfig().setName(key).setConfigOperation(operation.id()).setValue(value));
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request.resources().mustAdd(resource);
-    var answer = (IncrementalAlterConfigsResponseData) callController(request);
-    return Errors.forCode(answer.responses().get(0).errorCode());
+    return AdminErrors.first(callController(AdminRequests.alterConfig(type, name, key, value)));
   }
 
   /** Raises or lowers the finalized level of a feature. */

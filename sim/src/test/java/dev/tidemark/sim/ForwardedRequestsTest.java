@@ -2,10 +2,9 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import java.io.IOException;
 import java.util.Map;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,11 +21,7 @@ class ForwardedRequestsTest {
     assertThat(cluster.create(1, "t", 3, 3)).isEqualTo(Errors.NONE);
     cluster.node(3).stallMetadata(true);
     cluster.delete(1, "t");
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request
-        .topics()
-        .mustAdd(
-            new CreatableTopic().setName("t").setNumPartitions(1).setReplicationFactor((short) 1));
+    var request = AdminRequests.createTopic("t", 1, 1, Map.of());
     SimulatedCluster.Sent recreation =
         cluster.send(1, ClusterNode.PORT, ApiKeys.CREATE_TOPICS, 7, request);
     cluster.scheduler.runForMs(50);

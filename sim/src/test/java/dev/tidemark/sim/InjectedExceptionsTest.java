@@ -2,14 +2,14 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.PortCall;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -122,25 +122,9 @@ class InjectedExceptionsTest {
   }
 
   private static @Nullable Object deleteRecords(ClusterDriver cluster, long offset) {
-    var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(offset);
-    var topic =
-        new DeleteRecordsRequestData.DeleteRecordsTopic()
-            .setName("a")
-            .setPartitions(List.of(partition));
+    var request = AdminRequests.deleteRecords("a", 0, offset).setTimeoutMs(20_000);
     return cluster.awaitResult(
-        cluster.send(
-            1,
-            ApiKeys.DELETE_RECORDS,
-            (short) 2,
-            new DeleteRecordsRequestData().setTimeoutMs(20_000).setTopics(List.of(topic)),
-            response ->
-                Errors.forCode(
-                    ((DeleteRecordsResponseData) response)
-                        .topics()
-                        .find("a")
-                        .partitions()
-                        .find(0)
-                        .errorCode())));
+        cluster.send(1, ApiKeys.DELETE_RECORDS, (short) 2, request, AdminErrors::first));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,9 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -150,10 +148,7 @@ public class MovesDuringFailoverTest {
   }
 
   private void move(int id, String target) {
-    AlterReplicaLogDir dir = new AlterReplicaLogDir().setPath(target);
-    dir.topics().add(new AlterReplicaLogDirTopic().setName(TOPIC).setPartitions(List.of(0)));
-    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(dir);
+    var request = AdminRequests.moveReplica(TOPIC, 0, target);
     var unused =
         driver.send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
   }

@@ -2,13 +2,11 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterDriver.Exchange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -30,13 +28,7 @@ class ReplicatedDeletionTest {
   }
 
   private static Exchange delete(ClusterDriver cluster, long offset, int timeoutMs) {
-    DeleteRecordsRequestData data = new DeleteRecordsRequestData().setTimeoutMs(timeoutMs);
-    data.topics()
-        .add(
-            new DeleteRecordsTopic()
-                .setName("t")
-                .setPartitions(
-                    List.of(new DeleteRecordsPartition().setPartitionIndex(0).setOffset(offset))));
+    var data = AdminRequests.deleteRecords("t", 0, offset).setTimeoutMs(timeoutMs);
     return cluster.send(
         1,
         ApiKeys.DELETE_RECORDS,

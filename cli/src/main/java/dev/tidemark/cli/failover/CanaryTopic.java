@@ -1,16 +1,16 @@
 package dev.tidemark.cli.failover;
 
 import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A temporary topic with one partition per acks value, both on the same replicas. */
 record CanaryTopic(ClusterCalls calls, String name) {
@@ -26,20 +26,7 @@ record CanaryTopic(ClusterCalls calls, String name) {
   }
 
   void create(List<Integer> replicas, Map<String, String> overrides) throws IOException {
-    var topic =
-        new CreateTopicsRequestData.CreatableTopic()
-            .setName(name)
-            .setNumPartitions(-1)
-            .setReplicationFactor((short) -1);
-    partitions()
-        .forEach(
-            one ->
-                topic
-                    .assignments()
-                    .add(
-                        new CreateTopicsRequestData.CreatableReplicaAssignment()
-                            .setPartitionIndex(one.partition())
-                            .setBrokerIds(replicas)));
+
     Map<String, String> configs = new HashMap<>(overrides);
     // Loss is counted by what was read, so nothing may remove a record before or after that.
     configs.putAll(
@@ -52,27 +39,18 @@ record CanaryTopic(ClusterCalls calls, String name) {
             "-1",
             "unclean.leader.election.enable",
             "false"));
-    configs.forEach(
-        (key, value) ->
-            topic
-                .configs()
-                .add(
-                    new CreateTopicsRequestData.CreatableTopicConfig()
-                        .setName(key)
-                        .setValue(value)));
-    var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
-    request.topics().add(topic);
-    var result = ((CreateTopicsResponseData) calls.any(request, TIMEOUT_MS)).topics().find(name);
-    ClusterCalls.check("Creating the canary topic", result.errorCode(), result.errorMessage());
+    var request = AdminRequests.createTopic(name, List.of(replicas, replicas), configs);
+    send("Creating the canary topic", request.setTimeoutMs(TIMEOUT_MS));
   }
 
   void delete() throws IOException {
-    var request =
-        new DeleteTopicsRequestData()
-            .setTimeoutMs(TIMEOUT_MS)
-            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
-    var result =
-        ((DeleteTopicsResponseData) calls.any(request, TIMEOUT_MS)).responses().iterator().next();
-    ClusterCalls.check("Deleting " + name, result.errorCode(), result.errorMessage());
+    var request = AdminRequests.deleteTopics(List.of(name), ApiKeys.DELETE_TOPICS.latestVersion());
+    send("Deleting " + name, request.setTimeoutMs(TIMEOUT_MS));
+  }
+
+  private void send(String action, ApiMessage request) throws IOException {
+    for (AdminErrors.Failure failure : AdminErrors.of(calls.any(request, TIMEOUT_MS))) {
+      ClusterCalls.check(action, failure.error().code(), failure.message());
+    }
   }
 }

@@ -2,18 +2,17 @@ package dev.tidemark.cli.failover;
 
 import dev.tidemark.cli.failover.FailoverPlan.Move;
 import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminErrors.Failure;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.ElectionTargetField;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -32,33 +31,15 @@ final class ElectionCalls {
     if (moves.isEmpty()) {
       return;
     }
-    var request = new AlterPartitionReassignmentsRequestData().setTimeoutMs(TIMEOUT_MS);
-    byTopic(moves)
-        .forEach(
-            (topic, ofTopic) ->
-                request
-                    .topics()
-                    .add(
-                        new AlterPartitionReassignmentsRequestData.ReassignableTopic()
-                            .setName(topic)
-                            .setPartitions(
-                                ofTopic.stream()
-                                    .map(
-                                        move ->
-                                            new AlterPartitionReassignmentsRequestData
-                                                    .ReassignablePartition()
-                                                .setPartitionIndex(move.partition().partition())
-                                                .setReplicas(order.apply(move)))
-                                    .toList())));
-    var response = (AlterPartitionReassignmentsResponseData) calls.any(request, TIMEOUT_MS);
-    ClusterCalls.check("Reordering replicas", response.errorCode(), response.errorMessage());
-    for (var topic : response.responses()) {
-      for (var one : topic.partitions()) {
-        ClusterCalls.check(
-            "Reordering the replicas of " + topic.name() + "-" + one.partitionIndex(),
-            one.errorCode(),
-            one.errorMessage());
-      }
+    Map<TopicPartition, List<Integer>> replicas = new LinkedHashMap<>();
+    moves.forEach(move -> replicas.put(move.partition(), order.apply(move)));
+    var request = AdminRequests.reassign(replicas).setTimeoutMs(TIMEOUT_MS);
+    for (Failure failure : AdminErrors.of(calls.any(request, TIMEOUT_MS))) {
+      String action =
+          failure.resource().isEmpty()
+              ? "Reordering replicas"
+              : "Reordering the replicas of " + failure.resource();
+      ClusterCalls.check(action, failure.error().code(), failure.message());
     }
   }
 
@@ -67,23 +48,13 @@ final class ElectionCalls {
    * after a timeout.
    */
   Map<TopicPartition, String> elect(List<Move> moves) throws IOException {
-    var request = new ElectLeadersRequestData().setTimeoutMs(TIMEOUT_MS);
-    if (moves.get(0).isUnclean()) {
-      request.setElectionType(ElectionType.UNCLEAN.value);
-      ElectionTargetField.put(request, moves.get(0).to());
+    Move first = moves.get(0);
+    var request =
+        AdminRequests.elect(first.isUnclean(), moves.stream().map(Move::partition).toList())
+            .setTimeoutMs(TIMEOUT_MS);
+    if (first.isUnclean()) {
+      ElectionTargetField.put(request, first.to());
     }
-    byTopic(moves)
-        .forEach(
-            (topic, ofTopic) ->
-                request
-                    .topicPartitions()
-                    .add(
-                        new ElectLeadersRequestData.TopicPartitions()
-                            .setTopic(topic)
-                            .setPartitions(
-                                ofTopic.stream()
-                                    .map(move -> move.partition().partition())
-                                    .toList())));
     var response =
         (ElectLeadersResponseData) calls.any(request, TIMEOUT_MS + ClusterCalls.TIMEOUT_MS);
     ClusterCalls.check("ElectLeaders", response.errorCode(), null);
@@ -101,9 +72,5 @@ final class ElectionCalls {
       }
     }
     return rejected;
-  }
-
-  private static Map<String, List<Move>> byTopic(List<Move> moves) {
-    return moves.stream().collect(Collectors.groupingBy(move -> move.partition().topic()));
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.node.SimBroker;
+import dev.tidemark.protocol.AdminRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -119,13 +119,7 @@ class AdminRequestsTest {
   }
 
   private void create(String name, int partitions) {
-    CreateTopicsRequestData data = new CreateTopicsRequestData();
-    data.topics()
-        .mustAdd(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName(name)
-                .setNumPartitions(partitions)
-                .setReplicationFactor((short) -1));
+    var data = AdminRequests.createTopic(name, partitions, -1, Map.of());
     CreateTopicsResponse answer =
         node.call(
             new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion()),

@@ -3,6 +3,7 @@ package dev.tidemark.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.node.SimBroker;
+import dev.tidemark.protocol.AdminRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,6 @@ import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
@@ -43,13 +40,7 @@ class ClusterRequestsTest {
 
   @BeforeEach
   void createTopic() {
-    CreateTopicsRequestData data = new CreateTopicsRequestData();
-    data.topics()
-        .mustAdd(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName("t")
-                .setNumPartitions(2)
-                .setReplicationFactor((short) 1));
+    var data = AdminRequests.createTopic("t", 2, 1, Map.of());
     CreateTopicsResponse answer =
         node.call(
             new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion()),
@@ -141,17 +132,7 @@ class ClusterRequestsTest {
   }
 
   private Errors reassign(int partition, @Nullable List<Integer> replicas) {
-    AlterPartitionReassignmentsRequestData data =
-        new AlterPartitionReassignmentsRequestData()
-            .setTopics(
-                List.of(
-                    new ReassignableTopic()
-                        .setName("t")
-                        .setPartitions(
-                            List.of(
-                                new ReassignablePartition()
-                                    .setPartitionIndex(partition)
-                                    .setReplicas(replicas)))));
+    var data = AdminRequests.reassign("t", partition, replicas);
     AlterPartitionReassignmentsResponse answer =
         node.call(
             new AlterPartitionReassignmentsRequest.Builder(data).build(),

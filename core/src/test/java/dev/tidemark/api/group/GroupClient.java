@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimExchange;
+import dev.tidemark.protocol.AdminRequests;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -110,14 +110,7 @@ final class GroupClient {
   }
 
   void createTopic() {
-    CreateTopicsRequestData request = new CreateTopicsRequestData();
-    request
-        .topics()
-        .mustAdd(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName("orders")
-                .setNumPartitions(2)
-                .setReplicationFactor((short) 1));
+    var request = AdminRequests.createTopic("orders", 2, 1, Map.of());
     node.send(new CreateTopicsRequest(request, ApiKeys.CREATE_TOPICS.latestVersion()));
   }
 

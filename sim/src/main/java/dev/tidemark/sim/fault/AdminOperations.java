@@ -4,24 +4,16 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.TransactionHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -108,17 +100,8 @@ final class AdminOperations {
     }
     LogId id = hosted.get(context.randomness.nextInt(hosted.size()));
     List<Directory> targets = node.logDirectories();
-    var target =
-        new AlterReplicaLogDir()
-            .setPath(targets.get(context.randomness.nextInt(targets.size())).path());
-    target
-        .topics()
-        .add(
-            new AlterReplicaLogDirTopic()
-                .setName(id.topic())
-                .setPartitions(List.of(id.partition())));
-    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(target);
+    String target = targets.get(context.randomness.nextInt(targets.size())).path();
+    var request = AdminRequests.moveReplica(id.topic(), id.partition(), target);
     var unused =
         context.cluster.send(
             node.id(), ClusterNode.PORT, ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request);
@@ -145,15 +128,8 @@ final class AdminOperations {
 
   /** Null replicas cancel the reassignment. */
   private void reassign(String topic, int index, @Nullable List<Integer> replicas) {
-    ReassignablePartition partition =
-        new ReassignablePartition().setPartitionIndex(index).setReplicas(replicas);
-    send(
-        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-        0,
-        new AlterPartitionReassignmentsRequestData()
-            .setTimeoutMs(WAIT_MS)
-            .setTopics(
-                List.of(new ReassignableTopic().setName(topic).setPartitions(List.of(partition)))));
+    var request = AdminRequests.reassign(topic, index, replicas).setTimeoutMs(WAIT_MS);
+    send(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, request);
   }
 
   /**
@@ -169,54 +145,22 @@ final class AdminOperations {
   }
 
   private void alter(String key, String value) {
-    var configs = new IncrementalAlterConfigsRequestData.AlterableConfigCollection();
-    configs.add(
-        new IncrementalAlterConfigsRequestData.AlterableConfig()
-            .setName(key)
-            .setConfigOperation((byte) 0)
-            .setValue(value));
-    var resources = new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection();
-    resources.add(
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(context.topic)
-            .setConfigs(configs));
-    send(
-        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-        1,
-        new IncrementalAlterConfigsRequestData().setResources(resources));
+    var request = AdminRequests.alterConfig(ConfigResource.Type.TOPIC, context.topic, key, value);
+    send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
   }
 
   void changeTopics() {
     if (topics - oldestTopic >= MAX_TOPICS) {
-      send(
-          ApiKeys.DELETE_TOPICS,
-          5,
-          new DeleteTopicsRequestData()
-              .setTopicNames(List.of(name(oldestTopic++)))
-              .setTimeoutMs(WAIT_MS));
+      var request = AdminRequests.deleteTopics(List.of(name(oldestTopic++)), 5);
+      send(ApiKeys.DELETE_TOPICS, 5, request.setTimeoutMs(WAIT_MS));
     } else if (topics > oldestTopic && context.randomness.chance(30)) {
-      var grown = new CreatePartitionsRequestData.CreatePartitionsTopicCollection();
-      grown.add(
-          new CreatePartitionsRequestData.CreatePartitionsTopic()
-              .setName(name(topics - 1))
-              .setCount(2 + context.randomness.nextInt(MAX_PARTITIONS - 1))
-              .setAssignments(null));
-      send(
-          ApiKeys.CREATE_PARTITIONS,
-          3,
-          new CreatePartitionsRequestData().setTopics(grown).setTimeoutMs(WAIT_MS));
+      int total = 2 + context.randomness.nextInt(MAX_PARTITIONS - 1);
+      var request = AdminRequests.createPartitions(name(topics - 1), total);
+      send(ApiKeys.CREATE_PARTITIONS, 3, request.setTimeoutMs(WAIT_MS));
     } else {
-      var created = new CreateTopicsRequestData.CreatableTopicCollection();
-      created.add(
-          new CreateTopicsRequestData.CreatableTopic()
-              .setName(name(topics++))
-              .setNumPartitions(1 + context.randomness.nextInt(2))
-              .setReplicationFactor(REPLICAS));
-      send(
-          ApiKeys.CREATE_TOPICS,
-          7,
-          new CreateTopicsRequestData().setTopics(created).setTimeoutMs(WAIT_MS));
+      int partitions = 1 + context.randomness.nextInt(2);
+      var request = AdminRequests.createTopic(name(topics++), partitions, REPLICAS, Map.of());
+      send(ApiKeys.CREATE_TOPICS, 7, request.setTimeoutMs(WAIT_MS));
     }
   }
 

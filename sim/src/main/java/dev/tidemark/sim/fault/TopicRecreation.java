@@ -1,5 +1,6 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster.Sent;
 import java.nio.ByteBuffer;
@@ -10,9 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -64,7 +63,7 @@ final class TopicRecreation {
     if (!isRecreating
         && (topicId.equals(Uuid.ZERO_UUID) || context.randomness.chance(PERCENT_RECREATED))) {
       isRecreating = true;
-      var request = new DeleteTopicsRequestData().setTopicNames(List.of(TOPIC));
+      var request = AdminRequests.deleteTopics(List.of(TOPIC), 5);
       send(anyBroker(), ApiKeys.DELETE_TOPICS, 5, request.setTimeoutMs(WAIT_MS), r -> create());
     }
     for (ClusterNode broker : context.cluster.brokers()) {
@@ -89,14 +88,7 @@ final class TopicRecreation {
   }
 
   private void create() {
-    var request = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
-    request
-        .topics()
-        .add(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName(TOPIC)
-                .setNumPartitions(1)
-                .setReplicationFactor((short) 3));
+    var request = AdminRequests.createTopic(TOPIC, 1, 3, Map.of()).setTimeoutMs(WAIT_MS);
     send(anyBroker(), ApiKeys.CREATE_TOPICS, 7, request, this::onCreated);
   }
 

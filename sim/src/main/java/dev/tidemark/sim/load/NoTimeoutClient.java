@@ -1,13 +1,14 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -104,13 +105,9 @@ final class NoTimeoutClient {
   }
 
   private static CreateTopicsRequestData validateOnlyCreation(String name) {
-    CreateTopicsRequestData request =
-        new CreateTopicsRequestData().setValidateOnly(true).setTimeoutMs(WAIT_MS);
-    request
-        .topics()
-        .add(
-            new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
-    return request;
+    return AdminRequests.createTopic(name, 1, 1, Map.of())
+        .setValidateOnly(true)
+        .setTimeoutMs(WAIT_MS);
   }
 
   private void send(Call call, int version, ApiMessage request, String key) {

@@ -1,11 +1,10 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.protocol.AdminRequests;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -58,10 +57,7 @@ final class Requests {
   }
 
   static DeleteRecordsRequestData deleteBelow(String topic, int partition, long offset) {
-    var data = new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(offset);
-    return new DeleteRecordsRequestData()
-        .setTimeoutMs(WAIT_MS)
-        .setTopics(List.of(new DeleteRecordsTopic().setName(topic).setPartitions(List.of(data))));
+    return AdminRequests.deleteRecords(topic, partition, offset).setTimeoutMs(WAIT_MS);
   }
 
   /** An offset commit from a consumer that is not a member of the group. */

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.ElectionTargetField;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.SeededRandomness;
@@ -7,14 +8,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
-import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -22,12 +17,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -161,29 +152,19 @@ final class TopicRequests {
   }
 
   private ApiMessage reassign() {
-    var partition =
-        new ReassignablePartition()
-            .setPartitionIndex(partition())
-            .setReplicas(isWrong() ? null : replicas());
-    return new AlterPartitionReassignmentsRequestData()
-        .setAllowReplicationFactorChange(randomness.chance(50))
-        .setTimeoutMs(Requests.WAIT_MS)
-        .setTopics(
-            List.of(new ReassignableTopic().setName(name()).setPartitions(List.of(partition))));
+    int partition = partition();
+    List<Integer> replicas = isWrong() ? null : replicas();
+    boolean mayChangeFactor = randomness.chance(50);
+    return AdminRequests.reassign(name(), partition, replicas)
+        .setAllowReplicationFactorChange(mayChangeFactor)
+        .setTimeoutMs(Requests.WAIT_MS);
   }
 
   private ApiMessage elect() {
     boolean isUnclean = !lossy.isEmpty() && randomness.chance(50);
-    var request =
-        new ElectLeadersRequestData()
-            .setElectionType((isUnclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED).value)
-            .setTimeoutMs(Requests.WAIT_MS);
-    request
-        .topicPartitions()
-        .add(
-            new ElectLeadersRequestData.TopicPartitions()
-                .setTopic(isUnclean ? client.pick(lossy) : isWrong() ? name() : client.pick(others))
-                .setPartitions(List.of(0, partition())));
+    String topic = isUnclean ? client.pick(lossy) : isWrong() ? name() : client.pick(others);
+    var partitions = List.of(new TopicPartition(topic, 0), new TopicPartition(topic, partition()));
+    var request = AdminRequests.elect(isUnclean, partitions).setTimeoutMs(Requests.WAIT_MS);
     if (isUnclean && randomness.chance(50)) {
       ElectionTargetField.put(request, isWrong() ? UNKNOWN_BROKER : client.anyNode());
     }
@@ -191,24 +172,14 @@ final class TopicRequests {
   }
 
   private ApiMessage deleteRecords() {
-    var partition =
-        new DeleteRecordsPartition()
-            .setPartitionIndex(partition())
-            .setOffset(client.pick(List.of(-2L, 0L, 1_000L)));
-    return new DeleteRecordsRequestData()
-        .setTimeoutMs(Requests.WAIT_MS)
-        .setTopics(
-            List.of(new DeleteRecordsTopic().setName(name()).setPartitions(List.of(partition))));
+    int partition = partition();
+    long offset = client.pick(List.of(-2L, 0L, 1_000L));
+    return Requests.deleteBelow(name(), partition, offset);
   }
 
   /** Often the path, the topic or the partition does not exist. */
   private ApiMessage move() {
-    var target = new AlterReplicaLogDir().setPath(client.pick(List.of("/second", "/nowhere")));
-    target
-        .topics()
-        .add(new AlterReplicaLogDirTopic().setName(name()).setPartitions(List.of(partition())));
-    var request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(target);
-    return request;
+    String target = client.pick(List.of("/second", "/nowhere"));
+    return AdminRequests.moveReplica(name(), partition(), target);
   }
 }

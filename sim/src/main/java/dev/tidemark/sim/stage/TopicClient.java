@@ -1,13 +1,13 @@
 package dev.tidemark.sim.stage;
 
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.AbortFilter;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -57,44 +57,17 @@ public final class TopicClient {
   }
 
   void create(int broker, List<Integer> replicas, Map<String, String> configs) {
-    CreateTopicsRequestData.CreatableTopic creatable =
-        new CreateTopicsRequestData.CreatableTopic()
-            .setName(topic)
-            .setNumPartitions(-1)
-            .setReplicationFactor((short) -1);
-    creatable
-        .assignments()
-        .add(
-            new CreateTopicsRequestData.CreatableReplicaAssignment()
-                .setPartitionIndex(0)
-                .setBrokerIds(replicas));
-    configs.forEach(
-        (name, value) ->
-            creatable
-                .configs()
-                .add(
-                    new CreateTopicsRequestData.CreatableTopicConfig()
-                        .setName(name)
-                        .setValue(value)));
-    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
-    request.topics().add(creatable);
-    CreateTopicsResponseData.CreatableTopicResult result =
-        cluster
-            .call(
-                broker,
-                ApiKeys.CREATE_TOPICS,
-                CREATE_VERSION,
-                request,
-                CreateTopicsResponseData.class)
-            .topics()
-            .iterator()
-            .next();
-    if (result.errorCode() != Errors.NONE.code()) {
+    var request =
+        AdminRequests.createTopic(topic, List.of(replicas), configs).setTimeoutMs(WAIT_MS);
+    var response =
+        cluster.call(broker, ApiKeys.CREATE_TOPICS, CREATE_VERSION, request, ApiMessage.class);
+    List<AdminErrors.Failure> failures = AdminErrors.of(response);
+    if (!failures.isEmpty()) {
       throw new IllegalArgumentException(
           "the topic was not created: "
-              + Errors.forCode(result.errorCode())
+              + failures.get(0).error()
               + ": "
-              + result.errorMessage());
+              + failures.get(0).message());
     }
   }
 

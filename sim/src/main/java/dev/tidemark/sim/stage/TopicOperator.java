@@ -1,19 +1,12 @@
 package dev.tidemark.sim.stage;
 
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ElectLeadersResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +18,6 @@ public final class TopicOperator {
   private static final int REASSIGN_VERSION = 0;
   private static final int CONFIGS_VERSION = 1;
   private static final int DELETE_VERSION = 2;
-  private static final byte PREFERRED = 0;
-  private static final byte UNCLEAN = 1;
 
   private final SimulatedCluster cluster;
   private final String topic;
@@ -36,40 +27,16 @@ public final class TopicOperator {
     this.topic = topic;
   }
 
-  private PendingCall send(
-      int broker,
-      ApiKeys api,
-      int version,
-      ApiMessage request,
-      Function<ApiMessage, Short> errorCode) {
+  private PendingCall send(int broker, ApiKeys api, int version, ApiMessage request) {
     return new PendingCall(
-        cluster.send(broker, ClusterNode.PORT, api, version, request), errorCode);
+        cluster.send(broker, ClusterNode.PORT, api, version, request),
+        response -> AdminErrors.first(response).code());
   }
 
   /** Elects the preferred leader or, if {@code unclean}, any live replica. */
   public PendingCall elect(int broker, boolean unclean) {
-    ElectLeadersRequestData request =
-        new ElectLeadersRequestData()
-            .setElectionType(unclean ? UNCLEAN : PREFERRED)
-            .setTimeoutMs(WAIT_MS);
-    request
-        .topicPartitions()
-        .add(
-            new ElectLeadersRequestData.TopicPartitions()
-                .setTopic(topic)
-                .setPartitions(List.of(0)));
-    return send(
-        broker,
-        ApiKeys.ELECT_LEADERS,
-        ELECT_VERSION,
-        request,
-        response ->
-            ((ElectLeadersResponseData) response)
-                .replicaElectionResults()
-                .get(0)
-                .partitionResult()
-                .get(0)
-                .errorCode());
+    var request = AdminRequests.elect(unclean, topic, 0).setTimeoutMs(WAIT_MS);
+    return send(broker, ApiKeys.ELECT_LEADERS, ELECT_VERSION, request);
   }
 
   /**
@@ -78,30 +45,8 @@ public final class TopicOperator {
    * @param replicas the preferred leader first; null cancels the reassignment
    */
   public PendingCall reassign(int broker, @Nullable List<Integer> replicas) {
-    AlterPartitionReassignmentsRequestData request =
-        new AlterPartitionReassignmentsRequestData()
-            .setTimeoutMs(WAIT_MS)
-            .setTopics(
-                List.of(
-                    new AlterPartitionReassignmentsRequestData.ReassignableTopic()
-                        .setName(topic)
-                        .setPartitions(
-                            List.of(
-                                new AlterPartitionReassignmentsRequestData.ReassignablePartition()
-                                    .setPartitionIndex(0)
-                                    .setReplicas(replicas)))));
-    return send(
-        broker,
-        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-        REASSIGN_VERSION,
-        request,
-        response ->
-            ((AlterPartitionReassignmentsResponseData) response)
-                .responses()
-                .get(0)
-                .partitions()
-                .get(0)
-                .errorCode());
+    var request = AdminRequests.reassign(topic, 0, replicas).setTimeoutMs(WAIT_MS);
+    return send(broker, ApiKeys.ALTER_PARTITION_REASSIGNMENTS, REASSIGN_VERSION, request);
   }
 
   /** Changes configs of the topic. */
@@ -116,56 +61,13 @@ public final class TopicOperator {
 
   private PendingCall configure(
       int broker, ConfigResource.Type type, String name, Map<String, String> configs) {
-    IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(type.id())
-            .setResourceName(name);
-    configs.forEach(
-        (key, value) ->
-            resource
-                .configs()
-                .add(
-                    new IncrementalAlterConfigsRequestData.AlterableConfig()
-                        .setName(key)
-                        .setValue(value)));
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    return send(
-        broker,
-        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-        CONFIGS_VERSION,
-        request,
-        response ->
-            ((IncrementalAlterConfigsResponseData) response).responses().get(0).errorCode());
+    var request = AdminRequests.alterConfigs(type, name, configs);
+    return send(broker, ApiKeys.INCREMENTAL_ALTER_CONFIGS, CONFIGS_VERSION, request);
   }
 
   /** Deletes the records before an offset. */
   public PendingCall deleteRecords(int broker, long beforeOffset) {
-    DeleteRecordsRequestData request =
-        new DeleteRecordsRequestData()
-            .setTimeoutMs(WAIT_MS)
-            .setTopics(
-                List.of(
-                    new DeleteRecordsRequestData.DeleteRecordsTopic()
-                        .setName(topic)
-                        .setPartitions(
-                            List.of(
-                                new DeleteRecordsRequestData.DeleteRecordsPartition()
-                                    .setPartitionIndex(0)
-                                    .setOffset(beforeOffset)))));
-    return send(
-        broker,
-        ApiKeys.DELETE_RECORDS,
-        DELETE_VERSION,
-        request,
-        response ->
-            ((DeleteRecordsResponseData) response)
-                .topics()
-                .iterator()
-                .next()
-                .partitions()
-                .iterator()
-                .next()
-                .errorCode());
+    var request = AdminRequests.deleteRecords(topic, 0, beforeOffset).setTimeoutMs(WAIT_MS);
+    return send(broker, ApiKeys.DELETE_RECORDS, DELETE_VERSION, request);
   }
 }

@@ -350,7 +350,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public int quorumEpoch(int nodeId, int controllerPort) throws IOException {
-    return new ClusterCalls(process.callers().controllers(), controllerPort).quorumEpoch(nodeId);
+    return new NodeCalls(process.callers().controllers(), controllerPort).quorumEpoch(nodeId);
   }
 
   @Override
@@ -378,8 +378,8 @@ final class EmbeddedNode implements EngineNode {
 
   // ---- admin requests
 
-  private ClusterCalls calls() {
-    return new ClusterCalls(process.callers().brokers(), process.port());
+  private NodeCalls calls() {
+    return new NodeCalls(process.callers().brokers(), process.port());
   }
 
   @Override
@@ -416,12 +416,12 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void reorderReplicas(String topic, int partition, List<Integer> replicas)
       throws IOException {
-    new ElectionCalls(calls()).reorder(topic, partition, replicas);
+    calls().reorder(topic, partition, replicas);
   }
 
   @Override
   public void elect(String topic, int partition, boolean unclean) throws IOException {
-    new ElectionCalls(calls()).elect(topic, partition, unclean);
+    calls().elect(topic, partition, unclean);
   }
 
   @Override

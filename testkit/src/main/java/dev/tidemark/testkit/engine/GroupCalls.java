@@ -30,9 +30,9 @@ final class GroupCalls {
    */
   private static final int SESSION_MS = 45_000;
 
-  private final ClusterCalls calls;
+  private final NodeCalls calls;
 
-  GroupCalls(ClusterCalls calls) {
+  GroupCalls(NodeCalls calls) {
     this.calls = calls;
   }
 
@@ -110,9 +110,9 @@ final class GroupCalls {
     var request = new OffsetFetchRequestData().setGroupId(groupId).setTopics(List.of(requestTopic));
     var response = (OffsetFetchResponseData) calls.send(ApiKeys.OFFSET_FETCH, (short) 7, request);
     String failure = "the offsets of group " + groupId + " cannot be read";
-    ClusterCalls.require(failure, response.errorCode(), null);
+    NodeCalls.require(failure, response.errorCode(), null);
     var found = response.topics().get(0).partitions().get(0);
-    ClusterCalls.require(failure, found.errorCode(), null);
+    NodeCalls.require(failure, found.errorCode(), null);
     return found.committedOffset();
   }
 
@@ -132,7 +132,7 @@ final class GroupCalls {
     var response =
         (ConsumerGroupHeartbeatResponseData)
             calls.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
-    ClusterCalls.require(
+    NodeCalls.require(
         "group " + groupId + " cannot be rebalanced",
         response.errorCode(),
         response.errorMessage());
@@ -156,8 +156,7 @@ final class GroupCalls {
         .add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName(group.protocolData()));
     var response = (JoinGroupResponseData) calls.send(ApiKeys.JOIN_GROUP, (short) 9, request);
     if (response.errorCode() != Errors.MEMBER_ID_REQUIRED.code()) {
-      ClusterCalls.require(
-          "group " + groupId + " cannot be rebalanced", response.errorCode(), null);
+      NodeCalls.require("group " + groupId + " cannot be rebalanced", response.errorCode(), null);
     }
     return response.memberId();
   }
@@ -174,7 +173,7 @@ final class GroupCalls {
       var response =
           (ConsumerGroupHeartbeatResponseData)
               calls.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
-      ClusterCalls.require(failure, response.errorCode(), response.errorMessage());
+      NodeCalls.require(failure, response.errorCode(), response.errorMessage());
       return;
     }
     var request =
@@ -182,9 +181,9 @@ final class GroupCalls {
             .setGroupId(groupId)
             .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(memberId)));
     var response = (LeaveGroupResponseData) calls.send(ApiKeys.LEAVE_GROUP, (short) 5, request);
-    ClusterCalls.require(failure, response.errorCode(), null);
+    NodeCalls.require(failure, response.errorCode(), null);
     for (var member : response.members()) {
-      ClusterCalls.require(failure, member.errorCode(), null);
+      NodeCalls.require(failure, member.errorCode(), null);
     }
   }
 }

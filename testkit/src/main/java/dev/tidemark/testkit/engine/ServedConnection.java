@@ -55,7 +55,7 @@ final class ServedConnection extends ForwardingConnection {
       isIdentified = true;
       isClient =
           !INTERNAL.matcher(exchange.clientId()).matches()
-              && !exchange.clientId().equals(ClusterCalls.CLIENT_ID);
+              && !exchange.clientId().equals(NodeCalls.CLIENT_ID);
       applyState();
     }
     if (isClient && served.clientLinks().refuses()) {

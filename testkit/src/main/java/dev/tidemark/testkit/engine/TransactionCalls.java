@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests to one broker's transaction coordinator. */
 final class TransactionCalls {
-  private final ClusterCalls calls;
+  private final NodeCalls calls;
 
-  TransactionCalls(ClusterCalls calls) {
+  TransactionCalls(NodeCalls calls) {
     this.calls = calls;
   }
 

@@ -2,6 +2,8 @@ package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.partition.LostTailAccess;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.RequestEncoder;
 import dev.tidemark.replica.LostTailEntry;
@@ -12,21 +14,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -40,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Sends admin requests directly to one node. Starting Kafka's admin client would take longer than
  * the request.
  */
-final class ClusterCalls {
+final class NodeCalls {
   private static final String HOST = "127.0.0.1";
   static final String CLIENT_ID = "tidemark-testkit";
   private static final int TIMEOUT_MS = 10_000;
@@ -51,68 +44,48 @@ final class ClusterCalls {
   private final Caller caller;
   private final int port;
 
-  ClusterCalls(Caller caller, int port) {
+  NodeCalls(Caller caller, int port) {
     this.caller = caller;
     this.port = port;
   }
 
   void createTopic(String name, int partitions, int replicas, Map<String, String> configs)
       throws IOException {
-    var topicConfigs = new CreateTopicsRequestData.CreatableTopicConfigCollection();
-    configs.forEach(
-        (key, value) ->
-            topicConfigs.add(
-                new CreateTopicsRequestData.CreatableTopicConfig().setName(key).setValue(value)));
-    var topics = new CreateTopicsRequestData.CreatableTopicCollection();
-    topics.add(
-        new CreateTopicsRequestData.CreatableTopic()
-            .setName(name)
-            .setNumPartitions(partitions)
-            .setReplicationFactor((short) replicas)
-            .setConfigs(topicConfigs));
-    var request = new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS);
-    var response = (CreateTopicsResponseData) send(ApiKeys.CREATE_TOPICS, (short) 7, request);
-    for (CreatableTopicResult result : response.topics()) {
-      require("topic " + name + " cannot be created", result.errorCode(), result.errorMessage());
-    }
+    var request = AdminRequests.createTopic(name, partitions, replicas, configs);
+    alter(request.setTimeoutMs(TIMEOUT_MS), 7, topic -> "topic " + topic + " cannot be created");
   }
 
   void deleteTopics(Set<String> names) throws IOException {
-    var request =
-        new DeleteTopicsRequestData()
-            .setTopics(
-                names.stream()
-                    .map(name -> new DeleteTopicsRequestData.DeleteTopicState().setName(name))
-                    .toList())
-            .setTimeoutMs(TIMEOUT_MS);
-    var response = (DeleteTopicsResponseData) send(ApiKeys.DELETE_TOPICS, (short) 6, request);
-    for (DeletableTopicResult result : response.responses()) {
-      require(
-          "topic " + result.name() + " cannot be deleted",
-          result.errorCode(),
-          result.errorMessage());
-    }
+    var request = AdminRequests.deleteTopics(names, 6).setTimeoutMs(TIMEOUT_MS);
+    alter(request, 6, topic -> "topic " + topic + " cannot be deleted");
   }
 
   void alterClusterConfig(String key, String value) throws IOException {
-    var configs = new IncrementalAlterConfigsRequestData.AlterableConfigCollection();
-    configs.add(
-        new IncrementalAlterConfigsRequestData.AlterableConfig()
-            .setName(key)
-            .setValue(value)
-            .setConfigOperation(AlterConfigOp.OpType.SET.id()));
-    var resources = new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection();
-    resources.add(
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.BROKER.id())
-            .setResourceName("")
-            .setConfigs(configs));
-    var request = new IncrementalAlterConfigsRequestData().setResources(resources);
-    var response =
-        (IncrementalAlterConfigsResponseData)
-            send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, (short) 1, request);
-    for (AlterConfigsResourceResponse result : response.responses()) {
-      require(key + "=" + value + " was rejected", result.errorCode(), result.errorMessage());
+    var request = AdminRequests.alterConfig(ConfigResource.Type.BROKER, "", key, value);
+    alter(request, 1, cluster -> key + "=" + value + " was rejected");
+  }
+
+  /** Reorders the replicas; the first becomes the preferred leader. */
+  void reorder(String topic, int partition, List<Integer> replicas) throws IOException {
+    String failure =
+        "the replicas of %s-%d cannot be set to %s".formatted(topic, partition, replicas);
+    var request = AdminRequests.reassign(topic, partition, replicas).setTimeoutMs(TIMEOUT_MS);
+    alter(request, 0, resource -> failure);
+  }
+
+  void elect(String topic, int partition, boolean unclean) throws IOException {
+    var request = AdminRequests.elect(unclean, topic, partition).setTimeoutMs(TIMEOUT_MS);
+    alter(request, 2, resource -> "no leader could be elected for " + topic + "-" + partition);
+  }
+
+  /** Throws for the first error, with the text that {@code failure} gives for its resource. */
+  private void alter(ApiMessage request, int version, UnaryOperator<String> failure)
+      throws IOException {
+    for (var one :
+        AdminErrors.of(send(ApiKeys.forId(request.apiKey()), (short) version, request))) {
+      if (one.error() != Errors.ELECTION_NOT_NEEDED) {
+        require(failure.apply(one.resource()), one.error().code(), one.message());
+      }
     }
   }
 
