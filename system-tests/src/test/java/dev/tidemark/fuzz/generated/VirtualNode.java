@@ -168,7 +168,11 @@ final class VirtualNode {
   void advanceMs(long ms) {
     for (long passed = 0; passed < ms; passed += STEP_MS) {
       clock.advanceMs(STEP_MS);
-      shards.forEach(shard -> events.measure(() -> shard.timers().advanceMs(0)));
+      for (FakeShard shard : shards) {
+        while (shard.timers().untilNextMs() == 0) {
+          events.measure(shard.timers()::runNext);
+        }
+      }
       runEvents();
     }
   }
