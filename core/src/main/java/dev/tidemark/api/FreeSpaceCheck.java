@@ -20,7 +20,7 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
   private final Runnable whenFailed;
 
   /**
-   * {@code whenFailed} runs if all checks fail and the last one not for lack of space, since the
+   * {@code whenFailed} runs if all checks fail and any of them not for lack of space, since the
    * directories may be offline.
    */
   public FreeSpaceCheck(int nodeId, Supplier<List<LogDirStatus>> dirs, Runnable whenFailed) {
@@ -52,6 +52,7 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
     private final List<String> failures = new ArrayList<>();
     private int remaining;
     private boolean completed;
+    private boolean hasIoError;
 
     Results(int remaining, Runnable onAvailable, Consumer<KafkaStorageException> onUnavailable) {
       this.remaining = remaining;
@@ -70,11 +71,12 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
         return;
       }
       failures.add(String.valueOf(failure.getMessage()));
+      hasIoError |= !(failure instanceof LogDirProbe.LogDirFullException);
       if (remaining == 0) {
         completed = true;
         String reason = String.join("; ", failures);
         LOG.warn("Rejected new partitions: {}", reason);
-        if (!(failure instanceof LogDirProbe.LogDirFullException)) {
+        if (hasIoError) {
           whenFailed.run();
         }
         onUnavailable.accept(
