@@ -27,26 +27,36 @@ final class LargeFrameQueue {
   Task add(
       ByteBuffer frame, Background background, Background.Completion<ReceivedRequest> completion) {
     Task task = new Task(frame, background, completion);
-    waiting.add(task);
-    readNext();
+    if (busy) {
+      waiting.add(task);
+    } else {
+      read(task);
+    }
     return task;
   }
 
-  private void readNext() {
-    if (busy || waiting.isEmpty()) {
-      return;
-    }
-    Task next = waiting.iterator().next();
-    waiting.remove(next);
-    busy = true;
-    next.background.run(
+  private void read(Task task) {
+    task.background.run(
         queue,
-        () -> LargeRequests.read(next.frame),
+        () -> LargeRequests.read(task.frame),
         (received, failure) -> {
           busy = false;
           readNext();
-          next.completion.onDone(received, failure);
+          task.completion.onDone(received, failure);
         });
+    busy = true;
+  }
+
+  private void readNext() {
+    while (!busy && !waiting.isEmpty()) {
+      Task next = waiting.iterator().next();
+      waiting.remove(next);
+      try {
+        read(next);
+      } catch (RuntimeException e) {
+        next.completion.onDone(null, e);
+      }
+    }
   }
 
   final class Task {
