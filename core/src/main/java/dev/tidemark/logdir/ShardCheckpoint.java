@@ -29,6 +29,7 @@ public final class ShardCheckpoint {
   private final Background queues;
   private final ArrayDeque<Lowering> waiting = new ArrayDeque<>(0);
   private Map<LogId, Long> inFlight = Map.of();
+  private Consumer<LogId> editListener = id -> {};
 
   private record Lowering(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {}
 
@@ -59,6 +60,14 @@ public final class ShardCheckpoint {
     return files.isComplete(share);
   }
 
+  /**
+   * Reports each log whose entry is added, lowered or removed from now on, in place of the previous
+   * listener. An entry that was collected before that must not be written.
+   */
+  public void onEdit(Consumer<LogId> listener) {
+    editListener = listener;
+  }
+
   public void writeAll(List<LogDirCheckpoint.Entry> entries, Consumer<@Nullable Throwable> done) {
     submit(limits -> files.writeAll(share, entries, limits), done);
   }
@@ -70,6 +79,7 @@ public final class ShardCheckpoint {
 
   /** Adds a log that is about to arrive from another log directory. */
   public void add(LogDirCheckpoint.Entry entry, Consumer<@Nullable Throwable> done) {
+    editListener.accept(entry.id());
     submit(limits -> files.add(entry), done);
   }
 
@@ -109,6 +119,7 @@ public final class ShardCheckpoint {
     submit(
         files::lower,
         failure -> {
+          endOffsets.keySet().forEach(editListener);
           batch.forEach(lowering -> lowering.done().accept(failure));
           inFlight = Map.of();
           lowerNext();

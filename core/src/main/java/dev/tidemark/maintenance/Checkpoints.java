@@ -4,12 +4,17 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -46,7 +51,7 @@ public final class Checkpoints {
    * Writes the changes since the previous call, and reports whether that succeeded in all
    * directories. Returns false, and never calls {@code done}, if nothing has changed.
    */
-  boolean writeChanges(Consumer<Boolean> done) {
+  boolean writeChanges(Visits steps, Consumer<Boolean> done) {
     List<LogId> changed = partitions.takeChanged();
     List<LogDirectory> online = logs.onlineLogDirs();
     if (changed != null
@@ -68,7 +73,7 @@ public final class Checkpoints {
       if (changed != null && before.contains(path) && logs.checkpointIn(logDir).isComplete()) {
         writeChanged(logDir, changed, round);
       } else {
-        writeAll(logDir, round);
+        writeAllInSteps(logDir, steps, round);
       }
       written.add(path);
     }
@@ -139,21 +144,36 @@ public final class Checkpoints {
     return LogDirCheckpoint.Entry.of(partition, partition.log().summary());
   }
 
+  private List<LogId> allIds() {
+    List<LogId> ids = new ArrayList<>(partitions.offline());
+    partitions.visitReplicas(partition -> ids.add(partition.log().id()));
+    return ids;
+  }
+
   private void writeAll(LogDirectory logDir, Round round) {
-    List<LogDirCheckpoint.Entry> entries = new ArrayList<>();
-    for (LogId id : partitions.offline()) {
-      LogDirCheckpoint.Entry entry = offline(logDir, id);
-      if (entry != null) {
-        entries.add(entry);
-      }
-    }
-    partitions.forEachReplica(
-        partition -> {
-          if (isIn(logDir, partition.log())) {
-            entries.add(entry(partition));
-          }
-        });
+    List<LogDirCheckpoint.Entry> entries =
+        allIds().stream().map(id -> entry(logDir, id)).filter(Objects::nonNull).toList();
     logs.checkpointIn(logDir).writeAll(entries, failure -> round.onDone(logDir, failure));
+  }
+
+  /**
+   * An entry that is a few events old is as good as one that waits for the disk, unless the file
+   * was edited for its log meanwhile. Those entries are collected again in the last step.
+   */
+  private void writeAllInSteps(LogDirectory logDir, Visits steps, Round round) {
+    ShardCheckpoint file = logs.checkpointIn(logDir);
+    Map<LogId, LogDirCheckpoint.Entry> entries = new LinkedHashMap<>();
+    Consumer<LogId> collect = id -> entries.compute(id, (key, older) -> entry(logDir, key));
+    Set<LogId> edited = new LinkedHashSet<>();
+    file.onEdit(edited::add);
+    steps.forEach(
+        allIds(),
+        collect,
+        () -> {
+          file.onEdit(id -> {});
+          edited.forEach(collect);
+          file.writeAll(List.copyOf(entries.values()), failure -> round.onDone(logDir, failure));
+        });
   }
 
   /** One write to each online directory, of which there is always at least one. */

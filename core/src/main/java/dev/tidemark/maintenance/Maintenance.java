@@ -43,6 +43,7 @@ public final class Maintenance {
   private final long retentionIntervalMs;
   private final Replication replication;
   private final ActiveLogs active;
+  private final Visits steps;
   private Timers.@Nullable Timer nextCheckpoint; // null while one is being written
   private long visits;
   private boolean stopped;
@@ -54,6 +55,7 @@ public final class Maintenance {
       long retentionIntervalMs,
       Replication replication) {
     this.shard = shard;
+    this.steps = new Visits(shard);
     this.partitions = partitions;
     this.active = partitions.activeLogs();
     this.checkpoints = checkpoints;
@@ -98,26 +100,31 @@ public final class Maintenance {
 
   public void stop() {
     stopped = true;
+    steps.stop();
   }
 
   private void applyRetention() {
     if (stopped) {
       return;
     }
-    forEachActive(this::applyRetention);
-    shard.timers().schedule(retentionIntervalMs, this::applyRetention);
+    forEachActive(
+        this::applyRetention,
+        () -> shard.timers().schedule(retentionIntervalMs, this::applyRetention));
   }
 
-  private void forEachActive(Consumer<PartitionReplica> action) {
+  private void forEachActive(Consumer<PartitionReplica> action, Runnable then) {
     active.activateDue(shard.clock().wallMs());
-    for (PartitionLog log : active.all()) {
-      HostedReplica partition = partitions.replicaOf(log);
-      PartitionReplica role = partition == null ? null : partition.role();
-      visits++;
-      if (role != null) {
-        action.accept(role);
-      }
-    }
+    steps.forEach(
+        active.all(),
+        log -> {
+          HostedReplica partition = partitions.replicaOf(log);
+          PartitionReplica role = partition == null ? null : partition.role();
+          visits++;
+          if (role != null) {
+            action.accept(role);
+          }
+        },
+        then);
   }
 
   private void closeIdleFiles() {
@@ -160,8 +167,9 @@ public final class Maintenance {
     if (stopped) {
       return;
     }
-    forEachActive(partition -> partition.log().expireProducers());
-    shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers);
+    forEachActive(
+        partition -> partition.log().expireProducers(),
+        () -> shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers));
   }
 
   private void checkpointEarly() {
@@ -177,19 +185,23 @@ public final class Maintenance {
     if (stopped) {
       return;
     }
-    flushDue();
-    forEachActive(
-        partition -> {
-          HostedReplica replica = partitions.replicaOf(partition.log());
-          boolean moved = replica != null && replica.takeHighWatermarkMoved();
-          if (partition.log().takeChanged() || moved) {
-            partitions.markChanged(partition.log().id());
-          }
-        });
+    flushDue(() -> forEachActive(this::markIfChanged, this::writeChanges));
+  }
+
+  private void markIfChanged(PartitionReplica partition) {
+    HostedReplica replica = partitions.replicaOf(partition.log());
+    boolean moved = replica != null && replica.takeHighWatermarkMoved();
+    if (partition.log().takeChanged() || moved) {
+      partitions.markChanged(partition.log().id());
+    }
+  }
+
+  private void writeChanges() {
     CheckpointRequests requests = partitions.checkpointRequests();
     int covered = requests.size();
     boolean isWriting =
         checkpoints.writeChanges(
+            steps,
             succeeded -> {
               scheduleCheckpoints(requests.size() > covered);
               if (succeeded) {
@@ -205,20 +217,20 @@ public final class Maintenance {
    * Starts the flushes that no append triggers, such as that of an idle partition's last rolled
    * segment. A flush keeps files open, so only a limited number start at a time.
    */
-  private void flushDue() {
-    if (stopped) {
-      return;
-    }
+  private void flushDue(Runnable then) {
     int[] due = {0};
     forEachActive(
         partition -> {
           if (partition.log().needsFlush() && due[0]++ < MAX_FLUSHES_PER_ROUND) {
             partition.startFlush();
           }
+        },
+        () -> {
+          if (due[0] > MAX_FLUSHES_PER_ROUND) {
+            shard.timers().schedule(FLUSH_ROUND_INTERVAL_MS, () -> flushDue(() -> {}));
+          }
+          then.run();
         });
-    if (due[0] > MAX_FLUSHES_PER_ROUND) {
-      shard.timers().schedule(FLUSH_ROUND_INTERVAL_MS, this::flushDue);
-    }
   }
 
   private void scheduleCheckpoints(boolean immediately) {

@@ -9,6 +9,7 @@ import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -79,6 +80,18 @@ class ShardCheckpointTest {
 
     checkpoint.writeChanges(List.of(), List.of(entry(ID, 60)), this::ok);
     assertThat(written().all()).as("gathered after it").containsExactly(entry(ID, 60));
+  }
+
+  @Test
+  void aCheckpointThatIsCollectedInStepsLearnsOfEachEdit() {
+    List<LogId> edited = new ArrayList<>();
+    checkpoint.lower(id(0), 50, this::ok);
+    checkpoint.onEdit(edited::add);
+    checkpoint.forget(id(1), this::ok);
+    checkpoint.add(entry(id(2), 5), this::ok);
+    shard.runAll();
+
+    assertThat(edited).containsExactlyInAnyOrder(id(0), id(1), id(2));
   }
 
   @Test
