@@ -6,6 +6,7 @@ import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,10 +27,27 @@ public final class LeasedRegistry {
 
   private final HandlerRegistry registry;
   private final ServingLease lease;
+  private final UnaryOperator<RequestHandler> decorator;
 
   public LeasedRegistry(HandlerRegistry registry, ServingLease lease) {
+    this(registry, lease, UnaryOperator.identity());
+  }
+
+  private LeasedRegistry(
+      HandlerRegistry registry, ServingLease lease, UnaryOperator<RequestHandler> decorator) {
+    this.decorator = decorator;
     this.registry = registry;
     this.lease = lease;
+  }
+
+  /** Returns a registry whose requests first wait until {@code whenReady} runs their action. */
+  public LeasedRegistry after(Consumer<Runnable> whenReady) {
+    return new LeasedRegistry(
+        registry,
+        lease,
+        handler ->
+            request ->
+                whenReady.accept(() -> request.runContinuation(() -> handler.handle(request))));
   }
 
   /**
@@ -94,7 +112,9 @@ public final class LeasedRegistry {
     registry.add(
         api,
         rule,
-        request -> lease.serve(request, handler, needsLeaseToSend.test(request), withoutLease));
+        decorator.apply(
+            request ->
+                lease.serve(request, handler, needsLeaseToSend.test(request), withoutLease)));
     return this;
   }
 

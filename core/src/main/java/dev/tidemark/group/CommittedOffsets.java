@@ -51,15 +51,18 @@ public final class CommittedOffsets {
       callback.accept(List.of());
       return;
     }
-    CommittedOffsets listing = new CommittedOffsets(coordination.coordinator(), shard, callback);
+    coordination.whenStarted(
+        () -> new CommittedOffsets(coordination.coordinator(), shard, callback).start());
+  }
+
+  private void start() {
     var unused =
-        listing
-            .coordinator
+        coordinator
             .listGroups(context(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
             .whenComplete(
                 (response, failure) -> {
                   List<ListedGroup> listed = failure == null ? response.groups() : List.of();
-                  listing.fetchNext(
+                  fetchNext(
                       listed.stream()
                           .sorted(Comparator.comparing(ListedGroup::groupId))
                           .limit(MAX_GROUPS)

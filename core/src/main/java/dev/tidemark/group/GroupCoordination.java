@@ -6,6 +6,7 @@ import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.RequestText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,13 +49,17 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Runs Kafka's group coordinator on the data shard. The coordinator is created on first use,
- * because loading its classes takes much of a second and a large share of an idle broker's memory.
- * From then on it coordinates the groups of each offsets partition that this broker leads.
+ * Runs Kafka's group coordinator on the data shard. The coordinator is created in the background on
+ * first use, because loading its classes takes much of a second and a large share of an idle
+ * broker's memory. From then on it coordinates the groups of each offsets partition that this
+ * broker leads.
  */
 public final class GroupCoordination implements MetadataListener {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupCoordination.class);
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
 
@@ -62,14 +67,15 @@ public final class GroupCoordination implements MetadataListener {
   private final MetadataView view;
   private final Shard shard;
   private final ShardEvents events;
+  private final OffsetsWriter writer;
   private final int nodeId;
   private final GroupHeapUsage heapUsage;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
   private final Optional<Plugin<Authorizer>> authorizer;
   private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
+  private final List<Runnable> awaitingStart = new ArrayList<>();
   private @Nullable ShardGroupCoordinator coordinator;
-  private int offsetsTopicPartitions; // the configured count, until the topic exists
   private boolean stopped;
 
   /**
@@ -95,13 +101,38 @@ public final class GroupCoordination implements MetadataListener {
     this.partitions = partitions;
     this.view = view;
     this.shard = shard;
-    this.events = new ShardEvents(shard);
+    this.events = new ShardEvents(shard, new DetourListener());
+    this.writer = new OffsetsWriter(partitions, maxMessageBytes);
     this.nodeId = nodeId;
     this.properties = new TreeMap<>(properties);
     this.maxMessageBytes = maxMessageBytes;
   }
 
-  /** Returns the coordinator, creating it on the first call. */
+  /** Runs {@code action} once the coordinator exists, at once if it does. Keeps the order. */
+  public void whenStarted(Runnable action) {
+    if (coordinator != null || stopped) {
+      action.run();
+      return;
+    }
+    if (awaitingStart.isEmpty()) {
+      shard
+          .background()
+          .run("group events", this::create, (created, failure) -> onCreated(created));
+    }
+    awaitingStart.add(action);
+  }
+
+  /** After a failure, the waiting actions try again on the shard, and so each gets the error. */
+  private void onCreated(@Nullable ShardGroupCoordinator created) {
+    List<Runnable> actions = List.copyOf(awaitingStart);
+    awaitingStart.clear();
+    if (created != null && coordinator == null && !stopped) {
+      start(created);
+    }
+    actions.forEach(Runnable::run);
+  }
+
+  /** Returns the coordinator. Call within {@link #whenStarted}, or the shard has to create it. */
   public GroupCoordinator coordinator() {
     return started().coordinator();
   }
@@ -113,8 +144,7 @@ public final class GroupCoordination implements MetadataListener {
         throw new IllegalStateException("The group coordinator is stopped");
       }
       instance = create();
-      coordinator = instance;
-      start(instance.coordinator());
+      start(instance);
     }
     return instance;
   }
@@ -188,20 +218,16 @@ public final class GroupCoordination implements MetadataListener {
     heapUsage.checkCapacityFor(groupId);
   }
 
-  boolean mayHaveGroups() {
+  /** False until the offsets topic exists, and after {@link #stop}. */
+  public boolean mayHaveGroups() {
     return !stopped && view.image().topics().getTopic(OFFSETS) != null;
-  }
-
-  /** Starts loading the groups before the first request, if the offsets topic exists. */
-  public void warmUp() {
-    if (view.image().topics().getTopic(OFFSETS) != null) {
-      coordinator();
-    }
   }
 
   /** Fails all pending group requests, and rejects later ones. */
   public void stop() {
+    onCreated(null);
     stopped = true;
+    writer.fenceAll();
     if (coordinator != null) {
       coordinator.coordinator().shutdown();
     }
@@ -221,25 +247,29 @@ public final class GroupCoordination implements MetadataListener {
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
-    boolean deletesTopics = topics != null && !topics.deletedTopicIds().isEmpty();
-    if (deletesTopics && !stopped) {
-      warmUp(); // offsets without a topic id cannot be recognized as stale later
+    if (coordinator != null && !stopped) {
+      applyMetadata(coordinator, delta, image);
     }
-    ShardGroupCoordinator current = coordinator;
-    if (current == null || stopped) {
-      return;
+    if (topics != null && !topics.deletedTopicIds().isEmpty() && mayHaveGroups()) {
+      // This starts the coordinator: offsets without a topic id cannot be recognized as stale
+      // later.
+      whenStarted(() -> deleteOffsets(started(), topics));
     }
+  }
+
+  private void applyMetadata(
+      ShardGroupCoordinator current, MetadataDelta delta, MetadataImage image) {
     GroupCoordinator instance = current.coordinator();
-    if (topics != null) {
-      applyLeadership(instance, image);
-    }
     ConfigurationsDelta configs = delta.configsDelta();
     if (configs != null) {
       configs.changes().keySet().forEach(resource -> applyConfig(instance, image, resource));
     }
-    current.onMetadataUpdate(delta, image);
-    if (deletesTopics) {
-      deleteOffsets(current, topics);
+    if (delta.topicsDelta() == null) {
+      current.onMetadataUpdate(delta, image);
+    } else {
+      applyLeadership(instance, image);
+      // Each offsets partition visits every changed topic and the groups that subscribe to it.
+      events.withDetours(() -> current.onMetadataUpdate(delta, image));
     }
   }
 
@@ -261,11 +291,11 @@ public final class GroupCoordination implements MetadataListener {
         });
   }
 
+  /** Touches none of the shard's state. */
   private ShardGroupCoordinator create() {
     Time time = new ShardTime(shard.clock());
     GroupConfigs configs = GroupConfigs.of(properties);
     GroupCoordinatorConfig config = configs.coordinator();
-    offsetsTopicPartitions = config.offsetsTopicPartitions();
     GroupConfigManager groupConfigs = new GroupConfigManager(config, configs.share());
     ShardGroupCoordinator.Environment environment =
         new ShardGroupCoordinator.Environment(
@@ -277,7 +307,7 @@ public final class GroupCoordination implements MetadataListener {
             new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics(time)));
     ShardGroupCoordinator.Ports ports =
         new ShardGroupCoordinator.Ports(
-            new OffsetsWriter(partitions, maxMessageBytes),
+            writer,
             new OffsetsLoader(
                 partitions, shard, heapUsage.countingSerde(), view, new LoadListener()),
             heapUsage.countingSerde(),
@@ -301,10 +331,13 @@ public final class GroupCoordination implements MetadataListener {
     };
   }
 
-  private void start(GroupCoordinator instance) {
+  private void start(ShardGroupCoordinator created) {
+    coordinator = created;
+    GroupCoordinator instance = created.coordinator();
     MetadataImage image = view.image();
     TopicImage topic = image.topics().getTopic(OFFSETS);
-    instance.startup(() -> topic == null ? offsetsTopicPartitions : topic.partitions().size());
+    instance.startup(
+        () -> topic == null ? created.configuredPartitions() : topic.partitions().size());
     image
         .configs()
         .resourceData()
@@ -347,6 +380,7 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   private void resign(GroupCoordinator instance, int partition) {
+    writer.fence(new TopicPartition(OFFSETS, partition));
     instance.onResignation(partition, OptionalInt.empty());
     heapUsage.removeIf(group -> instance.partitionFor(group) == partition);
   }
@@ -357,6 +391,29 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
+  private final class DetourListener implements ShardEvents.Listener {
+    @Override
+    public void beforeDetour(TopicPartition partition) {
+      writer.beforeDetour(partition);
+    }
+
+    @Override
+    public void onDetourFailed(TopicPartition partition, Throwable cause) {
+      int id = partition.partition();
+      OffsetsLeadership failed = elected.get(id);
+      if (failed != null && !stopped) {
+        LOG.warn(
+            "Reloading the groups of {} after a failed change: {}", partition, cause.toString());
+        OffsetsLeadership next = new OffsetsLeadership();
+        next.updateEpoch(failed.leaderEpoch());
+        next.defer(failed.finishLoading());
+        elected.put(id, next);
+        resign(coordinator(), id);
+        coordinator().onElection(id, next.leaderEpoch());
+      }
+    }
+  }
+
   private final class LoadListener implements OffsetsLoader.Listener {
     @Override
     public @Nullable OffsetsLeadership leadership(int partition) {
@@ -364,9 +421,11 @@ public final class GroupCoordination implements MetadataListener {
     }
 
     @Override
-    public void onLoaded(TopicPartition partition, List<CoordinatorRecord> tombstones) {
+    public void onLoaded(
+        TopicPartition partition, long endOffset, List<CoordinatorRecord> tombstones) {
       OffsetsLeadership leadership = leadership(partition.partition());
       if (coordinator != null && leadership != null) {
+        writer.open(partition, endOffset);
         coordinator.appendTombstones(partition, tombstones);
         coordinator.deleteOffsets(partition, leadership.finishLoading());
       }

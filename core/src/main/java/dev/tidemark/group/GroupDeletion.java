@@ -64,7 +64,9 @@ final class GroupDeletion {
   /** The steps are counted in advance, so that concurrent commits cannot prolong the deletion. */
   private CompletableFuture<Void> delete(List<String> groupIds, int stepsBefore) {
     if (stepsBefore == 0) {
-      return coordinator.deleteGroups(context, groupIds, results::add);
+      return coordinator
+          .deleteGroups(context, groupIds)
+          .thenAccept(some -> some.forEach(results::add));
     }
     String large = groupIds.get(0);
     return coordinator

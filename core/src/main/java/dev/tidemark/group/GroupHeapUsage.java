@@ -61,7 +61,7 @@ final class GroupHeapUsage {
     return new GroupCoordinatorRecordSerde() {
       @Override
       public byte[] serializeKey(CoordinatorRecord record) {
-        count(record);
+        Detour.onShard(() -> count(record));
         return super.serializeKey(record);
       }
 

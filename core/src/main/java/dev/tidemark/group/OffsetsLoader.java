@@ -51,7 +51,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     @Nullable OffsetsLeadership leadership(int partition);
 
     /** Operations scheduled from here run before any request sees the partition. */
-    void onLoaded(TopicPartition partition, List<CoordinatorRecord> tombstones);
+    void onLoaded(TopicPartition partition, long endOffset, List<CoordinatorRecord> tombstones);
 
     void onFailed(int partition);
   }
@@ -102,6 +102,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private final StaleOffsets stale = new StaleOffsets(() -> view.image().topics());
     private final long startedMs = shard.clock().wallMs();
     private long offset = -1; // -1 until the load starts
+    private long writtenOffset;
     private long committedOffset = -1;
     private long records;
     private long bytes;
@@ -191,6 +192,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       offset = batch.nextOffset();
       long highWatermark = partitions.highWatermark(partition);
       if (offset >= highWatermark) {
+        writtenOffset = offset;
         playback.updateLastWrittenOffset(offset);
       }
       if (highWatermark > committedOffset && offset >= highWatermark) {
@@ -245,7 +247,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         return;
       }
       future.complete(new LoadSummary(startedMs, shard.clock().wallMs(), 0, records, bytes));
-      listener.onLoaded(partition, stale.tombstones());
+      listener.onLoaded(partition, writtenOffset, stale.tombstones());
     }
   }
 }

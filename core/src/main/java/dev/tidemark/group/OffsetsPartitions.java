@@ -25,6 +25,9 @@ public interface OffsetsPartitions {
       @Nullable TransactionGuard guard,
       short transactionVersion);
 
+  /** Why an {@link #append} without a transaction would be rejected now, or {@code NONE}. */
+  Errors appendError(TopicPartition partition);
+
   /**
    * Verifies or adds the partition at the transaction coordinator before a transactional append.
    * {@code done} receives the guard for that append, which may be null, and the error.

@@ -2,29 +2,46 @@ package dev.tidemark.group;
 
 import dev.tidemark.group.OffsetsPartitions.HighWatermarkListener;
 import dev.tidemark.log.TransactionGuard;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
-/** Adapts {@link OffsetsPartitions} to the writer through which Kafka's coordinator appends. */
+/**
+ * Adapts {@link OffsetsPartitions} to the writer through which Kafka's coordinator appends. Within
+ * a {@link Detour}, an append returns the offset that the coordinator expects and happens
+ * afterwards. No response depends on it until the high watermark has passed that offset.
+ */
 final class OffsetsWriter implements PartitionWriter {
   /** A commit that fails after its verification never appends, so old guards are dropped. */
   private static final int MAX_GUARDS = 10_000;
+
+  private static final short NO_TRANSACTION_VERSION = -1;
 
   private final OffsetsPartitions partitions;
   private final Map<VerificationGuard, TransactionGuard> guards = new LinkedHashMap<>();
   private final ToIntFunction<String> maxMessageBytes;
   private final Map<Listener, HighWatermarkListener> listeners = new HashMap<>();
-  private LogConfig config = new LogConfig(Map.of());
+  private final Map<TopicPartition, Writable> writable = new ConcurrentHashMap<>();
+  private volatile LogConfig config = new LogConfig(Map.of());
+
+  /** A loaded partition. */
+  private static final class Writable {
+    private long endOffset; // as the coordinator sees it; a detour owns this field
+    private long appendedOffset; // without the appends that a detour has left to the shard
+    private Errors errorBeforeDetour = Errors.NONE;
+  }
 
   /** {@code maxMessageBytes} returns a topic's max.message.bytes. */
   OffsetsWriter(OffsetsPartitions partitions, ToIntFunction<String> maxMessageBytes) {
@@ -32,15 +49,48 @@ final class OffsetsWriter implements PartitionWriter {
     this.maxMessageBytes = maxMessageBytes;
   }
 
+  /** Allows appends to a partition that the coordinator has loaded up to {@code endOffset}. */
+  void open(TopicPartition partition, long endOffset) {
+    Writable opened = new Writable();
+    opened.endOffset = endOffset;
+    opened.appendedOffset = endOffset;
+    writable.put(partition, opened);
+  }
+
+  /** Rejects appends until the next load, also those of events that are queued or on a detour. */
+  void fence(TopicPartition partition) {
+    writable.remove(partition);
+  }
+
+  void fenceAll() {
+    writable.clear();
+  }
+
+  /** Reads what a detour may need of the shard's state. */
+  void beforeDetour(TopicPartition partition) {
+    refreshConfig(partition);
+    Writable loaded = writable.get(partition);
+    if (loaded != null) {
+      loaded.errorBeforeDetour = partitions.appendError(partition);
+    }
+  }
+
   @Override
   public void registerListener(TopicPartition partition, Listener listener) {
-    HighWatermarkListener adapter = listener::onHighWatermarkUpdated;
+    Writable loaded = writable.get(partition);
+    if (loaded == null) {
+      return; // the partition is about to be unloaded
+    }
+    // A leader's epoch marker must not acknowledge the append that expects to get its offset.
+    HighWatermarkListener adapter =
+        (same, offset) ->
+            listener.onHighWatermarkUpdated(same, Math.min(offset, loaded.appendedOffset));
     listeners.put(listener, adapter);
     partitions.addHighWatermarkListener(partition, adapter);
     // The high watermark may have advanced since the partition was loaded.
     long highWatermark = partitions.highWatermark(partition);
     if (highWatermark >= 0) {
-      listener.onHighWatermarkUpdated(partition, highWatermark);
+      adapter.onHighWatermark(partition, highWatermark);
     }
   }
 
@@ -54,16 +104,59 @@ final class OffsetsWriter implements PartitionWriter {
 
   @Override
   public LogConfig config(TopicPartition partition) {
+    if (!Detour.isCurrent()) {
+      refreshConfig(partition);
+    }
+    return config;
+  }
+
+  private void refreshConfig(TopicPartition partition) {
     int maxBytes = maxMessageBytes.applyAsInt(partition.topic());
     if (config.maxMessageSize() != maxBytes) {
       config =
           new LogConfig(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Integer.toString(maxBytes)));
     }
-    return config;
   }
 
   @Override
   public long append(
+      TopicPartition partition,
+      VerificationGuard verificationGuard,
+      MemoryRecords records,
+      short transactionVersion) {
+    Writable loaded = writable.get(partition);
+    if (loaded == null) {
+      throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
+    }
+    if (Detour.isCurrent()) {
+      loaded.endOffset = appendLater(partition, loaded, records);
+    } else {
+      loaded.endOffset = appendNow(partition, verificationGuard, records, transactionVersion);
+      loaded.appendedOffset = loaded.endOffset;
+    }
+    return loaded.endOffset;
+  }
+
+  /** Only a full batch gets here, or one whose linger time is over. None is transactional. */
+  private long appendLater(TopicPartition partition, Writable loaded, MemoryRecords records) {
+    loaded.errorBeforeDetour.maybeThrow();
+    long expected = loaded.endOffset + records.firstBatch().nextOffset();
+    ByteBuffer copy = ByteBuffer.wrap(Utils.toArray(records.buffer())); // the buffer is reused
+    Detour.onShard(
+        () -> {
+          if (!loaded.equals(writable.get(partition))) {
+            return;
+          }
+          if (partitions.append(partition, copy, null, NO_TRANSACTION_VERSION) != expected) {
+            throw Errors.NOT_COORDINATOR.exception(
+                "The log has grown since the groups were loaded");
+          }
+          loaded.appendedOffset = expected;
+        });
+    return expected;
+  }
+
+  private long appendNow(
       TopicPartition partition,
       VerificationGuard verificationGuard,
       MemoryRecords records,

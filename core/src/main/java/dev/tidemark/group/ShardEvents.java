@@ -2,30 +2,83 @@ package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the coordinator's events in order on the shard of the offsets partitions. */
+/**
+ * Runs the coordinator's events, in order for each offsets partition. An event whose time grows
+ * with a group or with the number of groups takes a {@link Detour} through the background, because
+ * Kafka's coordinator cannot split it. Only the later events of its partition wait meanwhile.
+ */
 final class ShardEvents implements CoordinatorEventProcessor {
   /** The most events per turn, so that a burst does not starve the shard's other work. */
   private static final int MAX_PER_TURN = 64;
 
+  private static final int EFFECTS_PER_TURN = 5_000;
+  private static final String QUEUE = "group events";
+
+  /**
+   * The reads and writes that stay on the shard, since they are frequent or take steps of their
+   * own. The runtime shows an event's name only in its string form.
+   */
+  private static final List<String> ON_SHARD =
+      Stream.of(
+              "commit-offset",
+              "txn-commit-offset",
+              "classic-group-heartbeat",
+              "fetch-offsets",
+              "fetch-all-offsets",
+              "delete-offsets",
+              "delete-groups",
+              "list-groups")
+          .map(name -> "(name=" + name + ")")
+          .toList();
+
+  /** The owner of the offsets partitions. Called on the shard. */
+  interface Listener {
+    void beforeDetour(TopicPartition partition);
+
+    /** The partition's state in memory may now be ahead of its log. */
+    void onDetourFailed(TopicPartition partition, Throwable cause);
+  }
+
+  private record Queued(CoordinatorEvent event, boolean takesDetour) {}
+
   private final Shard shard;
-  private final ArrayDeque<CoordinatorEvent> events = new ArrayDeque<>();
+  private final Listener listener;
+  private final Deque<Queued> events = new ArrayDeque<>();
+
+  /** The partitions that are on a detour, with the events that wait for its end. */
+  private final Map<Integer, Deque<Queued>> parked = new TreeMap<>();
+
   private @Nullable Consumer<CoordinatorEvent> diversion;
+  private boolean forcesDetour;
   private boolean scheduled;
   private boolean closed;
 
-  ShardEvents(Shard shard) {
+  ShardEvents(Shard shard, Listener listener) {
     this.shard = shard;
+    this.listener = listener;
   }
 
   @Override
   public void enqueueLast(CoordinatorEvent event) {
+    if (Detour.isCurrent()) {
+      Detour.onShard(() -> enqueueResult(event));
+      return;
+    }
     if (!shard.isCurrent()) { // the result of a ShardExecutor task
       shard.execute(() -> enqueueResult(event));
       return;
@@ -34,8 +87,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
     Consumer<CoordinatorEvent> receiver = diversion;
     diversion = null;
     if (receiver == null) {
-      events.addLast(event);
-      schedule();
+      enqueueResult(event);
     } else {
       receiver.accept(event);
     }
@@ -54,30 +106,50 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
+  /** Calls the coordinator. All events that it enqueues take a detour. */
+  void withDetours(Runnable call) {
+    forcesDetour = true;
+    try {
+      call.run();
+    } finally {
+      forcesDetour = false;
+    }
+  }
+
   private void enqueueResult(CoordinatorEvent event) {
     if (closed) {
-      event.complete(new RejectedExecutionException("The group coordinator is stopped"));
+      event.complete(stopped());
     } else {
-      events.addLast(event);
+      events.addLast(new Queued(event, forcesDetour || mayBeSlow(event.toString())));
       schedule();
     }
+  }
+
+  /** The other kinds are transaction markers and the runtime's own events, such as a flush. */
+  private static boolean mayBeSlow(String event) {
+    return (event.startsWith("CoordinatorWriteEvent") || event.startsWith("CoordinatorReadEvent"))
+        && ON_SHARD.stream().noneMatch(event::endsWith);
   }
 
   @Override
   public void enqueueFirst(CoordinatorEvent event) {
     requireOpen();
-    events.addFirst(event);
+    events.addFirst(new Queued(event, false));
     schedule();
   }
 
   private void requireOpen() {
     if (closed) {
-      throw new RejectedExecutionException("The group coordinator is stopped");
+      throw stopped();
     }
   }
 
+  private static RejectedExecutionException stopped() {
+    return new RejectedExecutionException("The group coordinator is stopped");
+  }
+
   private void schedule() {
-    if (!scheduled) {
+    if (!scheduled && !events.isEmpty()) {
       shard.execute(this::runSome);
       scheduled = true;
     }
@@ -86,11 +158,66 @@ final class ShardEvents implements CoordinatorEventProcessor {
   private void runSome() {
     scheduled = false;
     for (int i = 0; i < MAX_PER_TURN && !events.isEmpty(); i++) {
-      run(events.removeFirst());
+      Queued next = events.removeFirst();
+      Deque<Queued> waiting = parked.get(next.event().key().partition());
+      if (waiting != null) {
+        waiting.addLast(next);
+      } else if (next.takesDetour()) {
+        startDetour(next.event());
+      } else {
+        run(next.event());
+      }
     }
-    if (!events.isEmpty()) {
-      schedule();
+    schedule();
+  }
+
+  /** Takes along the directly following events that need the same detour. */
+  private void startDetour(CoordinatorEvent first) {
+    TopicPartition partition = first.key();
+    List<CoordinatorEvent> batch = new ArrayList<>(List.of(first));
+    while (batch.size() < MAX_PER_TURN
+        && !events.isEmpty()
+        && events.getFirst().takesDetour()
+        && events.getFirst().event().key().equals(partition)) {
+      batch.add(events.removeFirst().event());
     }
+    try {
+      listener.beforeDetour(partition);
+      shard
+          .background()
+          .run(
+              QUEUE,
+              () -> Detour.record(() -> batch.forEach(ShardEvents::run)),
+              (effects, failure) -> {
+                if (failure != null) {
+                  listener.onDetourFailed(partition, failure);
+                  batch.forEach(event -> event.complete(failure));
+                }
+                apply(partition, new ArrayDeque<>(Objects.requireNonNullElse(effects, List.of())));
+              });
+      parked.put(partition.partition(), new ArrayDeque<>());
+    } catch (RuntimeException e) {
+      batch.forEach(event -> event.complete(e));
+    }
+  }
+
+  private void apply(TopicPartition partition, Deque<Runnable> effects) {
+    for (int i = 0; i < EFFECTS_PER_TURN && !effects.isEmpty(); i++) {
+      try {
+        effects.removeFirst().run();
+      } catch (RuntimeException e) {
+        listener.onDetourFailed(partition, e);
+      }
+    }
+    if (!effects.isEmpty()) {
+      shard.execute(() -> apply(partition, effects));
+      return;
+    }
+    Deque<Queued> waiting = parked.remove(partition.partition());
+    if (waiting != null) {
+      waiting.descendingIterator().forEachRemaining(events::addFirst);
+    }
+    schedule();
   }
 
   // The runtime expects an event's exception to be passed to that event's complete method.
@@ -106,10 +233,10 @@ final class ShardEvents implements CoordinatorEventProcessor {
   @Override
   public void close() {
     closed = true;
+    parked.values().forEach(events::addAll);
+    parked.clear();
     while (!events.isEmpty()) {
-      events
-          .removeFirst()
-          .complete(new RejectedExecutionException("The group coordinator is stopped"));
+      events.removeFirst().event().complete(stopped());
     }
   }
 }

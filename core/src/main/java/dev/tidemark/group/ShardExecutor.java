@@ -25,6 +25,10 @@ final class ShardExecutor extends AbstractExecutorService {
     if (shutdown) {
       throw new RejectedExecutionException("The group coordinator is stopped");
     }
+    Detour.onShard(() -> start(task));
+  }
+
+  private void start(Runnable task) {
     shard
         .background()
         .run(

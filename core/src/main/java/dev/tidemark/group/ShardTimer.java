@@ -32,19 +32,25 @@ final class ShardTimer implements Timer {
 
   @Override
   public void add(TimerTask task) {
+    // A task can be canceled only once it has its entry.
+    TimerTaskEntry entry =
+        new TimerTaskEntry(task, shard.clock().monotonicMs() + Math.max(0, task.delayMs));
+    Detour.onShard(() -> schedule(entry));
+  }
+
+  private void schedule(TimerTaskEntry entry) {
     if (closed) {
       return;
     }
     long nowMs = shard.clock().monotonicMs();
-    long dueMs = nowMs + Math.max(0, task.delayMs);
-    long tick = (dueMs + TICK_MS - 1) / TICK_MS;
+    long tick = (Math.max(nowMs, entry.expirationMs) + TICK_MS - 1) / TICK_MS;
     List<TimerTaskEntry> entries = ticks.get(tick);
     if (entries == null) {
       entries = new ArrayList<>(2);
       ticks.put(tick, entries);
       shard.timers().schedule(tick * TICK_MS - nowMs, () -> fire(tick));
     }
-    entries.add(new TimerTaskEntry(task, dueMs));
+    entries.add(entry);
     size++;
     if (size >= sweepAt) {
       sweep();

@@ -263,7 +263,7 @@ final class Handlers {
   /** Registers the group APIs, and subscribes the coordinator to the metadata. */
   private void registerGroups(HandlerRegistry all, ServingLease lease) {
     view.addListener(groups);
-    LeasedRegistry registry = new LeasedRegistry(all, lease);
+    LeasedRegistry registry = new LeasedRegistry(all, lease).after(groups::whenStarted);
     registry
         .coordinatorRead(ApiKeys.JOIN_GROUP, ApiRule.GROUP_MEMBER, new JoinGroupHandler(groups))
         .coordinatorRead(ApiKeys.SYNC_GROUP, ApiRule.GROUP_MEMBER, new SyncGroupHandler(groups))

@@ -75,6 +75,15 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
   }
 
   @Override
+  public Errors appendError(TopicPartition partition) {
+    PartitionLeader leader = find(partition);
+    if (leader == null || leader.isDraining()) {
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+    return leader.isUnderMinIsr() ? Errors.NOT_ENOUGH_REPLICAS : Errors.NONE;
+  }
+
+  @Override
   public void verifyTransaction(
       TopicPartition partition,
       String transactionalId,

@@ -96,6 +96,10 @@ final class GroupRules {
   static boolean describeConsumerGroups(Request request, Permissions caller) {
     List<String> groups = request.data(ConsumerGroupDescribeRequestData.class).groupIds();
     return new Filter<>(request, ConsumerGroupDescribeResponseData.class)
+        .precheck(
+            caller,
+            response -> response.groups().stream().flatMap(GroupRules::assignedTopics).distinct(),
+            topic -> caller.has(DESCRIBE, TOPIC, topic))
         .amend(
             response ->
                 response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
@@ -109,12 +113,16 @@ final class GroupRules {
         .admitIfAny(groups);
   }
 
+  private static Stream<String> assignedTopics(DescribedGroup group) {
+    return group.members().stream()
+        .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
+        .flatMap(assignment -> assignment.topicPartitions().stream())
+        .map(topic -> topic.topicName());
+  }
+
   private static DescribedGroup visible(DescribedGroup group, Permissions caller) {
     boolean mayDescribeTopics =
-        group.members().stream()
-            .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
-            .flatMap(assignment -> assignment.topicPartitions().stream())
-            .allMatch(topic -> caller.allows(DESCRIBE, TOPIC, topic.topicName()));
+        assignedTopics(group).distinct().allMatch(topic -> caller.allows(DESCRIBE, TOPIC, topic));
     if (!mayDescribeTopics) {
       return new DescribedGroup()
           .setGroupId(group.groupId())

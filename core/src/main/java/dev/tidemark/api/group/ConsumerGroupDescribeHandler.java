@@ -6,6 +6,8 @@ import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.Steps;
+import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
@@ -28,7 +30,7 @@ public final class ConsumerGroupDescribeHandler implements RequestHandler {
       return;
     }
     ConsumerGroupDescribeRequestData data = request.data(ConsumerGroupDescribeRequestData.class);
-    GroupResponder.whenDone(
+    GroupResponder.thenRun(
         request,
         groups.coordinator().consumerGroupDescribe(request.context(), data.groupIds()),
         described -> {
@@ -38,7 +40,20 @@ public final class ConsumerGroupDescribeHandler implements RequestHandler {
                   AuthorizedOperations.group(data.includeAuthorizedOperations()));
             }
           }
-          return new ConsumerGroupDescribeResponseData().setGroups(described);
+          Steps.respond(
+              request,
+              new ConsumerGroupDescribeResponseData().setGroups(described),
+              assignedTopics(described));
         });
+  }
+
+  private static int assignedTopics(List<DescribedGroup> described) {
+    return described.stream()
+        .flatMap(group -> group.members().stream())
+        .mapToInt(
+            member ->
+                member.assignment().topicPartitions().size()
+                    + member.targetAssignment().topicPartitions().size())
+        .sum();
   }
 }

@@ -72,9 +72,15 @@ public final class FindCoordinatorHandler implements RequestHandler {
   }
 
   private void respond(Request request, FindCoordinatorRequestData data) {
-    if (data.keyType() == CoordinatorType.GROUP.id()) {
-      groups.warmUp(); // a group request is likely to follow
+    if (data.keyType() == CoordinatorType.GROUP.id() && groups.mayHaveGroups()) {
+      // The group request that is likely to follow then finds the groups loaded.
+      groups.whenStarted(() -> request.runContinuation(() -> findAll(request, data)));
+    } else {
+      findAll(request, data);
     }
+  }
+
+  private void findAll(Request request, FindCoordinatorRequestData data) {
     ListenerName listener = request.client().listenerName();
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
     if (request.version() >= FIRST_BATCHED_VERSION) {

@@ -1,5 +1,6 @@
 package dev.tidemark.api.group;
 
+import dev.tidemark.group.Detour;
 import dev.tidemark.network.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,13 +27,15 @@ final class GroupResponder {
     // The returned future is not needed: the connection handles a failure to respond.
     var unused =
         future.whenComplete(
-            (result, failure) -> {
-              if (failure != null) {
-                request.fail(cause(failure));
-              } else {
-                request.runContinuation(() -> step.accept(result));
-              }
-            });
+            (result, failure) ->
+                Detour.onShard(
+                    () -> {
+                      if (failure != null) {
+                        request.fail(cause(failure));
+                      } else {
+                        request.runContinuation(() -> step.accept(result));
+                      }
+                    }));
   }
 
   /** Unwraps a CompletionException. */

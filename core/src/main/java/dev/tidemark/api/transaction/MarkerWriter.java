@@ -25,6 +25,10 @@ public final class MarkerWriter {
       router.appendMarker(marker, done);
       return;
     }
+    groups.whenStarted(() -> writeToOffsets(marker, done));
+  }
+
+  private void writeToOffsets(TransactionMarker marker, Consumer<Errors> done) {
     Errors error = router.checkLeaderFor(marker);
     if (error != Errors.NONE) {
       done.accept(error);

@@ -10,6 +10,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -47,7 +48,7 @@ final class Administrator {
    */
   static final String TENANT = "tenant";
 
-  private static final String OWN_TOPIC = "own";
+  static final String OWN_TOPIC = "own";
   private static final int MAX_WAIT_S = 60;
 
   /** Longer than any label, whatever the names are. */
@@ -120,6 +121,16 @@ final class Administrator {
       succeed(
           new InitProducerIdRequestData().setTransactionalId("x" + i).setTransactionTimeoutMs(1));
     }
+  }
+
+  void delete(List<String> topics) {
+    succeed(
+        new DeleteTopicsRequestData()
+            .setTimeoutMs(60_000)
+            .setTopics(
+                topics.stream()
+                    .map(name -> new DeleteTopicsRequestData.DeleteTopicState().setName(name))
+                    .toList()));
   }
 
   void changeAcls() {
@@ -220,7 +231,7 @@ final class Administrator {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     short version = api.latestVersion(false);
     RequestHeader header = new RequestHeader(api, version, NAME, 0);
-    Peer peer = new Peer(node, api.id, user, false);
+    Peer peer = new Peer(node, api.id, user, !ApiKeys.brokerApis().contains(api));
     ByteBuffer frame =
         Peer.asReceived(
             RequestUtils.serialize(header.data(), header.headerVersion(), request, version));

@@ -94,7 +94,10 @@ record GroupClient(Administrator client, String groupId) {
   void commit(TopicImage topic) {
     var partitions =
         topic.partitions().keySet().stream()
-            .map(id -> new OffsetCommitRequestData.OffsetCommitRequestPartition().setPartitionIndex(id))
+            .map(
+                id ->
+                    new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                        .setPartitionIndex(id))
             .toList();
     var offsets =
         new OffsetCommitRequestData.OffsetCommitRequestTopic()

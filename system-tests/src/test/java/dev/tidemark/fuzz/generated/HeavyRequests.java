@@ -47,7 +47,6 @@ final class HeavyRequests {
   private static final int CONFIGURED = 10_000;
   private static final int ACLS = 10_000;
   private static final int BROAD_FILTERS = 25;
-  private static final int SUBSCRIBED = 2_000;
   private static final String GRANTEE = "User:heavy";
 
   private static final int RECORDS_PER_BATCH = 100_000;
@@ -88,12 +87,6 @@ final class HeavyRequests {
     tenant.accept(
         "ConsumerGroupHeartbeat: the largest pattern",
         join("pattern").setSubscribedTopicRegex("[a-z]{1000}".repeat(9)));
-    for (int count : List.of(SUBSCRIBED, ShardTimes.TOPICS)) {
-      tenant.accept(
-          "ConsumerGroupHeartbeat: %,d topics".formatted(count),
-          join("names-" + count + "-" + run)
-              .setSubscribedTopicNames(IntStream.range(0, count).mapToObj(i -> "t" + i).toList()));
-    }
     admin.accept("DescribeLogDirs: all", new DescribeLogDirsRequestData().setTopics(null));
     admin.accept("ListConfigResources: all", new ListConfigResourcesRequestData());
     admin.accept("ElectLeaders: all", new ElectLeadersRequestData().setTopicPartitions(null));

@@ -53,11 +53,14 @@ final class ShardTimes {
 
   private ShardTimes() throws IOException {
     Administrator administrator = new Administrator(node);
-    administrator.setUp(true);
-    for (int first = 0; first < TOPICS; first += TOPICS_PER_REQUEST) {
-      administrator.createNumbered(first, TOPICS_PER_REQUEST);
+    print("The first topics, ACLs and coordinators", () -> administrator.setUp(true));
+    for (int i = 0; i < TOPICS; i += TOPICS_PER_REQUEST) {
+      int first = i;
+      print("CreateTopics: 10,000", () -> administrator.createNumbered(first, TOPICS_PER_REQUEST));
     }
-    administrator.createGroupsAndTransactionalIds(TOPICS);
+    print(
+        "The first 20,000 groups and transactional ids",
+        () -> administrator.createGroupsAndTransactionalIds(TOPICS));
   }
 
   public static void main(String[] args) throws IOException {
@@ -68,6 +71,8 @@ final class ShardTimes {
       HeavyRequests.all(times.node.image().topics(), run)
           .forEach((what, request) -> times.printSuccessful(what + suffix, request));
     }
+    HeavyGroups.run(times.node, times::print);
+    times.print("Two minutes of checkpoints and timeouts", () -> times.node.advanceMs(120_000));
     List<ApiKeys> apis = new ArrayList<>(List.of(ApiKeys.values()));
     apis.sort(
         Comparator.comparing(
@@ -80,11 +85,28 @@ final class ShardTimes {
         System.out.printf("%5d ms  %-30s %s%n", worst.ms(), api.name, worst.what());
       }
     }
+    times.printDeletions();
+    HeavyFollower.run(times.node, times::print);
+  }
+
+  private void printDeletions() {
+    Administrator administrator = new Administrator(node);
+    List<String> own = List.of(Administrator.OWN_TOPIC);
+    print("DeleteTopics: one with offsets in 20,000 groups", () -> administrator.delete(own));
+    List<String> rest =
+        GroupClient.numbered(0, TOPICS).stream()
+            .filter(node.image().topics().topicsByName()::containsKey)
+            .toList();
+    print("DeleteTopics: %,d".formatted(rest.size()), () -> administrator.delete(rest));
   }
 
   private void printSuccessful(String what, HeavyRequests.Heavy heavy) {
+    print(what, () -> new Administrator(node, heavy.user()).succeed(heavy.request()));
+  }
+
+  private void print(String what, Runnable requests) {
     long unused = node.events().takeLongestMs();
-    new Administrator(node, heavy.user()).succeed(heavy.request());
+    requests.run();
     long ms = node.events().takeLongestMs();
     node.advanceMs(500);
     System.out.printf("%5d ms  %s; timers: %d ms%n", ms, what, node.events().takeLongestMs());

@@ -1,5 +1,6 @@
 package org.apache.kafka.coordinator.group;
 
+import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.RequestContext;
@@ -52,10 +54,13 @@ public final class ShardGroupCoordinator {
 
   private final GroupCoordinatorService service;
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
+  private final int configuredPartitions;
 
   private ShardGroupCoordinator(
+      int configuredPartitions,
       GroupCoordinatorService service,
       CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime) {
+    this.configuredPartitions = configuredPartitions;
     this.service = service;
     this.runtime = runtime;
   }
@@ -121,7 +126,29 @@ public final class ShardGroupCoordinator {
             ports.partitionMetadata(),
             Optional.empty(),
             environment.time());
-    return new ShardGroupCoordinator(service, runtime);
+    loadLargeClasses();
+    return new ShardGroupCoordinator(config.offsetsTopicPartitions(), service, runtime);
+  }
+
+  /** Otherwise the event that loads the first partition would have to verify them. */
+  private static void loadLargeClasses() {
+    try {
+      for (Class<?> large :
+          List.of(
+              GroupCoordinatorShard.class,
+              GroupMetadataManager.class,
+              OffsetMetadataManager.class,
+              GroupCoordinatorRecordHelpers.class)) {
+        MethodHandles.lookup().ensureInitialized(large);
+      }
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("A class of Kafka's group coordinator is not accessible", e);
+    }
+  }
+
+  /** The number of partitions that the offsets topic gets when it is created. */
+  public int configuredPartitions() {
+    return configuredPartitions;
   }
 
   /** The coordinator. Metadata updates must go through {@link #onMetadataUpdate} instead. */
@@ -172,16 +199,16 @@ public final class ShardGroupCoordinator {
   }
 
   /**
-   * Deletes empty groups, and passes on each group's result. Kafka's own method first looks for
-   * share groups, and logs an error for each group whose partition is not available.
+   * Deletes empty groups, and returns each group's result. Kafka's own method first looks for share
+   * groups, and logs an error for each group whose partition is not available.
    */
-  public CompletableFuture<Void> deleteGroups(
-      RequestContext context, List<String> groupIds, Consumer<DeletableGroupResult> results) {
+  public CompletableFuture<List<DeletableGroupResult>> deleteGroups(
+      RequestContext context, List<String> groupIds) {
     Map<Integer, List<String>> byPartition =
         groupIds.stream()
             .collect(
                 Collectors.groupingBy(service::partitionFor, TreeMap::new, Collectors.toList()));
-    return CompletableFuture.allOf(
+    List<CompletableFuture<DeletableGroupResultCollection>> parts =
         byPartition.values().stream()
             .map(
                 ids ->
@@ -193,9 +220,15 @@ public final class ShardGroupCoordinator {
                         .exceptionally(
                             failure ->
                                 DeleteGroupsRequest.getErrorResultCollection(
-                                    ids, deletionError(ids, failure)))
-                        .thenAccept(some -> some.forEach(one -> results.accept(one.duplicate()))))
-            .toArray(CompletableFuture[]::new));
+                                    ids, deletionError(ids, failure))))
+            .toList();
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done ->
+                parts.stream()
+                    .flatMap(part -> part.join().stream())
+                    .map(DeletableGroupResult::duplicate)
+                    .toList());
   }
 
   /** Deletes up to {@code maxOffsets} of a group, if the whole group could be deleted now. */
