@@ -7,6 +7,8 @@ import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.PrivateName;
 import dev.tidemark.replica.MatchedRange;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -19,7 +21,6 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompareField {
   /** The client id suffix of the connections that carry these requests. */
-  public static final String CLIENT_ID_SUFFIX = "-compare";
+  public static final String CLIENT_ID_SUFFIX = PrivateName.COMPARISON_CLIENT.text();
 
   static final short VERSION = 4;
   static final int MAX_CALLS = 512;
 
-  private static final int TAG = 10_072;
   private static final int MAX_CALL_BYTES = 80;
   private static final int FIXED_REPLY_BYTES = 41;
   private static final byte DIGEST = 0;
@@ -48,7 +48,7 @@ public final class CompareField {
 
   /** Whether the request has the field. */
   public static boolean isIn(DescribeLogDirsRequestData request) {
-    return find(request) != null;
+    return PrivateField.COMPARISON.isIn(request);
   }
 
   static DescribeLogDirsRequestData request(Calls calls) {
@@ -84,7 +84,7 @@ public final class CompareField {
 
   /** Returns null if the field is malformed or has too many calls. */
   static @Nullable Calls callsIn(DescribeLogDirsRequestData request) {
-    ByteBuffer field = requireNonNull(find(request));
+    ByteBuffer field = requireNonNull(PrivateField.COMPARISON.bufferIn(request, 0));
     try {
       Calls calls = new Calls(field.getInt(), new ArrayList<>());
       while (field.hasRemaining() && calls.calls().size() < MAX_CALLS) {
@@ -167,7 +167,7 @@ public final class CompareField {
    * Returns one reply for each of {@code count} calls, even if the field is missing or malformed.
    */
   static List<PeerCall.Result> repliesIn(DescribeLogDirsResponseData response, int count) {
-    ByteBuffer field = find(response);
+    ByteBuffer field = PrivateField.COMPARISON.bufferIn(response, 0);
     if (field == null) {
       boolean isSkipped = response.errorCode() == Errors.NONE.code();
       return Collections.nCopies(
@@ -199,15 +199,7 @@ public final class CompareField {
   private static <T extends ApiMessage> T with(T message, ByteBuffer field) {
     byte[] bytes = new byte[field.flip().remaining()];
     field.get(bytes);
-    message.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
+    PrivateField.COMPARISON.put(message, bytes);
     return message;
-  }
-
-  private static @Nullable ByteBuffer find(ApiMessage message) {
-    return message.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG)
-        .findFirst()
-        .map(field -> ByteBuffer.wrap(field.data()))
-        .orElse(null);
   }
 }

@@ -8,7 +8,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.protocol.ConfirmationField;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.SessionTimeoutField;
 import dev.tidemark.shard.Reply;
 import java.util.List;
@@ -321,7 +321,7 @@ final class ClusterControl {
 
   /** How long this heartbeat waits for other heartbeats to share its record. */
   private long ackDelayMs(BrokerHeartbeatRequestData request, long nowMs) {
-    if (ConfirmationField.isRequested(request)) {
+    if (isConfirmation(request)) {
       return ackRecords.minDelayMs();
     }
     MetadataImage image = loop.image();
@@ -351,6 +351,10 @@ final class ClusterControl {
     if (acks.needsRecord()) {
       ackRecords.appendWithin(ACK_TICK_MS);
     }
+  }
+
+  private static boolean isConfirmation(BrokerHeartbeatRequestData request) {
+    return PrivateField.CONFIRMATION.longIn(request, 0) != 0;
   }
 
   /** Completes a heartbeat after its decision. */
@@ -415,7 +419,9 @@ final class ClusterControl {
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       SessionTimeoutField.put(response, context.liveness().sessionMs(requireNonNull(broker)));
-      ConfirmationField.respond(request, response, loop.image().offset());
+      if (isConfirmation(request)) {
+        PrivateField.CONFIRMATION.putLong(response, loop.image().offset());
+      }
       reply.succeed(response);
     }
 

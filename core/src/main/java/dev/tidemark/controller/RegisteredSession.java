@@ -1,6 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.BrokerControlConfig;
+import dev.tidemark.protocol.PrivateName;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.VersionRange;
@@ -12,7 +13,7 @@ import org.apache.kafka.metadata.VersionRange;
  * <p>It is stored as a feature range, in seconds, because snapshots drop unknown tagged fields.
  */
 public final class RegisteredSession {
-  private static final String FEATURE = "tidemark.session.seconds";
+  private static final String FEATURE = PrivateName.SESSION_SECONDS.text();
   private static final long MS_PER_S = 1_000;
 
   private RegisteredSession() {}

@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.protocol.KnownRegistrationField;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.SyncedTopicsField;
 import java.util.List;
 import java.util.Set;
@@ -101,7 +101,7 @@ final class RegistrationDecision {
    */
   private static void checkIsLater(
       BrokerRegistration existing, BrokerRegistrationRequestData request) {
-    if (KnownRegistrationField.isOlderThan(request, existing.epoch())) {
+    if (PrivateField.KNOWN_REGISTRATION.longIn(request, existing.epoch()) < existing.epoch()) {
       throw new RejectedException(
           Errors.STALE_BROKER_EPOCH,
           "Broker %d has epoch %d, which this registration has not seen: it is from an earlier incarnation, or the broker must first catch up with the metadata."

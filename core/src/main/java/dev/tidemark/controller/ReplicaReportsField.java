@@ -3,6 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.protocol.PrivateField;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,11 +11,9 @@ import java.util.List;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** Carries {@link ReplicaReport}s in a tagged field of a BrokerHeartbeat request. */
 public final class ReplicaReportsField {
-  private static final int TAG = 10_010;
   private static final int REPORT_BYTES = 5 * Long.BYTES + 2 * Integer.BYTES + 2;
   private static final int EPOCH_BYTES = Integer.BYTES + Long.BYTES;
   private static final List<ReplicaReport.Status> STATUS_CODES =
@@ -32,7 +31,7 @@ public final class ReplicaReportsField {
                   .mapToInt(one -> REPORT_BYTES + one.epochs().size() * EPOCH_BYTES)
                   .sum());
       reports.forEach(report -> write(report, new ByteBufferAccessor(out)));
-      request.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+      PrivateField.REPLICA_REPORTS.put(request, out.array());
     }
     return request;
   }
@@ -55,17 +54,15 @@ public final class ReplicaReportsField {
   /** Throws {@link RejectedException} if the field is malformed. */
   static List<ReplicaReport> get(BrokerHeartbeatRequestData request) {
     List<ReplicaReport> reports = new ArrayList<>();
-    for (RawTaggedField field : request.unknownTaggedFields()) {
-      ByteBufferAccessor in = new ByteBufferAccessor(ByteBuffer.wrap(field.data()));
-      try {
-        while (field.tag() == TAG && in.remaining() > 0) {
-          reports.add(read(in));
-        }
-      } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-        throw new RejectedException(
-            Errors.INVALID_REQUEST,
-            "Broker %d sent malformed replica reports: %s".formatted(request.brokerId(), e));
+    ByteBufferAccessor in = new ByteBufferAccessor(PrivateField.REPLICA_REPORTS.entriesIn(request));
+    try {
+      while (in.remaining() > 0) {
+        reports.add(read(in));
       }
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new RejectedException(
+          Errors.INVALID_REQUEST,
+          "Broker %d sent malformed replica reports: %s".formatted(request.brokerId(), e));
     }
     return reports;
   }

@@ -12,8 +12,8 @@ import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RegisteredShards;
-import dev.tidemark.protocol.KnownRegistrationField;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.SessionTimeoutField;
 import java.io.IOException;
 import java.util.List;
@@ -253,7 +253,7 @@ public final class BrokerLifecycle implements MetadataListener {
     InterBrokerListener.put(request, config.interBrokerListener());
     RegisteredShards.put(request, shardCount.getAsInt());
     BrokerRegistration known = view.image().cluster().broker(id());
-    KnownRegistrationField.put(request, known == null ? -1 : known.epoch());
+    PrivateField.KNOWN_REGISTRATION.putLong(request, known == null ? -1 : known.epoch());
     if (known != null && brokerEpoch < 0) {
       history.describe(known, view.image(), request);
     }

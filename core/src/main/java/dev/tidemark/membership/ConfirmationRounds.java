@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.protocol.ConfirmationField;
+import dev.tidemark.protocol.PrivateField;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
     if (!queued.isEmpty()) {
       inFlight = List.copyOf(queued.values());
       queued.clear();
-      ConfirmationField.request(request);
+      PrivateField.CONFIRMATION.putLong(request, 1);
     }
     return request;
   }
@@ -83,7 +83,7 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
   /** Completes the heartbeat in flight; {@code response} is null if it failed. */
   void onResponse(@Nullable BrokerHeartbeatResponseData response) {
     Round round =
-        new Round(response == null ? -1 : ConfirmationField.metadataOffset(response), inFlight);
+        new Round(response == null ? -1 : PrivateField.CONFIRMATION.longIn(response, -1), inFlight);
     inFlight = List.of();
     if (round.metadataOffset() < 0) {
       complete(round, false);

@@ -3,8 +3,8 @@ package dev.tidemark.membership;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.ForwardedPrincipal;
-import dev.tidemark.protocol.OwnRequestField;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.shard.Reply;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -112,7 +112,7 @@ public final class Forwarder {
               .setRequestPrincipal(ForwardedPrincipal.write(caller.principal()))
               .setClientHostAddress(caller.address().getAddress());
       if (caller.equals(Caller.SELF)) {
-        OwnRequestField.put(envelope);
+        PrivateField.OWN_REQUEST.putLong(envelope, 1);
       }
       return envelope;
     }

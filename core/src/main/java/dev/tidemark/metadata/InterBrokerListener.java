@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.PrivateName;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots drop unknown tagged fields.
  */
 public final class InterBrokerListener {
-  private static final String FEATURE_PREFIX = "tidemark.inter.broker.listener.";
+  private static final String FEATURE_PREFIX = PrivateName.INTER_BROKER_LISTENER.text();
 
   private InterBrokerListener() {}
 

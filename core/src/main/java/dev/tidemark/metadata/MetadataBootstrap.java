@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.PrivateName;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.shard.Reply;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 /** The bootstrap records of a cluster: its feature levels and its stored default configs. */
 public final class MetadataBootstrap {
   /** The name of Tidemark's feature; Kafka's names are in {@link Feature}. */
-  public static final String TIDEMARK_FEATURE = "tidemark.version";
+  public static final String TIDEMARK_FEATURE = PrivateName.VERSION_FEATURE.text();
 
   /** The highest level of {@link #TIDEMARK_FEATURE} that this release supports. */
   public static final short TIDEMARK_LEVEL = 2;

@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.PrivateName;
 import dev.tidemark.shard.ShardPlacement;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * each shard. It is stored as a feature range because snapshots drop unknown tagged fields.
  */
 public final class RegisteredShards {
-  private static final String FEATURE = "tidemark.data.shards";
+  private static final String FEATURE = PrivateName.DATA_SHARDS.text();
 
   private RegisteredShards() {}
 

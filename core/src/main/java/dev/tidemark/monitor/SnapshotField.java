@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.tidemark.protocol.PrivateField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,7 +15,6 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLog
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,6 @@ public final class SnapshotField {
   /** The request version to send. */
   public static final short VERSION = 4;
 
-  private static final int TAG = 10_070;
   private static final int FIXED_BYTES = Long.BYTES + 1 + Integer.BYTES;
 
   private SnapshotField() {}
@@ -61,16 +60,15 @@ public final class SnapshotField {
             .put((byte) (query.groups() ? 1 : 0))
             .putInt(after.partition())
             .put(topic);
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+    PrivateField.SNAPSHOT.put(request, field.array());
     return request;
   }
 
   static @Nullable SnapshotQuery queryIn(DescribeLogDirsRequestData request) {
-    byte[] bytes = find(request);
-    if (bytes == null || bytes.length < FIXED_BYTES) {
+    ByteBuffer field = PrivateField.SNAPSHOT.bufferIn(request, FIXED_BYTES);
+    if (field == null) {
       return null;
     }
-    ByteBuffer field = ByteBuffer.wrap(bytes);
     long eventsSinceMs = field.getLong();
     boolean groups = field.get() != 0;
     int after = field.getInt();
@@ -92,9 +90,7 @@ public final class SnapshotField {
 
   static ApiMessage response(ReplicationSnapshot page) throws IOException {
     ApiMessage response = new DescribeLogDirsResponseData();
-    response
-        .unknownTaggedFields()
-        .add(new RawTaggedField(TAG, Json.MAPPER.writeValueAsBytes(page)));
+    PrivateField.SNAPSHOT.put(response, Json.MAPPER.writeValueAsBytes(page));
     return response;
   }
 
@@ -104,15 +100,7 @@ public final class SnapshotField {
         == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       throw new IOException("not authorized: this needs DESCRIBE permission on the cluster");
     }
-    byte[] json = find(response);
+    byte[] json = PrivateField.SNAPSHOT.bytesIn(response);
     return json == null ? null : Json.MAPPER.readValue(json, ReplicationSnapshot.class);
-  }
-
-  private static byte @Nullable [] find(ApiMessage message) {
-    return message.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG)
-        .findFirst()
-        .map(RawTaggedField::data)
-        .orElse(null);
   }
 }

@@ -2,7 +2,7 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.LargeRequests;
-import dev.tidemark.protocol.OwnRequestField;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -58,7 +58,10 @@ public final class EnvelopeHandler implements RequestHandler {
     EnvelopeRequestData data = envelope.data(EnvelopeRequestData.class);
     ClientContext client;
     try {
-      client = OwnRequestField.isIn(data) ? envelope.client() : client(envelope.client(), data);
+      client =
+          PrivateField.OWN_REQUEST.longIn(data, 0) == 1
+              ? envelope.client()
+              : client(envelope.client(), data);
     } catch (InvalidRequestException | UnsupportedVersionException | UnknownHostException e) {
       reject(envelope, Errors.INVALID_REQUEST);
       return;

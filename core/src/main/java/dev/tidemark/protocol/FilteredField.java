@@ -10,12 +10,11 @@ import org.apache.kafka.common.protocol.Message;
  * only if the request does and the node has an authorizer.
  */
 public final class FilteredField {
-  private static final int TAG = 10_100;
 
   private FilteredField() {}
 
   public static <T extends Message> T request(T request) {
-    TaggedLong.put(request, TAG, 0);
+    PrivateField.FILTERED.putLong(request, 0);
     return request;
   }
 
@@ -26,13 +25,13 @@ public final class FilteredField {
   /** Adds the field to {@code response} if {@code request} has it. */
   public static void respond(Message request, Message response, BooleanSupplier isFiltered) {
     if (isRequested(request)) {
-      TaggedLong.put(response, TAG, isFiltered.getAsBoolean() ? 1 : 0);
+      PrivateField.FILTERED.putLong(response, isFiltered.getAsBoolean() ? 1 : 0);
     }
   }
 
   /** Empty if the response lacks the field. */
   public static Optional<Boolean> isFiltered(Message response) {
-    long value = TaggedLong.get(response, TAG, -1);
+    long value = PrivateField.FILTERED.longIn(response, -1);
     return value < 0 ? Optional.empty() : Optional.of(value > 0);
   }
 }

@@ -3,13 +3,11 @@ package dev.tidemark.protocol;
 import dev.tidemark.env.OutboundFrame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * failure) followed by the requested content or an error message.
  */
 public final class LostTailField {
-  /** The same in requests and responses. */
-  static final int TAG = 10_000;
 
   private LostTailField() {}
 
@@ -70,12 +66,12 @@ public final class LostTailField {
   }
 
   public static void putCommand(ApiMessage request, String command) {
-    put(request, command.getBytes(StandardCharsets.UTF_8));
+    PrivateField.LOST_TAIL.put(request, command.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns null if the response lacks the field. */
   public static @Nullable Result resultIn(ApiMessage response) {
-    byte[] bytes = of(response);
+    byte[] bytes = PrivateField.LOST_TAIL.bytesIn(response);
     return bytes == null || bytes.length == 0
         ? null
         : new Result(bytes[0] == 0, ByteBuffer.wrap(bytes, 1, bytes.length - 1).slice());
@@ -83,30 +79,16 @@ public final class LostTailField {
 
   /** Returns null if the request lacks the field. */
   public static @Nullable String commandIn(ApiMessage request) {
-    byte[] bytes = of(request);
+    byte[] bytes = PrivateField.LOST_TAIL.bytesIn(request);
     return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
   }
 
   public static void putResult(ApiMessage response, boolean succeeded, byte[] content) {
-    put(
+    PrivateField.LOST_TAIL.put(
         response,
         ByteBuffer.allocate(1 + content.length)
             .put((byte) (succeeded ? 0 : 1))
             .put(content)
             .array());
-  }
-
-  private static void put(ApiMessage message, byte[] bytes) {
-    message.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
-  }
-
-  private static byte @Nullable [] of(ApiMessage message) {
-    List<RawTaggedField> fields = message.unknownTaggedFields();
-    for (RawTaggedField field : fields) {
-      if (field.tag() == TAG) {
-        return field.data();
-      }
-    }
-    return null;
   }
 }

@@ -3,7 +3,6 @@ package dev.tidemark.protocol;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReadPointField(
     Uuid topicId, int followerId, boolean round, boolean missesBound, boolean matchesLeader) {
-  private static final int TAG = 10_061;
   private static final int BYTES = 23;
 
   public void addTo(ListOffsetsPartition partition) {
@@ -28,29 +26,26 @@ public record ReadPointField(
             .put((byte) (round ? 1 : 0))
             .put((byte) (missesBound ? 1 : 0))
             .put((byte) (matchesLeader ? 1 : 0));
-    partition.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+    PrivateField.READ_POINT.put(partition, bytes.array());
   }
 
   /** Null for the request of an ordinary client. */
   public static @Nullable ReadPointField of(ListOffsetsPartition partition) {
-    for (RawTaggedField field : partition.unknownTaggedFields()) {
-      if (field.tag() == TAG && field.size() >= BYTES) {
-        ByteBuffer bytes = ByteBuffer.wrap(field.data());
-        return new ReadPointField(
+    ByteBuffer bytes = PrivateField.READ_POINT.bufferIn(partition, BYTES);
+    return bytes == null
+        ? null
+        : new ReadPointField(
             new Uuid(bytes.getLong(), bytes.getLong()),
             bytes.getInt(),
             bytes.get() != 0,
             bytes.get() != 0,
             bytes.get() != 0);
-      }
-    }
-    return null;
   }
 
   /**
    * The client library cannot send tagged fields, so it requests read points through its client id.
    */
   public static boolean isImpliedBy(@Nullable String clientId) {
-    return clientId != null && clientId.endsWith("-read-points");
+    return clientId != null && clientId.endsWith(PrivateName.READ_POINTS_CLIENT.text());
   }
 }

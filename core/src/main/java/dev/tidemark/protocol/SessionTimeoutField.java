@@ -7,13 +7,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * broker's lease must not outlast its session on the controller that responded.
  */
 public final class SessionTimeoutField {
-  static final int TAG = 10_001;
 
   private SessionTimeoutField() {}
 
   /** Adds the field. {@code sessionMs} is at least 1. */
   public static void put(ApiMessage response, long sessionMs) {
-    TaggedLong.put(response, TAG, sessionMs);
+    PrivateField.SESSION_TIMEOUT.putLong(response, sessionMs);
   }
 
   /**
@@ -21,7 +20,7 @@ public final class SessionTimeoutField {
    * field.
    */
   public static long shorter(ApiMessage response, long ownMs) {
-    long controllerMs = TaggedLong.get(response, TAG, ownMs);
+    long controllerMs = PrivateField.SESSION_TIMEOUT.longIn(response, ownMs);
     return controllerMs < 1 ? ownMs : Math.min(controllerMs, ownMs);
   }
 }

@@ -5,7 +5,6 @@ import dev.tidemark.shard.ShardPlacement.Share;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * The tagged field of a follower's Fetch request that names the data shards at both ends of its
@@ -13,7 +12,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  */
 public record ShardRouteField(Share follower, Share leader) {
   private static final ShardRouteField ABSENT = new ShardRouteField(Share.ALL, Share.ALL);
-  private static final int TAG = 10_110;
   private static final int BYTES = 4 * Short.BYTES;
 
   public void addTo(FetchRequestData request) {
@@ -21,19 +19,14 @@ public record ShardRouteField(Share follower, Share leader) {
       ByteBuffer bytes = ByteBuffer.allocate(BYTES);
       put(bytes, follower);
       put(bytes, leader);
-      request.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+      PrivateField.SHARD_ROUTE.put(request, bytes.array());
     }
   }
 
   /** Throws {@link InvalidRequestException} if the field is malformed. */
   public static ShardRouteField of(FetchRequestData request) {
-    for (RawTaggedField field : request.unknownTaggedFields()) {
-      if (field.tag() == TAG && field.size() >= BYTES) {
-        ByteBuffer bytes = ByteBuffer.wrap(field.data());
-        return new ShardRouteField(share(bytes), share(bytes));
-      }
-    }
-    return ABSENT;
+    ByteBuffer bytes = PrivateField.SHARD_ROUTE.bufferIn(request, BYTES);
+    return bytes == null ? ABSENT : new ShardRouteField(share(bytes), share(bytes));
   }
 
   private static void put(ByteBuffer bytes, Share share) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,27 +14,22 @@ public final class SoftwareVersionField {
   /** The version of the build; a test compares the two. */
   public static final String CURRENT = "0.2.0";
 
-  private static final int TAG = 10_200;
-
   private SoftwareVersionField() {}
 
   public static void request(ApiVersionsRequestData request) {
-    TaggedLong.put(request, TAG, 1);
+    PrivateField.SOFTWARE_VERSION.putLong(request, 1);
   }
 
   /** Adds this node's release if the request has the tag. */
   public static void respond(ApiVersionsRequestData request, ApiVersionsResponseData response) {
-    if (TaggedLong.get(request, TAG, 0) == 1) {
-      response.unknownTaggedFields().add(new RawTaggedField(TAG, CURRENT.getBytes(UTF_8)));
+    if (PrivateField.SOFTWARE_VERSION.longIn(request, 0) == 1) {
+      PrivateField.SOFTWARE_VERSION.put(response, CURRENT.getBytes(UTF_8));
     }
   }
 
   /** Returns null if the node does not support the field. */
   public static @Nullable String get(ApiVersionsResponseData response) {
-    return response.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG)
-        .findFirst()
-        .map(field -> new String(field.data(), UTF_8))
-        .orElse(null);
+    byte[] version = PrivateField.SOFTWARE_VERSION.bytesIn(response);
+    return version == null ? null : new String(version, UTF_8);
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import dev.tidemark.protocol.PrivateField;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,7 +16,6 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.RaftUtil;
 import org.apache.kafka.raft.SeededRaftClient;
@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class StandaloneVoterGuard {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneVoterGuard.class);
-
-  /** The tagged field with the node id and the directory id. */
-  private static final int TAG = 10_042;
 
   private static final int BYTES = Integer.BYTES + 2 * Long.BYTES;
 
@@ -59,19 +56,15 @@ final class StandaloneVoterGuard {
               .putInt(config.nodeId())
               .putLong(directory.getMostSignificantBits())
               .putLong(directory.getLeastSignificantBits());
-      response.unknownTaggedFields().add(new RawTaggedField(TAG, key.array()));
+      PrivateField.SOLE_VOTER.put(response, key.array());
     }
   }
 
   /** Whether the response comes from a reformatted voter and must not reach Raft. */
   boolean isForeign(ApiMessage response) {
-    for (RawTaggedField field : response.unknownTaggedFields()) {
-      if (field.tag() == TAG && field.size() == BYTES) {
-        ByteBuffer key = ByteBuffer.wrap(field.data());
-        return isReformatted(key.getInt(), new Uuid(key.getLong(), key.getLong()));
-      }
-    }
-    return false;
+    ByteBuffer key = PrivateField.SOLE_VOTER.entriesIn(response);
+    return key.remaining() == BYTES
+        && isReformatted(key.getInt(), new Uuid(key.getLong(), key.getLong()));
   }
 
   private boolean isReformatted(int nodeId, Uuid directoryId) {

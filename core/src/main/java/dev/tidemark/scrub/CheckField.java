@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.log.RangeCheck;
+import dev.tidemark.protocol.PrivateField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,6 @@ public final class CheckField {
   /** The DescribeLogDirs version to send. */
   public static final short VERSION = 4;
 
-  private static final int TAG = 10_071;
   private static final int FIXED_BYTES = Integer.BYTES + 2 * Long.BYTES + 1;
 
   private CheckField() {}
@@ -47,17 +46,16 @@ public final class CheckField {
             .put((byte) (query.withBatches() ? 1 : 0))
             .put(topic);
     DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+    PrivateField.RANGE_CHECK.put(request, field.array());
     return request;
   }
 
   /** Returns null for a request without the field. */
   public static @Nullable CheckQuery queryIn(DescribeLogDirsRequestData request) {
-    byte[] bytes = find(request);
-    if (bytes == null || bytes.length < FIXED_BYTES) {
+    ByteBuffer field = PrivateField.RANGE_CHECK.bufferIn(request, FIXED_BYTES);
+    if (field == null) {
       return null;
     }
-    ByteBuffer field = ByteBuffer.wrap(bytes);
     int partition = field.getInt();
     long startOffset = field.getLong();
     long endOffset = field.getLong();
@@ -68,9 +66,7 @@ public final class CheckField {
 
   static ApiMessage response(RangeCheck check) throws IOException {
     ApiMessage response = new DescribeLogDirsResponseData();
-    response
-        .unknownTaggedFields()
-        .add(new RawTaggedField(TAG, Json.MAPPER.writeValueAsBytes(check)));
+    PrivateField.RANGE_CHECK.put(response, Json.MAPPER.writeValueAsBytes(check));
     return response;
   }
 
@@ -80,7 +76,7 @@ public final class CheckField {
 
   /** Parses the result from a response. Throws with the reason if there is none. */
   public static RangeCheck checkIn(ApiMessage response) throws IOException {
-    byte[] json = find(response);
+    byte[] json = PrivateField.RANGE_CHECK.bytesIn(response);
     if (json == null) {
       throw new IOException(
           switch (Errors.forCode(((DescribeLogDirsResponseData) response).errorCode())) {
@@ -91,13 +87,5 @@ public final class CheckField {
           });
     }
     return Json.MAPPER.readValue(json, RangeCheck.class);
-  }
-
-  private static byte @Nullable [] find(ApiMessage message) {
-    return message.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG)
-        .findFirst()
-        .map(RawTaggedField::data)
-        .orElse(null);
   }
 }

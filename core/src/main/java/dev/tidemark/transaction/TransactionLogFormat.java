@@ -1,6 +1,6 @@
 package dev.tidemark.transaction;
 
-import dev.tidemark.protocol.TaggedLong;
+import dev.tidemark.protocol.PrivateField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * skip: the last epoch. Without it, a new coordinator would fence a retried InitProducerId.
  */
 final class TransactionLogFormat {
-  private static final int LAST_EPOCH_TAG = 10_090;
   private static final short VERSION_2 = 2;
 
   private TransactionLogFormat() {}
@@ -69,7 +68,7 @@ final class TransactionLogFormat {
           .setNextProducerId(producer.nextId())
           .setClientTransactionVersion(record.bumpsEpoch() ? VERSION_2 : 0);
       if (producer.lastEpoch() != ProducerIdentity.NONE) {
-        TaggedLong.put(value, LAST_EPOCH_TAG, producer.lastEpoch());
+        PrivateField.LAST_PRODUCER_EPOCH.putLong(value, producer.lastEpoch());
       }
     }
     return MessageUtil.toVersionPrefixedBytes((short) (flexible ? 1 : 0), value);
@@ -107,7 +106,7 @@ final class TransactionLogFormat {
         new ProducerIdentity(
             value.producerId(),
             value.producerEpoch(),
-            (short) TaggedLong.get(value, LAST_EPOCH_TAG, ProducerIdentity.NONE),
+            (short) PrivateField.LAST_PRODUCER_EPOCH.longIn(value, ProducerIdentity.NONE),
             value.previousProducerId(),
             value.nextProducerId()),
         TransactionState.fromId(value.transactionStatus()),

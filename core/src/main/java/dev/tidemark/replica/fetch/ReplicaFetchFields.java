@@ -2,7 +2,7 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.PurgeMark;
-import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.replica.AnnouncedRange;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PurgeNotice;
@@ -12,26 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The tagged fields of a replica's Fetch that keep two logs from differing. Kafka and earlier
- * releases skip them. Numbers are big-endian.
- */
+/** The {@link PrivateField}s of a replica's Fetch that keep two logs from differing. */
 final class ReplicaFetchFields {
-  /** In the request: int64. */
-  private static final int VERIFIED_OFFSET_TAG = 10_042;
-
-  /** In the response: int32 epoch and int64 start offset for each epoch of the records. */
-  private static final int EPOCHS_TAG = 10_042;
-
-  /** In the response: int64 end offset, int64 stamp, int8 counted flag. */
-  private static final int PURGED_TAG = 10_043;
-
-  /** In the response: int64 end offset of the records, if that is below the log end offset. */
-  private static final int RECORDS_END_TAG = 10_044;
 
   private static final int EPOCH_BYTES = Integer.BYTES + Long.BYTES;
   private static final int PURGED_BYTES = 2 * Long.BYTES + 1;
@@ -39,22 +23,20 @@ final class ReplicaFetchFields {
   private ReplicaFetchFields() {}
 
   static void addVerifiedOffset(FetchPartition partition, long offset) {
-    byte[] field = ByteBuffer.allocate(Long.BYTES).putLong(offset).array();
-    partition.unknownTaggedFields().add(new RawTaggedField(VERIFIED_OFFSET_TAG, field));
+    PrivateField.VERIFIED_OFFSET.putLong(partition, offset);
   }
 
   static long verifiedOffsetIn(FetchPartition partition) {
-    ByteBuffer field = find(partition, VERIFIED_OFFSET_TAG, Long.BYTES);
+    ByteBuffer field = PrivateField.VERIFIED_OFFSET.bufferIn(partition, Long.BYTES);
     return field == null ? FollowerFetch.NOT_COMPARABLE : field.getLong();
   }
 
-  /** Must be called after all other tagged fields were added, as tags ascend. */
   static void addTo(PartitionData data, ReplicaFetchResponse response) {
     AnnouncedRange range = response.range();
     if (!range.epochs().isEmpty()) {
       ByteBuffer field = ByteBuffer.allocate(range.epochs().size() * EPOCH_BYTES);
       range.epochs().forEach(one -> field.putInt(one.epoch()).putLong(one.startOffset()));
-      data.unknownTaggedFields().add(new RawTaggedField(EPOCHS_TAG, field.array()));
+      PrivateField.RECORD_EPOCHS.put(data, field.array());
     }
     PurgeNotice purged = response.purged();
     if (purged != null) {
@@ -63,22 +45,21 @@ final class ReplicaFetchFields {
               .putLong(purged.mark().endOffset())
               .putLong(purged.mark().stamp())
               .put((byte) (purged.isCounted() ? 1 : 0));
-      data.unknownTaggedFields().add(new RawTaggedField(PURGED_TAG, field.array()));
+      PrivateField.PURGE_NOTICE.put(data, field.array());
     }
     if (range.endOffset() < response.logEndOffset()) {
-      byte[] field = ByteBuffer.allocate(Long.BYTES).putLong(range.endOffset()).array();
-      data.unknownTaggedFields().add(new RawTaggedField(RECORDS_END_TAG, field));
+      PrivateField.RECORDS_END.putLong(data, range.endOffset());
     }
   }
 
   static AnnouncedRange rangeIn(PartitionData data) {
-    ByteBuffer field = find(data, RECORDS_END_TAG, Long.BYTES);
-    long endOffset = field == null ? FetchedPartitionData.logEndOffsetOf(data) : field.getLong();
+    ByteBuffer field = PrivateField.RECORDS_END.bufferIn(data, Long.BYTES);
+    long endOffset = field == null ? PrivateField.LOG_END_OFFSET.longIn(data, -1) : field.getLong();
     return new AnnouncedRange(epochsIn(data), endOffset < 0 ? Long.MAX_VALUE : endOffset);
   }
 
   private static List<EpochStart> epochsIn(PartitionData data) {
-    ByteBuffer field = find(data, EPOCHS_TAG, EPOCH_BYTES);
+    ByteBuffer field = PrivateField.RECORD_EPOCHS.bufferIn(data, EPOCH_BYTES);
     if (field == null) {
       return List.of();
     }
@@ -90,18 +71,9 @@ final class ReplicaFetchFields {
   }
 
   static @Nullable PurgeNotice purgeNoticeIn(PartitionData data) {
-    ByteBuffer field = find(data, PURGED_TAG, PURGED_BYTES);
+    ByteBuffer field = PrivateField.PURGE_NOTICE.bufferIn(data, PURGED_BYTES);
     return field == null
         ? null
         : new PurgeNotice(new PurgeMark(field.getLong(), field.getLong()), field.get() != 0);
-  }
-
-  private static @Nullable ByteBuffer find(Message message, int tag, int minBytes) {
-    for (RawTaggedField field : message.unknownTaggedFields()) {
-      if (field.tag() == tag && field.size() >= minBytes) {
-        return ByteBuffer.wrap(field.data());
-      }
-    }
-    return null;
   }
 }

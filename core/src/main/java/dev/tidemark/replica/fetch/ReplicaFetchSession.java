@@ -2,7 +2,7 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.ReplicaContext;
@@ -385,7 +385,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
           .add(part.data());
       count(part);
       part.partition().markSent(part.data());
-      if (FetchedPartitionData.isFinalEnd(part.data())) {
+      if (PrivateField.FINAL_END.isIn(part.data())) {
         sentFinalEnd.add(part.partition());
       }
       if (part.partition().hasUnsentRecords(part.data())) {

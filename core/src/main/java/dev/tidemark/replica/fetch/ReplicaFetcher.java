@@ -3,6 +3,7 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.replica.FetchPosition;
 import dev.tidemark.replica.FollowerStep;
 import dev.tidemark.replica.LeaderResponse;
@@ -284,11 +285,11 @@ public final class ReplicaFetcher {
             Errors.forCode(data.errorCode()),
             data.highWatermark(),
             data.logStartOffset(),
-            FetchedPartitionData.logEndOffsetOf(data),
+            PrivateField.LOG_END_OFFSET.longIn(data, -1),
             diverging,
             FetchedPartitionData.recordsOf(data),
-            FetchedPartitionData.isEpochVerified(data),
-            FetchedPartitionData.isFinalEnd(data),
+            PrivateField.EPOCH_VERIFIED.isIn(data),
+            PrivateField.FINAL_END.isIn(data),
             ReplicaFetchFields.rangeIn(data),
             ReplicaFetchFields.purgeNoticeIn(data));
     try {

@@ -2,8 +2,8 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.LeaderObserver;
@@ -202,10 +202,10 @@ final class SessionPartition implements LeaderObserver {
     if (request.fetchOffset() == start
         && request.lastFetchedEpoch() >= 0
         && from.log().epochForOffset(start - 1) >= 0) {
-      FetchedPartitionData.markEpochVerified(data);
+      PrivateField.EPOCH_VERIFIED.putFlag(data);
     }
     if (from.isDraining()) {
-      FetchedPartitionData.markFinalEnd(data);
+      PrivateField.FINAL_END.putFlag(data);
     }
   }
 
@@ -235,8 +235,8 @@ final class SessionPartition implements LeaderObserver {
     if (response.read() != null && response.read().slice() != null) {
       data.setRecords(new FileRecords(response.read().slice()));
     }
-    return FetchedPartitionData.withLogEndOffset(
-        withDivergence(data, response), response.logEndOffset());
+    PrivateField.LOG_END_OFFSET.putLong(data, response.logEndOffset());
+    return withDivergence(data, response);
   }
 
   private static PartitionData withDivergence(PartitionData data, ReplicaFetchResponse response) {
@@ -254,7 +254,7 @@ final class SessionPartition implements LeaderObserver {
     return FetchResponse.recordsSize(data) > 0
         || responseRequested
         || data.errorCode() != sentError
-        || (!sentFinalEnd && FetchedPartitionData.isFinalEnd(data))
+        || (!sentFinalEnd && PrivateField.FINAL_END.isIn(data))
         || FetchResponse.isDivergingEpoch(data);
   }
 
@@ -269,7 +269,7 @@ final class SessionPartition implements LeaderObserver {
   void markSent(PartitionData data) {
     responseRequested = false;
     sentError = data.errorCode();
-    sentFinalEnd = FetchedPartitionData.isFinalEnd(data);
+    sentFinalEnd = PrivateField.FINAL_END.isIn(data);
     if (data.errorCode() == Errors.NONE.code()) {
       sentHighWatermark = data.highWatermark();
       sentLogStartOffset = data.logStartOffset();

@@ -3,6 +3,7 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.replica.DirectFetch;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PartitionLeader;
@@ -174,6 +175,7 @@ final class FakeLeader implements LeaderConnection {
     if (slice != null) {
       data.setRecords(MemoryRecords.readableRecords(StoredRecord.bytes(slice)));
     }
-    return FetchedPartitionData.withLogEndOffset(data, answer.logEndOffset());
+    PrivateField.LOG_END_OFFSET.putLong(data, answer.logEndOffset());
+    return data;
   }
 }
