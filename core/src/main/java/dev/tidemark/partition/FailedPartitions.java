@@ -3,7 +3,6 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Shortage;
-import dev.tidemark.env.Timers;
 import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
@@ -11,9 +10,9 @@ import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
-import dev.tidemark.logdir.LogDirProbe;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.partition.LogDirHealth.Attempt;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Reply;
@@ -30,47 +29,30 @@ import org.slf4j.LoggerFactory;
  * Tracks and reopens the failed partitions of one log directory: those whose log failed or could
  * not be opened, or all of them if the directory itself has failed.
  *
- * <p>The directory is probed with a backoff. While it is full, a partition that was open continues
- * to serve reads. Once a probe succeeds, the partitions are reopened one at a time in the
+ * <p>{@link LogDirHealth} probes the directory. While it is full, a partition that was open
+ * continues to serve reads. Once a probe succeeds, the partitions are reopened one at a time in the
  * background, as after an unclean shutdown. Those that this broker leads start a new leader epoch.
  * Owned by the data shard; costs nothing while nothing has failed.
  */
 public final class FailedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FailedPartitions.class);
-  private static final long INITIAL_BACKOFF_MS = 500;
-  private static final long MAX_BACKOFF_MS = 30_000;
-  private static final int MAX_DOUBLINGS = 6;
+
   private static final String QUEUE = "repair";
 
-  /**
-   * The number of consecutive failed probes of the metadata log's directory that stop the broker.
-   */
-  private static final int MAX_METADATA_DIR_FAILURES = 3;
-
-  private final Shard shard;
   private final LogDirWork work;
   private final LogDirectory logDir;
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
   private final Port port;
   private final TreeMap<String, Failed> failed = new TreeMap<>();
-  private int attempts;
-  private long lastEmptyMs;
-  private Timers.@Nullable Timer timer;
+  private final LogDirHealth health;
   private @Nullable LogId opening;
   private @Nullable Runnable whenOpened;
-  private int failures;
-  private boolean suspected;
-  private boolean logDirFailed;
+
   private volatile boolean isOffline;
-  private boolean busy;
-  private boolean stopped;
 
   /** The logs that were open when the broker gave up on this directory; null until then. */
   private @Nullable List<PartitionLog> abandoned;
-
-  /** Increases when the directory hangs, which invalidates the work in progress. */
-  private int hangs;
 
   /** The broker operations that recovery needs. */
   interface Port {
@@ -125,11 +107,12 @@ public final class FailedPartitions {
       ReplicaWithdrawals withdrawals,
       Port port) {
     this.withdrawals = withdrawals;
-    this.shard = shard;
+
     this.work = new LogDirWork(shard, first, logDir.directory(), this::onHang);
     this.logDir = logDir;
     this.partitions = partitions;
     this.port = port;
+    this.health = new LogDirHealth(shard, logDir, this);
   }
 
   /** The background queues of this log directory. */
@@ -139,7 +122,7 @@ public final class FailedPartitions {
 
   /** Handles a log that has started to reject appends. It still serves reads. */
   void onLogFailed(PartitionLog log) {
-    if (stopped) {
+    if (health.isStopped()) {
       return;
     }
     if (!isKnown(log.id())) {
@@ -193,14 +176,14 @@ public final class FailedPartitions {
 
   /** Handles a log that could not be opened. Its partition is offline. */
   void onOpenFailed(LogId id) {
-    if (!stopped && !isKnown(id)) {
+    if (!health.isStopped() && !isKnown(id)) {
       add(new Failed(id, false, 0));
     }
   }
 
   /** Schedules a partition that has just stopped serving to be reopened from this directory. */
   void interrupted(LogId id) {
-    if (!stopped && !isKnown(id)) {
+    if (!health.isStopped() && !isKnown(id)) {
       add(new Failed(id, true, 0));
     }
   }
@@ -211,53 +194,32 @@ public final class FailedPartitions {
   }
 
   private void add(Failed entry) {
-    if (failed.isEmpty() && shard.clock().monotonicMs() - lastEmptyMs > 2 * MAX_BACKOFF_MS) {
-      attempts = 0; // a disk that keeps failing keeps its longer backoff
-    }
+    boolean isOnlyOne = failed.isEmpty();
     failed.put(entry.id().dirName(), entry);
-    schedule();
+    health.onPartitionFailed(isOnlyOne);
+  }
+
+  boolean isEmpty() {
+    return failed.isEmpty();
+  }
+
+  boolean holdsMetadataLog() {
+    return port.holdsMetadataLog(logDir);
   }
 
   /** Schedules a probe, after a failure that the directory may have caused. */
   void suspect() {
-    suspected = true;
-    schedule();
+    health.suspect();
   }
 
   /** True from the directory's failure until it responds to a probe again. */
   boolean isLogDirFailed() {
-    return logDirFailed;
+    return health.isFailed();
   }
 
   /** True while this shard serves nothing from the directory; callable from any thread. */
   boolean isOffline() {
     return isOffline;
-  }
-
-  private void schedule() {
-    boolean needed = !failed.isEmpty() || suspected || logDirFailed;
-    if (timer == null && !busy && needed && !stopped) {
-      long backoffMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS << attempts);
-      attempts = Math.min(attempts + 1, MAX_DOUBLINGS);
-      timer = shard.timers().schedule(backoffMs, this::attempt);
-    }
-  }
-
-  private void attempt() {
-    timer = null;
-    busy = true;
-    int hangsBefore = hangs;
-    work.run(
-        LogDirWork.PROBES,
-        () -> {
-          LogDirProbe.run(logDir.directory(), logDir.directoryId());
-          return logDir;
-        },
-        (probed, failure) -> {
-          if (hangs == hangsBefore) {
-            onProbed(failure);
-          }
-        });
   }
 
   /** A sync or a probe has timed out. */
@@ -268,85 +230,41 @@ public final class FailedPartitions {
         true);
   }
 
-  /**
-   * Fails the directory without probing. {@code isFirst} is false if another shard found the
-   * failure.
-   */
+  /** See {@link LogDirHealth#fail}. */
   void failImmediately(String reason, boolean isFirst) {
-    if (stopped || logDirFailed) {
-      return;
-    }
-    hangs++;
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
-    busy = true;
-    failures = MAX_METADATA_DIR_FAILURES;
-    handleLogDirFailure(reason, isFirst);
+    health.fail(reason, isFirst);
   }
 
-  private void onProbed(@Nullable Throwable failure) {
-    if (stopped) {
-      return;
-    }
-    if (failure != null && !(failure instanceof LogDirProbe.LogDirFullException)) {
-      failures++;
-      handleLogDirFailure(String.valueOf(failure.getMessage()), true);
-      return;
-    }
-    failures = 0;
-    suspected = false;
-    if (logDirFailed) {
-      logDirFailed = false;
-      isOffline = false;
-      LOG.warn(
-          "Log directory {} has recovered; reopening its partitions", logDir.directory().path());
-    }
-    if (failure == null) {
-      openNext(new ArrayDeque<>(failed.values()));
-    } else {
-      LOG.debug("{} is still full: {}", logDir.directory().path(), failure.getMessage());
-      finishAttempt();
+  void onLogDirRecovered() {
+    isOffline = false;
+    LOG.warn("Log directory {} has recovered; reopening its partitions", logDir.directory().path());
+  }
+
+  /**
+   * Takes all partitions offline for good, because the directory of the metadata log has failed.
+   */
+  void abandonAll(String reason, boolean isFirst) {
+    abandoned = takeAllOffline(reason);
+    if (isFirst) {
+      port.onLogDirFailed(logDir, reason);
+      port.onFatalError(
+          "log directory %s failed, and it holds the metadata log: %s. Repair the disk and restart the broker"
+              .formatted(logDir.directory().path(), reason));
     }
   }
 
-  private void handleLogDirFailure(String reason, boolean isFirst) {
-    String path = logDir.directory().path();
-    if (port.holdsMetadataLog(logDir)) {
-      if (failures >= MAX_METADATA_DIR_FAILURES) {
-        stopped = true;
-        abandoned = takeAllOffline(reason);
-        if (isFirst) {
-          port.onLogDirFailed(logDir, reason);
-          port.onFatalError(
-              "log directory %s failed, and it holds the metadata log: %s. Repair the disk and restart the broker"
-                  .formatted(path, reason));
-        }
-        return;
-      }
-      finishAttempt();
-      return;
-    }
-    if (logDirFailed) {
-      finishAttempt();
-      return;
-    }
-    logDirFailed = true;
+  /** Takes all partitions of a failed directory offline, and closes their logs. */
+  void closeAll(String reason, boolean isFirst, Runnable done) {
     List<PartitionLog> open = takeAllOffline(reason);
     if (isFirst) {
       port.onLogDirFailed(logDir, reason);
     }
     LOG.error(
         "Log directory {} failed: {}. Its {} partitions are offline; other log directories are unaffected. Repair or mount the disk, and the partitions reopen without a restart",
-        path,
+        logDir.directory().path(),
         reason,
         failed.size());
-    // While the directory hangs, these tasks do not complete, so nothing more is attempted.
-    work.run(
-        PartitionReplica.SYNCS,
-        () -> open,
-        (logs, none) -> work.run(QUEUE, () -> closeAll(open), (done, failure) -> finishAttempt()));
+    work.afterQueued(PartitionReplica.SYNCS, () -> close(open, done));
   }
 
   private List<PartitionLog> takeAllOffline(String reason) {
@@ -368,41 +286,41 @@ public final class FailedPartitions {
     return open;
   }
 
-  private List<PartitionLog> closeAll(List<PartitionLog> logs) {
-    logs.forEach(LogCloser::closeQuietly);
-    return logs;
+  private void close(List<PartitionLog> logs, Runnable done) {
+    work.run(
+        QUEUE,
+        () -> {
+          logs.forEach(LogCloser::closeQuietly);
+          return logs;
+        },
+        (closed, failure) -> done.run());
   }
 
-  private void finishAttempt() {
-    busy = false;
-    if (failed.isEmpty()) {
-      lastEmptyMs = shard.clock().monotonicMs();
-    }
-    schedule();
+  /** Tries once to reopen each failed partition, and then finishes the attempt. */
+  void reopenAll(Attempt attempt) {
+    openNext(attempt, new ArrayDeque<>(failed.values()));
   }
 
-  private void openNext(ArrayDeque<Failed> remaining) {
+  private void openNext(Attempt attempt, ArrayDeque<Failed> remaining) {
     Failed next = remaining.poll();
     while (next != null && !failed.containsValue(next)) {
       next = remaining.poll();
     }
-    if (next == null || stopped) {
-      finishAttempt();
+    if (next == null || health.isStopped()) {
+      attempt.finish();
       return;
     }
     Failed entry = next;
     opening = entry.id();
     List<PartitionLog> old = takeOffline(entry.id());
-    int hangsBefore = hangs;
     // Running syncs must complete before the files are reopened.
-    work.run(
+    work.afterQueued(
         PartitionReplica.SYNCS,
-        () -> old,
-        (log, none) -> {
-          if (hangs == hangsBefore) {
-            open(entry, old, remaining);
+        () -> {
+          if (attempt.isAborted()) {
+            close(old, this::onOpenFinished);
           } else {
-            work.run(QUEUE, () -> closeAll(old), (done, failure) -> onOpenFinished());
+            open(attempt, entry, old, remaining);
           }
         });
   }
@@ -424,14 +342,15 @@ public final class FailedPartitions {
     return old;
   }
 
-  private void open(Failed entry, List<PartitionLog> old, ArrayDeque<Failed> remaining) {
+  private void open(
+      Attempt attempt, Failed entry, List<PartitionLog> old, ArrayDeque<Failed> remaining) {
     Opener opener = port.opener(entry.id(), logDir.reopenOptions(entry.id()));
-    int hangsBefore = hangs;
+
     Runnable next =
         () -> {
           onOpenFinished();
-          if (hangs == hangsBefore) {
-            openNext(remaining);
+          if (!attempt.isAborted()) {
+            openNext(attempt, remaining);
           }
         };
     if (opener == null) {
@@ -463,11 +382,11 @@ public final class FailedPartitions {
               }
             }
             next.run();
-          } else if (stopped || hangs != hangsBefore || !failed.containsValue(entry)) {
+          } else if (health.isStopped() || attempt.isAborted() || !failed.containsValue(entry)) {
             LogCloser.closeQuietly(log);
             next.run();
           } else {
-            admitAndServe(entry, log, next);
+            admitAndServe(attempt, entry, log, next);
           }
         });
   }
@@ -496,7 +415,7 @@ public final class FailedPartitions {
    * Serves a reopened log. A leader first needs a new epoch, because its log may have lost unsynced
    * records.
    */
-  private void admitAndServe(Failed entry, PartitionLog log, Runnable next) {
+  private void admitAndServe(Attempt attempt, Failed entry, PartitionLog log, Runnable next) {
     try {
       withdrawals.admit(log);
     } catch (IOException e) {
@@ -505,16 +424,16 @@ public final class FailedPartitions {
       next.run();
       return;
     }
-    int hangsBefore = hangs;
+
     if (!entry.served() || !port.isLed(entry.id())) {
-      serve(entry, log, hangsBefore);
+      serve(attempt, entry, log);
       next.run();
       return;
     }
     Reply<Integer> renewed =
         Reply.of(
             leaderEpoch -> {
-              serve(entry, log, hangsBefore);
+              serve(attempt, entry, log);
               next.run();
             },
             cause -> {
@@ -529,9 +448,9 @@ public final class FailedPartitions {
     }
   }
 
-  private void serve(Failed entry, PartitionLog log, int hangsBefore) {
-    if (stopped
-        || hangs != hangsBefore
+  private void serve(Attempt attempt, Failed entry, PartitionLog log) {
+    if (health.isStopped()
+        || attempt.isAborted()
         || !port.isAssigned(entry.id())
         || !failed.remove(entry.id().dirName(), entry)) {
       LogCloser.closeQuietly(log);
@@ -573,10 +492,7 @@ public final class FailedPartitions {
 
   /** Stops reopening. Takes the failed logs that are still open offline, and returns them. */
   List<PartitionLog> stop() {
-    stopped = true;
-    if (timer != null) {
-      timer.cancel();
-    }
+    health.stop();
     List<PartitionLog> open = new ArrayList<>(abandoned == null ? List.of() : abandoned);
     failed.values().forEach(entry -> open.addAll(takeOffline(entry.id())));
     return open;
