@@ -33,11 +33,38 @@ import org.slf4j.LoggerFactory;
  * move is aborted after that, the old directory is assigned again before the copy is deleted. While
  * the copy exists, no startup mistakes the partition for a new one (see {@code
  * LogDirectorySet.locate}).
+ *
+ * <pre>
+ * From      To                  When
+ * COPYING   ASSIGNED            the copy has caught up, and the new directory is being assigned
+ * ASSIGNED  ASSIGNED            the same, after the copy had to start over
+ * ASSIGNED  ASSIGNMENT_UNKNOWN  the assignment failed, but may still take effect
+ * ASSIGNED  PAUSED              the metadata names the new directory
+ * PAUSED    LEFT                the copy has replaced the log
+ * </pre>
+ *
+ * <p>A move can end in any state, which then determines what must be undone.
  */
 final class LogDirMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMove.class);
   private static final int STEP_BYTES = 1 << 20;
-  private static final long RESTORE_RETRY_MS = 10_000;
+
+  private enum State {
+    COPYING,
+    ASSIGNED,
+    ASSIGNMENT_UNKNOWN,
+    PAUSED,
+    LEFT;
+
+    boolean mayFollow(State previous) {
+      return switch (this) {
+        case COPYING -> false;
+        case ASSIGNED -> previous == COPYING || previous == ASSIGNED;
+        case ASSIGNMENT_UNKNOWN, PAUSED -> previous == ASSIGNED;
+        case LEFT -> previous == PAUSED;
+      };
+    }
+  }
 
   private final Shard shard;
   private final LogDirMoves moves;
@@ -50,10 +77,7 @@ final class LogDirMove {
   private long copiedBytes;
   private long copiedTo;
   private boolean ended;
-  private boolean assigned;
-  private boolean isAssignmentUnknown;
-  private boolean replacing;
-  private boolean hasLeft;
+  private State state = State.COPYING;
   private @Nullable Consumer<LogDirectory> deletion;
 
   LogDirMove(
@@ -72,8 +96,20 @@ final class LogDirMove {
     this.to = to;
   }
 
+  private void transitionTo(State next) {
+    if (!next.mayFollow(state)) {
+      throw new IllegalStateException(
+          "The move of %s cannot go from %s to %s".formatted(id, state, next));
+    }
+    state = next;
+  }
+
   LogId id() {
     return id;
+  }
+
+  LogDirectory from() {
+    return from;
   }
 
   LogDirectory to() {
@@ -82,7 +118,7 @@ final class LogDirMove {
 
   /** The future replica that clients see; null if there is no copy. */
   @Nullable FutureReplica future() {
-    if (copy == null || hasLeft) {
+    if (copy == null || state == State.LEFT) {
       return null;
     }
     long lag = Math.max(0, replica.log().logEndOffset() - copiedTo);
@@ -91,12 +127,12 @@ final class LogDirMove {
 
   /** True once the partition has paused for the switch to the copy. */
   boolean isReplacing() {
-    return replacing;
+    return state == State.PAUSED || state == State.LEFT;
   }
 
   /** Aborts the move. Does nothing once the partition has paused. */
   void cancel() {
-    if (!replacing) {
+    if (!isReplacing()) {
       end();
     }
   }
@@ -107,10 +143,10 @@ final class LogDirMove {
    * deleted immediately.
    */
   boolean deferDeletion(Consumer<LogDirectory> delete) {
-    if (replacing) {
+    if (isReplacing()) {
       deletion = delete;
     }
-    return replacing;
+    return isReplacing();
   }
 
   private <T> void inBackground(Background.Work<T> work, Background.Completion<T> completion) {
@@ -135,7 +171,7 @@ final class LogDirMove {
         (created, failure) -> {
           copy = created;
           if (ended) {
-            discard();
+            restore();
           } else if (created == null) {
             fail(failure);
           } else {
@@ -226,7 +262,7 @@ final class LogDirMove {
 
   /** The metadata must name the new directory before any record is written only there. */
   private void assign(FutureLog futureLog, CopySource attempt) {
-    assigned = true;
+    transitionTo(State.ASSIGNED);
     port.calls()
         .assign(
             id,
@@ -238,7 +274,7 @@ final class LogDirMove {
                   }
                 },
                 cause -> {
-                  isAssignmentUnknown = true;
+                  transitionTo(State.ASSIGNMENT_UNKNOWN);
                   fail(cause);
                 }));
   }
@@ -276,103 +312,27 @@ final class LogDirMove {
     moves.onEnded(this);
   }
 
-  /**
-   * Assigns the old directory again if the metadata may name the new one, and then deletes the
-   * copy. The request is sent immediately, so that it precedes that of any later move of the
-   * partition.
-   */
+  /** Undoes what the move has done so far. */
   private void restore() {
-    if (!assigned) {
-      discard();
+    if (copy == null) {
+      return;
+    }
+    AbortedMove aborted = new AbortedMove(shard, moves, port, this, copy);
+    if (state == State.COPYING) {
+      aborted.discard();
     } else if (moves.isStopped()) {
-      close(copy);
-    } else if (isAssignmentUnknown) {
-      restoreLater();
+      aborted.close();
+    } else if (state == State.ASSIGNMENT_UNKNOWN) {
+      aborted.restoreLater();
     } else {
-      assignBack();
-    }
-  }
-
-  private void assignBack() {
-    port.calls()
-        .assign(
-            id, from.directoryId(), Reply.of(directoryId -> discard(), cause -> restoreLater()));
-  }
-
-  /**
-   * A failed assignment may still have reached the metadata log's disk, where the next startup
-   * would find it. Only a later record resolves that, and a new leader epoch always writes one.
-   */
-  private void restoreLater() {
-    shard.timers().schedule(RESTORE_RETRY_MS, this::retryRestore);
-  }
-
-  private void retryRestore() {
-    if (moves.isStopped()) {
-      close(copy);
-    } else if (moves.isMoving(id)) {
-      restoreLater();
-    } else if (!from.holds(id) || !port.isAssigned(id)) {
-      discard(); // another move has ended elsewhere
-    } else {
-      port.calls()
-          .renew(
-              id,
-              Reply.of(
-                  leaderEpoch -> {
-                    if (moves.isMoving(id)) {
-                      restoreLater();
-                    } else {
-                      assignBack();
-                    }
-                  },
-                  cause -> restoreLater()));
-    }
-  }
-
-  /** Deletes the copy, unless a newer move to the same directory is replacing it. */
-  private void discard() {
-    FutureLog unneeded = copy;
-    if (unneeded == null) {
-      return;
-    }
-    if (moves.isMovingTo(id, to)) {
-      close(unneeded);
-      return;
-    }
-    inBackground(
-        () -> {
-          unneeded.abandon();
-          return unneeded;
-        },
-        (done, failure) -> {
-          if (failure != null) {
-            LOG.debug(
-                "Failed to delete the copy of an aborted move; it stays until the next startup: {}",
-                failure.getMessage());
-          }
-        });
-  }
-
-  private void close(@Nullable FutureLog unneeded) {
-    if (unneeded != null) {
-      inBackground(
-          () -> {
-            unneeded.close();
-            return unneeded;
-          },
-          (done, failure) -> {
-            if (failure != null) {
-              LOG.debug("Failed to close the copy of an aborted move: {}", failure.getMessage());
-            }
-          });
+      aborted.assignBack();
     }
   }
 
   // --- replacing ---
 
   private void pause(FutureLog futureLog, CopySource attempt) {
-    replacing = true;
+    transitionTo(State.PAUSED);
     PartitionLog source = replica.log();
     replica.stop();
     from.remember(checkpointEntryFor(from));
@@ -427,7 +387,7 @@ final class LogDirMove {
   }
 
   private void leaveOldLogDir(PartitionLog source) {
-    hasLeft = true;
+    transitionTo(State.LEFT);
     inBackground(
         () -> LogDirectory.renameAfterMove(from.directory(), id),
         (name, failure) -> {
@@ -489,8 +449,8 @@ final class LogDirMove {
     finish();
     if (deletion == null) {
       port.serve(log, replica.highWatermark());
-      if (!moves
-          .isStopped()) { // otherwise it stays offline, and the last checkpoint needs its entry
+      // After a stop it stays offline, and the last checkpoint needs its entry.
+      if (!moves.isStopped()) {
         to.forget(id);
       }
       LOG.info("{} has moved to {}", id, to.directory().path());
@@ -515,7 +475,7 @@ final class LogDirMove {
       return;
     }
     LOG.error("The move of {} failed in its final step: {}", id, String.valueOf(cause));
-    if (!home.equals(from) && !hasLeft) {
+    if (!home.equals(from) && state != State.LEFT) {
       moves.leaveLater(id, from);
     }
     home.remember(checkpointEntryFor(home));
@@ -527,7 +487,7 @@ final class LogDirMove {
     Consumer<LogDirectory> delete = deletion;
     if (delete != null) {
       delete.accept(home);
-      if (!home.equals(from) && !hasLeft) {
+      if (!home.equals(from) && state != State.LEFT) {
         delete.accept(from);
       }
     }
