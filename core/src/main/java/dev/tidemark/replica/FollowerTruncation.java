@@ -12,21 +12,46 @@ import org.slf4j.LoggerFactory;
 /**
  * Truncates a follower's log in an order that survives a crash at any point: keep the lost tail,
  * sync the log, lower the checkpoint, truncate, sync again. Owned by the follower's shard.
+ *
+ * <pre>
+ * From                   To            When
+ * IDLE                   KEEPING_TAIL  records must be removed
+ * KEEPING_TAIL           SYNCING       the lost tail is kept
+ * SYNCING                WRITING       the log is synced
+ * IDLE                   WRITING       the log is emptied, and nothing is kept
+ * KEEPING_TAIL, SYNCING  IDLE          the truncation is canceled, or the tail cannot be kept
+ * WRITING                IDLE          the truncation is durable, has failed or is outdated
+ * </pre>
  */
 final class FollowerTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerTruncation.class);
-  private static final long NONE = -1;
 
   /** The backoff after a failure, such as a lost tail that does not fit on the disk. */
   private static final long RETRY_MS = 1_000;
 
+  private enum State {
+    IDLE,
+    KEEPING_TAIL,
+    SYNCING,
+    WRITING;
+
+    boolean mayFollow(State previous) {
+      return switch (this) {
+        case IDLE -> true;
+        case KEEPING_TAIL -> previous == IDLE;
+        case SYNCING -> previous == KEEPING_TAIL;
+        case WRITING -> previous == IDLE || previous == SYNCING;
+      };
+    }
+  }
+
   private final PartitionFollower follower;
+  private State state = State.IDLE;
   private @Nullable TailRemoval removal;
 
-  /** The truncation offset, while the truncation waits for a sync. */
-  private long offsetAfterSync = NONE;
+  /** The truncation offset, in the state SYNCING. */
+  private long offsetAfterSync;
 
-  private boolean isWriting;
   private @Nullable Runnable deferred;
 
   private interface LogChange {
@@ -37,9 +62,18 @@ final class FollowerTruncation {
     this.follower = follower;
   }
 
+  private void transitionTo(State next) {
+    if (!next.mayFollow(state)) {
+      throw new IllegalStateException(
+          "The truncation of %s cannot go from %s to %s"
+              .formatted(follower.log().id(), state, next));
+    }
+    state = next;
+  }
+
   /** True from the request to lower the checkpoint until the truncation is durable or canceled. */
   boolean isWriting() {
-    return isWriting;
+    return state == State.WRITING;
   }
 
   /**
@@ -47,8 +81,8 @@ final class FollowerTruncation {
    * role. If so, {@code action} runs when it ends, replacing any action deferred earlier.
    */
   boolean defers(@Nullable Runnable action) {
-    deferred = isWriting ? action : null;
-    return isWriting;
+    deferred = isWriting() ? action : null;
+    return isWriting();
   }
 
   /** Keeps the records from {@code offset} on as a lost tail, and then removes them. */
@@ -89,6 +123,7 @@ final class FollowerTruncation {
     follower.awaitTruncation();
     TailRemoval started =
         new TailRemoval(log, offset, follower, failure -> onTailKept(endOffset, failure));
+    transitionTo(State.KEEPING_TAIL);
     removal = started;
     started.proceed();
   }
@@ -107,7 +142,9 @@ final class FollowerTruncation {
 
   /** Cancels a truncation that is not being written yet. */
   void cancel() {
-    offsetAfterSync = NONE;
+    if (!isWriting()) {
+      transitionTo(State.IDLE);
+    }
     if (removal != null) {
       removal.cancel();
       removal = null;
@@ -115,17 +152,19 @@ final class FollowerTruncation {
   }
 
   void onSynced() {
-    if (offsetAfterSync != NONE) {
+    if (state == State.SYNCING) {
       truncateOnceSynced(offsetAfterSync);
     }
   }
 
   private void onTailKept(long offset, @Nullable Throwable failure) {
     if (failure != null) {
+      transitionTo(State.IDLE);
       removal = null;
       retryLater(failure);
       return;
     }
+    transitionTo(State.SYNCING);
     offsetAfterSync = offset;
     truncateOnceSynced(offset);
   }
@@ -136,7 +175,7 @@ final class FollowerTruncation {
       follower.startFlush();
       return;
     }
-    offsetAfterSync = NONE;
+
     afterLowering(
         offset,
         () -> {
@@ -162,7 +201,7 @@ final class FollowerTruncation {
   /** Lowers the checkpoint, and then truncates unless the leader epoch has changed meanwhile. */
   private void afterLowering(long endOffset, LogChange change) {
     follower.awaitTruncation();
-    isWriting = true;
+    transitionTo(State.WRITING);
     int epoch = follower.leaderEpoch();
     follower
         .context()
@@ -210,7 +249,7 @@ final class FollowerTruncation {
   }
 
   private void end() {
-    isWriting = false;
+    transitionTo(State.IDLE);
     Runnable waiting = deferred;
     deferred = null;
     if (waiting != null && !follower.isStopped()) {

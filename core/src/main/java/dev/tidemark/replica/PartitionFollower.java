@@ -25,11 +25,39 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class sends nothing. Its fetcher calls {@link #step()} for the next action, and passes in
  * each response together with the position of the request.
+ *
+ * <pre>
+ * From             To                 When
+ * any              FETCHING           the metadata names a leader in a newer epoch
+ * any              AWAITING_METADATA  a newer epoch has no leader, or the leader was deposed
+ * FETCHING         LISTING_OFFSETS    the fetch offset is out of range
+ * LISTING_OFFSETS  FETCHING           ListOffsets has completed or failed
+ * any              TRUNCATING         a {@link FollowerTruncation} starts
+ * TRUNCATING       FETCHING           the log was truncated, or that failed and is retried
+ * any              STOPPED            the role ends; no state follows
+ * </pre>
+ *
+ * <p>Writing a truncation or a purge mark can outlast a change of state, and delays the next step
+ * in every state.
  */
 public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
   private static final long UNKNOWN = -1;
   private static final long ADOPT_RETRY_MS = 1_000;
+
+  private enum State {
+    AWAITING_METADATA(FollowerStep.AWAIT_METADATA),
+    FETCHING(FollowerStep.FETCH),
+    LISTING_OFFSETS(FollowerStep.LIST_OFFSETS),
+    TRUNCATING(FollowerStep.AWAIT_TRUNCATION),
+    STOPPED(FollowerStep.NONE);
+
+    final FollowerStep step;
+
+    State(FollowerStep step) {
+      this.step = step;
+    }
+  }
 
   private final FollowerTruncation truncation = new FollowerTruncation(this);
 
@@ -38,7 +66,7 @@ public final class PartitionFollower extends PartitionReplica {
   private long leaderHighWatermark = UNKNOWN;
   private @Nullable SeenLeader lastSeenLeader;
   private @Nullable SeenLeader lastNamedLeader;
-  private FollowerStep nextStep;
+  private State state;
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
   private Runnable stepListener = () -> {};
@@ -62,14 +90,22 @@ public final class PartitionFollower extends PartitionReplica {
       ReplicaContext context) {
     super(marks, leaderEpoch, knownHighWatermark, context);
     this.leaderId = leaderId;
-    this.nextStep = initialStep(leaderId);
+    this.state = initialState(leaderId);
     recordNamedLeader();
     syncUnsynced();
     persistLogStart();
   }
 
-  private static FollowerStep initialStep(int leader) {
-    return leader < 0 ? FollowerStep.AWAIT_METADATA : FollowerStep.FETCH;
+  private static State initialState(int leader) {
+    return leader < 0 ? State.AWAITING_METADATA : State.FETCHING;
+  }
+
+  private void transitionTo(State next) {
+    if (state == State.STOPPED || (next == State.LISTING_OFFSETS && state != State.FETCHING)) {
+      throw new IllegalStateException(
+          "The follower of %s cannot go from %s to %s".formatted(log().id(), state, next));
+    }
+    state = next;
   }
 
   /** Syncs any unsynced records, which do not count on a topic that syncs before acknowledging. */
@@ -96,7 +132,7 @@ public final class PartitionFollower extends PartitionReplica {
       leaderHighWatermark = UNKNOWN;
       isPrefixOfLeader = false;
       truncation.cancel();
-      nextStep = initialStep(newLeaderId);
+      transitionTo(initialState(newLeaderId));
       recordNamedLeader();
       stepListener.run();
     }
@@ -120,7 +156,7 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Whether a truncation is in progress. */
   public boolean isTruncating() {
-    return nextStep == FollowerStep.AWAIT_TRUNCATION || truncation.isWriting();
+    return state == State.TRUNCATING || truncation.isWriting();
   }
 
   /**
@@ -174,15 +210,19 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
     }
-    if (truncation.isWriting() || isAdoptingMark) {
+    if (isWriting()) {
       return FollowerStep.AWAIT_TRUNCATION;
     }
-    if (nextStep == FollowerStep.FETCH && storedEndOffset() < log().logEndOffset()) {
+    if (state == State.FETCHING && storedEndOffset() < log().logEndOffset()) {
       return FollowerStep.AWAIT_SYNC;
     }
-    return nextStep == FollowerStep.FETCH && hold == FetchHold.HELD
+    return state == State.FETCHING && hold == FetchHold.HELD
         ? FollowerStep.AWAIT_RELEASE
-        : nextStep;
+        : state.step;
+  }
+
+  private boolean isWriting() {
+    return truncation.isWriting() || isAdoptingMark;
   }
 
   public FetchHold hold() {
@@ -233,11 +273,7 @@ public final class PartitionFollower extends PartitionReplica {
    */
   public FollowerStep onFetchResponse(FetchPosition requested, LeaderResponse response)
       throws IOException {
-    if (!isCurrent(requested)
-        || truncation.isWriting()
-        || isAdoptingMark
-        || nextStep != FollowerStep.FETCH
-        || hold == FetchHold.HELD) {
+    if (!isCurrent(requested) || isWriting() || state != State.FETCHING || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
     }
@@ -259,8 +295,8 @@ public final class PartitionFollower extends PartitionReplica {
 
   private FollowerStep onError(Errors error) {
     switch (error) {
-      case OFFSET_OUT_OF_RANGE -> nextStep = FollowerStep.LIST_OFFSETS;
-      case FENCED_LEADER_EPOCH -> nextStep = FollowerStep.AWAIT_METADATA;
+      case OFFSET_OUT_OF_RANGE -> transitionTo(State.LISTING_OFFSETS);
+      case FENCED_LEADER_EPOCH -> transitionTo(State.AWAITING_METADATA);
       // The leader's metadata is behind, or the leader is gone. Both are transient.
       default -> {
         return FollowerStep.BACK_OFF;
@@ -475,7 +511,7 @@ public final class PartitionFollower extends PartitionReplica {
       return FollowerStep.BACK_OFF; // an unknown epoch is not a divergence (KAFKA-9840)
     }
     truncation.truncateDiverged(Divergence.truncationOffset(log(), leaderEpochEnd));
-    if (nextStep == FollowerStep.FETCH && isCurrent(requested)) {
+    if (state == State.FETCHING && isCurrent(requested)) {
       LOG.error(
           "[Partition {}] Leader {} reported divergence at {}, but there is nothing to truncate at {}",
           log().id(),
@@ -489,13 +525,13 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Suspends fetching until the truncation that has just started ends. */
   void awaitTruncation() {
-    nextStep = FollowerStep.AWAIT_TRUNCATION;
+    transitionTo(State.TRUNCATING);
   }
 
   /** The log was truncated. Fetching resumes once the truncation is durable. */
   void onTruncated() {
     marks().onTruncated();
-    nextStep = FollowerStep.FETCH;
+    transitionTo(State.FETCHING);
     setHighWatermark(clampToLog(highWatermark()));
     deleteRemovedFiles();
   }
@@ -513,8 +549,8 @@ public final class PartitionFollower extends PartitionReplica {
    * Resumes fetching after a failed truncation, so that the leader reports the divergence again.
    */
   void onTruncationFailed() {
-    if (nextStep == FollowerStep.AWAIT_TRUNCATION) {
-      nextStep = FollowerStep.FETCH;
+    if (state == State.TRUNCATING) {
+      transitionTo(State.FETCHING);
       stepListener.run();
     }
   }
@@ -531,25 +567,25 @@ public final class PartitionFollower extends PartitionReplica {
    */
   public FollowerStep onLeaderOffsets(FetchPosition requested, long startOffset, long endOffset)
       throws IOException {
-    if (!isCurrent(requested) || nextStep != FollowerStep.LIST_OFFSETS) {
+    if (!isCurrent(requested) || state != State.LISTING_OFFSETS) {
       return step();
     }
-    nextStep = FollowerStep.FETCH;
+    transitionTo(State.FETCHING);
     if (log().logEndOffset() < startOffset) {
       truncation.truncateFullyAndStartAt(startOffset);
     } else if (endOffset < log().logEndOffset()) {
       truncation.truncateDiverged(endOffset);
     } else {
-      return FollowerStep
-          .BACK_OFF; // the offset is in range by now; if not, the backoff prevents a request storm
+      // The offset is in range by now. If not, the backoff prevents a request storm.
+      return FollowerStep.BACK_OFF;
     }
     return step();
   }
 
   /** The ListOffsets request failed, so the follower fetches again after a backoff. */
   public void onListOffsetsFailed(FetchPosition requested) {
-    if (isCurrent(requested) && nextStep == FollowerStep.LIST_OFFSETS) {
-      nextStep = FollowerStep.FETCH;
+    if (isCurrent(requested) && state == State.LISTING_OFFSETS) {
+      transitionTo(State.FETCHING);
     }
   }
 
@@ -561,7 +597,7 @@ public final class PartitionFollower extends PartitionReplica {
   @Override
   void onStopped() {
     truncation.cancel();
-    nextStep = FollowerStep.NONE;
+    transitionTo(State.STOPPED);
   }
 
   /**
