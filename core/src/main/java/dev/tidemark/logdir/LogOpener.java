@@ -38,8 +38,8 @@ public final class LogOpener {
   private record PendingOpen(
       AssignedLog assigned,
       Directory directory,
-      LogOpenOptions opening,
-      @Nullable LogSummary left,
+      LogOpenOptions options,
+      @Nullable LogSummary summary,
       long expectedEndOffset) {}
 
   private record Opened(
@@ -62,50 +62,50 @@ public final class LogOpener {
       AssignedLog assigned, LogDirectory logDir, boolean isReplicated, int leaderEpoch) {
     Directory directory = logDir.directory().directory(assigned.id().dirName());
     LogDirCheckpoint.Entry entry = logDir.checkpointEntry(assigned.id());
-    LogSummary left = entry == null ? null : entry.summary();
-    if (!isReplicated && left != null && logDir.cleanShutdown() && logDir.holds(assigned.id())) {
-      notifyListener(resume(assigned, directory, left, true, shard.inApplicationTime().clock()));
+    LogSummary summary = entry == null ? null : entry.summary();
+    if (!isReplicated && summary != null && logDir.cleanShutdown() && logDir.holds(assigned.id())) {
+      notifyListener(resume(assigned, directory, summary, true, shard.inApplicationTime().clock()));
       return;
     }
-    LogOpenOptions opening =
+    LogOpenOptions options =
         entry == null
             ? new LogOpenOptions(logDir.wasClosedCleanly(assigned.id()), 0, 0)
             : new LogOpenOptions(
                 logDir.cleanShutdown(),
-                Math.max(entry.recoveryPoint(), syncedEnd(left, logDir)),
+                Math.max(entry.recoveryPoint(), syncedEnd(summary, logDir)),
                 entry.logStartOffset());
     // An entry without a summary may be that of a log that was never recovered after a power loss.
-    if (logDir.hasAllWritesOf(assigned.id()) && (entry == null || left != null)) {
-      opening = opening.withAllWrites();
+    if (logDir.hasAllWritesOf(assigned.id()) && (entry == null || summary != null)) {
+      options = options.withAllWrites();
     }
     boolean survived =
-        left != null
+        summary != null
             && (logDir.isSameBoot() || logDir.cleanShutdown())
             && logDir.holds(assigned.id());
-    LogSummary summary = survived ? left : null;
+    LogSummary trusted = survived ? summary : null;
     long expectedEnd =
         Math.max(
             logDir.checkpointedHighWatermark(assigned.id()),
-            summary == null ? 0 : summary.logEndOffset());
+            trusted == null ? 0 : trusted.logEndOffset());
     inBackground.add(
         isReplicated
             ? new PendingOpen(
                 assigned,
                 directory,
-                opening
+                options
                     .withMarking(logDir.isSameBoot() || logDir.cleanShutdown())
                     .withMaxLeaderEpoch(leaderEpoch),
-                summary,
+                trusted,
                 expectedEnd)
-            : new PendingOpen(assigned, directory, opening, summary, 0));
+            : new PendingOpen(assigned, directory, options, trusted, 0));
   }
 
   /**
    * After a clean shutdown the whole log was synced, so a missing directory must not look like a
    * new log.
    */
-  private static long syncedEnd(@Nullable LogSummary left, LogDirectory logDir) {
-    return left != null && logDir.cleanShutdown() ? left.logEndOffset() : 0;
+  private static long syncedEnd(@Nullable LogSummary summary, LogDirectory logDir) {
+    return summary != null && logDir.cleanShutdown() ? summary.logEndOffset() : 0;
   }
 
   private void notifyListener(Opened opened) {
@@ -119,49 +119,51 @@ public final class LogOpener {
     for (int chunk = 0; chunk < chunks; chunk++) {
       int from = chunk * CHUNK_SIZE;
       int to = Math.min(inBackground.size(), from + CHUNK_SIZE);
-      List<PendingOpen> openings = List.copyOf(inBackground.subList(from, to));
+      List<PendingOpen> chunkLogs = List.copyOf(inBackground.subList(from, to));
       Clock clock = shard.inApplicationTime().clock();
       shard
           .background()
           .run(
               "open " + chunk % QUEUES,
-              () -> openings.stream().map(opening -> open(opening, clock)).toList(),
+              () -> chunkLogs.stream().map(pending -> open(pending, clock)).toList(),
               (opened, failure) -> {
                 if (opened != null) {
                   opened.forEach(this::notifyListener);
                 } else {
-                  openings.forEach(o -> listener.onOpened(o.assigned(), null, failure));
+                  chunkLogs.forEach(
+                      pending -> listener.onOpened(pending.assigned(), null, failure));
                 }
                 join.arrive();
               });
     }
   }
 
-  private static Opened open(PendingOpen opening, Clock clock) {
-    AssignedLog assigned = opening.assigned();
+  private static Opened open(PendingOpen pending, Clock clock) {
+    AssignedLog assigned = pending.assigned();
     try {
-      LogSummary left = opening.left();
-      if (left != null && left.matchesFiles(opening.directory())) {
+      LogSummary summary = pending.summary();
+      if (summary != null && summary.matchesFiles(pending.directory())) {
         Opened resumed =
-            resume(assigned, opening.directory(), left, opening.opening().cleanShutdown(), clock);
+            resume(
+                assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
         if (resumed.log() != null) {
           resumed.log().markSegments();
           syncIfRequired(resumed.log());
         }
         return resumed;
       }
-      if (left != null && opening.opening().cleanShutdown()) {
-        left.markSegmentsIn(assigned.id(), opening.directory());
+      if (summary != null && pending.options().cleanShutdown()) {
+        summary.markSegmentsIn(assigned.id(), pending.directory());
       }
       // A sync may have failed, and only a rewrite makes the kernel try its pages again.
-      boolean hadFailed = ExpectedEndMarker.read(opening.directory()) > 0;
+      boolean hadFailed = ExpectedEndMarker.read(pending.directory()) > 0;
       PartitionLog log =
           openChecked(
               assigned,
-              opening.directory(),
-              hadFailed ? opening.opening().withRewrite() : opening.opening(),
+              pending.directory(),
+              hadFailed ? pending.options().withRewrite() : pending.options(),
               clock);
-      updateMarker(log, opening, hadFailed);
+      updateMarker(log, pending, hadFailed);
       return new Opened(assigned, log, null);
     } catch (IOException | RuntimeException e) {
       return new Opened(assigned, null, e);
@@ -169,12 +171,12 @@ public final class LogOpener {
   }
 
   /** The marker of a replicated log stays until the replica is admitted. */
-  private static void updateMarker(PartitionLog log, PendingOpen opening, boolean hadMarker)
+  private static void updateMarker(PartitionLog log, PendingOpen pending, boolean hadMarker)
       throws IOException {
     try {
-      if (log.logEndOffset() < opening.expectedEndOffset()) {
-        ExpectedEndMarker.raise(log.dir(), opening.expectedEndOffset());
-      } else if (hadMarker && opening.opening().marking() == LogOpenOptions.Marking.NONE) {
+      if (log.logEndOffset() < pending.expectedEndOffset()) {
+        ExpectedEndMarker.raise(log.dir(), pending.expectedEndOffset());
+      } else if (hadMarker && pending.options().marking() == LogOpenOptions.Marking.NONE) {
         ExpectedEndMarker.delete(log.dir());
       }
     } catch (IOException e) {
@@ -184,10 +186,10 @@ public final class LogOpener {
   }
 
   private static Opened resume(
-      AssignedLog assigned, Directory directory, LogSummary left, boolean clean, Clock clock) {
+      AssignedLog assigned, Directory directory, LogSummary summary, boolean clean, Clock clock) {
     try {
       PartitionLog log =
-          PartitionLog.resume(assigned.id(), directory, assigned.config(), left, clean, clock);
+          PartitionLog.resume(assigned.id(), directory, assigned.config(), summary, clean, clock);
       return new Opened(assigned, log, null);
     } catch (CorruptLogException e) {
       return new Opened(assigned, null, e);
@@ -198,16 +200,16 @@ public final class LogOpener {
    * Opens a log, and throws if it ends below its recovery point, which means that files were lost.
    */
   public static PartitionLog openChecked(
-      AssignedLog assigned, Directory directory, LogOpenOptions opening, Clock clock)
+      AssignedLog assigned, Directory directory, LogOpenOptions options, Clock clock)
       throws IOException {
     PartitionLog log =
-        PartitionLog.open(assigned.id(), directory, assigned.config(), opening, clock);
-    if (log.logEndOffset() < opening.recoveryPoint()) {
+        PartitionLog.open(assigned.id(), directory, assigned.config(), options, clock);
+    if (log.logEndOffset() < options.recoveryPoint()) {
       long end = log.logEndOffset();
       log.close(false);
       throw new CorruptLogException(
           "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a backup"
-              .formatted(directory.path(), end, opening.recoveryPoint()));
+              .formatted(directory.path(), end, options.recoveryPoint()));
     }
     syncIfRequired(log);
     return log;

@@ -59,9 +59,9 @@ public final class LogCleaner {
   private boolean stopped;
 
   /** How long a failed log is skipped, and how often its backoff has doubled. */
-  private record Quarantine(long untilMs, int times) {}
+  private record Quarantine(long untilMs, int doublings) {}
 
-  private record Candidate(HostedReplica partition, DirtySection section) {
+  private record Candidate(HostedReplica replica, DirtySection section) {
     boolean isBetterThan(@Nullable Candidate other) {
       return other == null
           || (section.overdue() && !other.section.overdue())
@@ -160,13 +160,13 @@ public final class LogCleaner {
     Candidate best = null;
     for (Iterator<PartitionLog> all = waiting.iterator(); all.hasNext(); ) {
       PartitionLog log = all.next();
-      HostedReplica partition = partitions.replicaOf(log);
+      HostedReplica replica = partitions.replicaOf(log);
       visits++;
-      if (partition == null || !mayBeCompacted(log)) {
+      if (replica == null || !mayBeCompacted(log)) {
         all.remove();
         continue;
       }
-      Candidate candidate = candidate(partition);
+      Candidate candidate = candidate(replica);
       if (candidate == null && !isSkipped(log.id()) && !changesWithTime(log)) {
         all.remove();
       } else if (candidate != null && candidate.isBetterThan(best)) {
@@ -177,7 +177,7 @@ public final class LogCleaner {
       scheduleNext(config.backoffMs());
     } else if (hasPermit || permit.acquire(shard, this::onPermit)) {
       hasPermit = true;
-      chosen = best.partition().log().id();
+      chosen = best.replica().log().id();
       startWhenSynced(best, 0);
     }
   }
@@ -214,21 +214,20 @@ public final class LogCleaner {
     return visits;
   }
 
-  private @Nullable Candidate candidate(HostedReplica partition) {
-    PartitionLog log = partition.log();
+  private @Nullable Candidate candidate(HostedReplica replica) {
+    PartitionLog log = replica.log();
     if (isSkipped(log.id())) {
       return null;
     }
     try {
       DirtySection section =
-          log.compaction()
-              .dirtySection(log.compaction().cleanEndOffset(), partition.highWatermark());
+          log.compaction().dirtySection(log.compaction().cleanEndOffset(), replica.highWatermark());
       if (section == null) {
         return null;
       }
       boolean isCleanable =
           section.overdue() || section.cleanableRatio() > log.config().minCleanableDirtyRatio();
-      return isCleanable ? new Candidate(partition, section) : null;
+      return isCleanable ? new Candidate(replica, section) : null;
     } catch (IOException e) {
       quarantine(log.id(), e);
       return null;
@@ -241,15 +240,15 @@ public final class LogCleaner {
   }
 
   private boolean isQuarantined(LogId id) {
-    Quarantine one = quarantined.get(id);
-    return one != null && shard.clock().monotonicMs() < one.untilMs();
+    Quarantine quarantine = quarantined.get(id);
+    return quarantine != null && shard.clock().monotonicMs() < quarantine.untilMs();
   }
 
   private void quarantine(LogId id, Throwable cause) {
     Quarantine before = quarantined.get(id);
-    int times = before == null ? 0 : Math.min(before.times() + 1, MAX_DOUBLINGS);
-    long backoffMs = FIRST_QUARANTINE_MS << times;
-    quarantined.put(id, new Quarantine(shard.clock().monotonicMs() + backoffMs, times));
+    int doublings = before == null ? 0 : Math.min(before.doublings() + 1, MAX_DOUBLINGS);
+    long backoffMs = FIRST_QUARANTINE_MS << doublings;
+    quarantined.put(id, new Quarantine(shard.clock().monotonicMs() + backoffMs, doublings));
     LOG.warn(
         "Cannot compact {}: {}. It keeps all records and is retried in {} s; other logs are not affected",
         id,
@@ -261,53 +260,53 @@ public final class LogCleaner {
    * Waits for a flush: the markers that made the section stable must be durable before older
    * records are removed.
    */
-  private void startWhenSynced(Candidate one, int polls) {
+  private void startWhenSynced(Candidate candidate, int polls) {
     if (stopped) {
       return;
     }
-    if (!isCurrent(one.partition()) || polls > MAX_SYNC_POLLS) {
+    if (!isCurrent(candidate.replica()) || polls > MAX_SYNC_POLLS) {
       scheduleNext(config.backoffMs());
-    } else if (one.partition().log().syncedEndOffset() < one.section().mustBeSyncedTo()) {
-      startFlush(one.partition());
-      timer = shard.timers().schedule(SYNC_POLL_MS, () -> startWhenSynced(one, polls + 1));
+    } else if (candidate.replica().log().syncedEndOffset() < candidate.section().mustBeSyncedTo()) {
+      startFlush(candidate.replica());
+      timer = shard.timers().schedule(SYNC_POLL_MS, () -> startWhenSynced(candidate, polls + 1));
     } else {
-      startPass(one);
+      startPass(candidate);
     }
   }
 
-  private static void startFlush(HostedReplica partition) {
-    PartitionReplica role = partition.role();
+  private static void startFlush(HostedReplica replica) {
+    PartitionReplica role = replica.role();
     if (role != null) {
       role.startFlush();
     }
   }
 
-  private void startPass(Candidate one) {
-    PartitionLog log = one.partition().log();
+  private void startPass(Candidate candidate) {
+    PartitionLog log = candidate.replica().log();
     CleanerBounds bounds = config.bounds();
     try {
       Cleaner cleaner =
           log.compaction()
               .clean(
-                  one.section(),
+                  candidate.section(),
                   bounds,
-                  one.partition().startCompaction(),
+                  candidate.replica().startCompaction(),
                   logs.roles().isReplicated(log.id()));
       running = cleaner;
-      step(one, cleaner);
+      step(candidate, cleaner);
     } catch (IOException e) {
       quarantine(log.id(), e);
       scheduleNext(0);
     }
   }
 
-  private boolean isCurrent(HostedReplica partition) {
-    return partition.role() != null
-        && partition.log().failure() == null
-        && partition.equals(partitions.replicaOf(partition.log()));
+  private boolean isCurrent(HostedReplica replica) {
+    return replica.role() != null
+        && replica.log().failure() == null
+        && replica.equals(partitions.replicaOf(replica.log()));
   }
 
-  private void step(Candidate one, Cleaner cleaner) {
+  private void step(Candidate candidate, Cleaner cleaner) {
     long startMs = shard.clock().monotonicMs();
     shard
         .background()
@@ -316,19 +315,19 @@ public final class LogCleaner {
             () -> cleaner.step(STEP_BYTES),
             (progress, failure) -> {
               if (!stopped) {
-                onStep(one, cleaner, progress, failure, startMs);
+                onStep(candidate, cleaner, progress, failure, startMs);
               }
             });
   }
 
   private void onStep(
-      Candidate one,
+      Candidate candidate,
       Cleaner cleaner,
       Cleaner.@Nullable Progress progress,
       @Nullable Throwable failure,
       long startMs) {
-    PartitionLog log = one.partition().log();
-    if (!isCurrent(one.partition())) {
+    PartitionLog log = candidate.replica().log();
+    if (!isCurrent(candidate.replica())) {
       abortPass(cleaner, 0);
     } else if (progress == null && !log.compaction().hasSourcesOf(cleaner)) {
       abortChanged(log, cleaner); // retention has renamed a source segment
@@ -336,19 +335,19 @@ public final class LogCleaner {
       quarantine(log.id(), failure == null ? new IOException("no result") : failure);
       abortPass(cleaner, 0);
     } else if (progress == Cleaner.Progress.DONE) {
-      finish(one, cleaner);
-    } else if (progress == Cleaner.Progress.MORE || swapIn(one, cleaner)) {
-      throttle(startMs, () -> step(one, cleaner));
+      finish(candidate, cleaner);
+    } else if (progress == Cleaner.Progress.MORE || swapIn(candidate, cleaner)) {
+      throttle(startMs, () -> step(candidate, cleaner));
     }
   }
 
   /** Swaps in the finished segment. Returns false if the pass was abandoned. */
-  private boolean swapIn(Candidate one, Cleaner cleaner) {
-    PartitionLog log = one.partition().log();
+  private boolean swapIn(Candidate candidate, Cleaner cleaner) {
+    PartitionLog log = candidate.replica().log();
     try {
       if (log.compaction().replaceSegments(cleaner.takeReady())) {
-        one.partition().marks().setPurgeMark(cleaner.purgeMark());
-        deleteRemovedFiles(one.partition());
+        candidate.replica().marks().setPurgeMark(cleaner.purgeMark());
+        deleteRemovedFiles(candidate.replica());
         return true;
       }
       abortChanged(log, cleaner);
@@ -361,8 +360,8 @@ public final class LogCleaner {
     return false;
   }
 
-  private static void deleteRemovedFiles(HostedReplica partition) {
-    PartitionReplica role = partition.role();
+  private static void deleteRemovedFiles(HostedReplica replica) {
+    PartitionReplica role = replica.role();
     if (role != null) {
       role.deleteRemovedFiles();
     }
@@ -379,15 +378,15 @@ public final class LogCleaner {
     }
   }
 
-  private void finish(Candidate one, Cleaner cleaner) {
-    PartitionLog log = one.partition().log();
+  private void finish(Candidate candidate, Cleaner cleaner) {
+    PartitionLog log = candidate.replica().log();
     quarantined.remove(log.id());
     offsets.onCompacted(log, cleaner.cleanEndOffset());
     LOG.info(
         "Compacted {} up to offset {}: {} bytes became {}",
         log.id(),
         cleaner.cleanEndOffset(),
-        one.section().cleanBytes() + one.section().dirtyBytes(),
+        candidate.section().cleanBytes() + candidate.section().dirtyBytes(),
         cleaner.bytesWritten());
     writeCheckpoint(log.id());
     scheduleNext(0);
