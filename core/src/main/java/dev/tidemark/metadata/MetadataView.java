@@ -41,15 +41,6 @@ public final class MetadataView {
   }
 
   /**
-   * Whether the topic's deletion was in the metadata log replayed at startup, or arrived while
-   * deletions were {@linkplain #keepDeletions kept}. Deletions before the last snapshot are
-   * unknown.
-   */
-  public boolean wasDeletedBefore(Uuid topicId) {
-    return deletedBefore.contains(topicId);
-  }
-
-  /**
    * Sets the deletions from the startup replay, before logs are opened. The caller must not modify
    * the set afterwards.
    */
@@ -66,7 +57,11 @@ public final class MetadataView {
     keepsDeletions = true;
   }
 
-  /** Returns the recorded deletions and stops recording; listeners handle later ones. */
+  /**
+   * Returns the deletions from the startup replay and those {@linkplain #keepDeletions kept} since,
+   * and stops recording; listeners handle later ones. Deletions before the last snapshot are
+   * unknown.
+   */
   public Set<Uuid> takeDeletions() {
     Set<Uuid> kept = deletedBefore;
     deletedBefore = Set.of();

@@ -39,14 +39,11 @@ class MetadataViewTest {
     view.keepDeletions();
     Uuid topic = new Uuid(1, 2);
     change(view, new TopicRecord().setName("t").setTopicId(topic));
-    assertThat(view.wasDeletedBefore(topic)).isFalse();
-
+    change(view, new TopicRecord().setName("kept").setTopicId(new Uuid(1, 3)));
     change(view, new RemoveTopicRecord().setTopicId(topic));
-    assertThat(view.wasDeletedBefore(topic)).isTrue();
-    assertThat(view.wasDeletedBefore(before)).isTrue();
 
-    view.takeDeletions();
-    assertThat(view.wasDeletedBefore(topic)).isFalse();
+    assertThat(view.takeDeletions()).containsExactlyInAnyOrder(before, topic);
+    assertThat(view.takeDeletions()).isEmpty();
   }
 
   private static void change(MetadataView view, ApiMessage record) {
