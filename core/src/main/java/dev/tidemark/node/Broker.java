@@ -19,6 +19,7 @@ import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -53,13 +54,6 @@ public final class Broker {
   private final Map<String, List<SaslListener>> saslListeners = new HashMap<>();
   private Runnable whenControllerServes = () -> {};
   private @Nullable Membership membership;
-
-  /** The callback for a start or a stop; called once, on the data shard. */
-  public interface Outcome {
-    void onDone();
-
-    void onFailed(Throwable cause);
-  }
 
   /**
    * Creates a node without starting it.
@@ -205,7 +199,9 @@ public final class Broker {
 
   /**
    * Starts the node: checks the log directories, opens the metadata log, registers the broker and
-   * opens its logs. The startup is complete when the controller unfences the broker.
+   * opens its logs. The startup is complete when the controller unfences the broker. Here and in
+   * {@link #stop} and {@link #controlledShutdown}, the reply is this node, and comes on the data
+   * shard.
    *
    * @param advertised the advertised listeners, with their bound ports
    * @param advertisedController the addresses of this node's controller
@@ -213,15 +209,15 @@ public final class Broker {
   public void start(
       List<BrokerIncarnation.Listener> advertised,
       List<BrokerIncarnation.Listener> advertisedController,
-      Outcome outcome) {
+      Reply<Broker> reply) {
     control.execute(
         () -> {
           try {
-            NodeOutcome reported = new NodeOutcome(outcome, fatalErrorHandler);
+            NodeOutcome reported = new NodeOutcome(reply, fatalErrorHandler);
             startControl(advertised, advertisedController, reported);
             controlPlane.reportTo(reported);
           } catch (IOException | RuntimeException e) {
-            data.execute(() -> outcome.onFailed(e));
+            data.execute(() -> reply.fail(e));
           }
         });
   }
@@ -241,7 +237,7 @@ public final class Broker {
   private void startControl(
       List<BrokerIncarnation.Listener> advertised,
       List<BrokerIncarnation.Listener> advertisedController,
-      Outcome outcome)
+      Reply<Broker> reply)
       throws IOException {
     List<LogDirIdentity> identities = LogDirectories.load(directories, config.nodeId());
     LogDirectories.requireMetadataLog(directories, canFetchMetadataLog());
@@ -253,7 +249,7 @@ public final class Broker {
     controlPlane.open(directories.get(0), first, advertisedController);
     whenControllerServes.run();
     if (!config.cluster().isBroker()) {
-      data.execute(outcome::onDone);
+      data.execute(() -> reply.succeed(this));
       return;
     }
     BrokerIncarnation incarnation =
@@ -266,14 +262,14 @@ public final class Broker {
     PreviousIncarnation previous =
         new PreviousIncarnation(
             logDirs, controlPlane.controller().quorumState().logEndOffset(), config);
-    data.execute(() -> join(incarnation, previous, first.clusterId(), outcome));
+    data.execute(() -> join(incarnation, previous, first.clusterId(), reply));
   }
 
   private void join(
       BrokerIncarnation incarnation,
       PreviousIncarnation previous,
       String clusterId,
-      Outcome outcome) {
+      Reply<Broker> reply) {
     dataShards.view().keepDeletions();
     Membership joined =
         new Membership(
@@ -283,7 +279,7 @@ public final class Broker {
             controlPlane,
             dataShards,
             controllerDialer,
-            new LifecycleListener(previous.logDirs(), outcome));
+            new LifecycleListener(previous.logDirs(), reply));
     membership = joined;
     joined.lifecycle().history(previous);
     joined.lifecycle().start();
@@ -292,26 +288,26 @@ public final class Broker {
   /** Continues the startup as the broker's lifecycle advances. */
   private final class LifecycleListener implements BrokerLifecycle.Owner {
     private final List<LogDirectory> logDirs;
-    private final Outcome outcome;
+    private final Reply<Broker> reply;
 
-    LifecycleListener(List<LogDirectory> logDirs, Outcome outcome) {
+    LifecycleListener(List<LogDirectory> logDirs, Reply<Broker> reply) {
       this.logDirs = logDirs;
-      this.outcome = outcome;
+      this.reply = reply;
     }
 
     @Override
     public void onRegistered() {
-      dataShards.start(requireNonNull(membership), logDirs, outcome::onFailed);
+      dataShards.start(requireNonNull(membership), logDirs, reply::fail);
     }
 
     @Override
     public void onUnfenced() {
-      outcome.onDone();
+      reply.succeed(Broker.this);
     }
 
     @Override
     public void onFailed(Throwable cause) {
-      outcome.onFailed(cause);
+      reply.fail(cause);
     }
   }
 
@@ -319,37 +315,37 @@ public final class Broker {
    * Shuts the node down cleanly: stops serving, syncs and closes the logs, and writes the clean
    * shutdown markers. The caller stops the transport, before or after.
    */
-  public void stop(Outcome outcome) {
-    data.execute(() -> stopData(outcome));
+  public void stop(Reply<Broker> reply) {
+    data.execute(() -> stopData(reply));
   }
 
-  private void stopData(Outcome outcome) {
+  private void stopData(Reply<Broker> reply) {
     Membership joined = membership;
     if (joined == null) {
-      stopControl(outcome);
+      stopControl(reply);
       return;
     }
     joined.lifecycle().stop();
-    dataShards.stop(joined.epochToStore(), () -> stopControl(outcome));
+    dataShards.stop(joined.epochToStore(), () -> stopControl(reply));
   }
 
   /**
    * Moves this broker's leaderships to other brokers. Call before {@link #stop}, while clients and
    * brokers can still reach this node. Also succeeds if the handover times out.
    */
-  public void controlledShutdown(Outcome outcome) {
+  public void controlledShutdown(Reply<Broker> reply) {
     data.execute(
         () -> {
           Membership joined = membership;
           if (joined == null) {
-            outcome.onDone();
+            reply.succeed(this);
           } else {
-            joined.lifecycle().startControlledShutdown(outcome::onDone);
+            joined.lifecycle().startControlledShutdown(() -> reply.succeed(this));
           }
         });
   }
 
-  private void stopControl(Outcome outcome) {
+  private void stopControl(Reply<Broker> reply) {
     Membership joined = membership;
     if (joined != null) {
       joined.controller().close();
@@ -361,9 +357,9 @@ public final class Broker {
                     data.execute(
                         () -> {
                           if (failure == null) {
-                            outcome.onDone();
+                            reply.succeed(this);
                           } else {
-                            outcome.onFailed(failure);
+                            reply.fail(failure);
                           }
                         })));
   }

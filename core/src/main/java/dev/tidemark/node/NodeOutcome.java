@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -8,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * Routes a quorum failure to the startup callback or, after the startup, to the fatal error
  * handler. Owned by the data shard.
  */
-final class NodeOutcome implements Broker.Outcome {
-  private final Broker.Outcome start;
+final class NodeOutcome implements Reply<Broker> {
+  private final Reply<Broker> start;
   private final Consumer<String> fatalErrorHandler;
   private @Nullable String explanation;
   private boolean startEnded;
 
-  NodeOutcome(Broker.Outcome start, Consumer<String> fatalErrorHandler) {
+  NodeOutcome(Reply<Broker> start, Consumer<String> fatalErrorHandler) {
     this.start = start;
     this.fatalErrorHandler = fatalErrorHandler;
   }
@@ -28,23 +29,23 @@ final class NodeOutcome implements Broker.Outcome {
     if (startEnded) {
       fatalErrorHandler.accept(reason);
     } else {
-      onFailed(new IOException(reason));
+      fail(new IOException(reason));
     }
   }
 
   @Override
-  public void onDone() {
+  public void succeed(Broker node) {
     if (!startEnded) {
       startEnded = true;
-      start.onDone();
+      start.succeed(node);
     }
   }
 
   @Override
-  public void onFailed(Throwable cause) {
+  public void fail(Throwable cause) {
     if (!startEnded) {
       startEnded = true;
-      start.onFailed(
+      start.fail(
           explanation == null ? cause : new IOException(cause.getMessage() + " " + explanation));
     }
   }

@@ -11,6 +11,7 @@ import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.transaction.TransactionCoordinator;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.FakeShard;
@@ -191,18 +192,8 @@ public final class SimBroker {
     return started;
   }
 
-  private static Broker.Outcome outcome(boolean[] done, List<Throwable> failures) {
-    return new Broker.Outcome() {
-      @Override
-      public void onDone() {
-        done[0] = true;
-      }
-
-      @Override
-      public void onFailed(Throwable cause) {
-        failures.add(cause);
-      }
-    };
+  private static Reply<Broker> outcome(boolean[] done, List<Throwable> failures) {
+    return Reply.of(node -> done[0] = true, failures::add);
   }
 
   /** Kills the broker, as kill -9 does, and starts a new one. */

@@ -14,6 +14,7 @@ import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeDialers;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -266,19 +267,13 @@ public final class ClusterNode {
     started.start(
         config.cluster().isBroker() ? List.of(address("PLAINTEXT", PORT)) : List.of(),
         hasControllerListener ? List.of(address("CONTROLLER", CONTROLLER_PORT)) : List.of(),
-        new Broker.Outcome() {
-          @Override
-          public void onDone() {
-            network.listen(
-                data.subList(0, started.shardCount()), PORT, "PLAINTEXT", started::acceptor);
-            ready = true;
-          }
-
-          @Override
-          public void onFailed(Throwable cause) {
-            onFatalError(String.valueOf(cause));
-          }
-        });
+        Reply.of(
+            node -> {
+              network.listen(
+                  data.subList(0, started.shardCount()), PORT, "PLAINTEXT", started::acceptor);
+              ready = true;
+            },
+            cause -> onFatalError(String.valueOf(cause))));
   }
 
   private void attachObserver(NodeInsight nodeInsight, List<SimShard> data, SimShard control) {
@@ -411,23 +406,14 @@ public final class ClusterNode {
       throw new IllegalStateException("the node was not started");
     }
     stopping.controlledShutdown(
-        new Broker.Outcome() {
-          @Override
-          public void onDone() {
-            stopping.stop(new Stopped());
-          }
-
-          @Override
-          public void onFailed(Throwable cause) {
-            failures.add(String.valueOf(cause));
-          }
-        });
+        Reply.of(
+            node -> stopping.stop(new Stopped()), cause -> failures.add(String.valueOf(cause))));
   }
 
   /** Records the end of the shutdown. */
-  private final class Stopped implements Broker.Outcome {
+  private final class Stopped implements Reply<Broker> {
     @Override
-    public void onDone() {
+    public void succeed(Broker node) {
       observer.afterStop(ClusterNode.this);
       stopped = true;
       running = false;
@@ -437,7 +423,7 @@ public final class ClusterNode {
     }
 
     @Override
-    public void onFailed(Throwable cause) {
+    public void fail(Throwable cause) {
       failures.add(String.valueOf(cause));
     }
   }

@@ -1,6 +1,7 @@
 package dev.tidemark.server.node;
 
 import dev.tidemark.node.Broker;
+import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a thread outside the shards wait for a broker's startup or shutdown. */
-final class BrokerOutcome implements Broker.Outcome {
+final class BrokerOutcome implements Reply<Broker> {
   private final CountDownLatch completed = new CountDownLatch(1);
   private volatile @Nullable Throwable failure;
 
@@ -17,7 +18,7 @@ final class BrokerOutcome implements Broker.Outcome {
    *
    * @param description names the action in the timeout message
    */
-  static void await(String description, long timeoutMs, Consumer<Broker.Outcome> action)
+  static void await(String description, long timeoutMs, Consumer<Reply<Broker>> action)
       throws IOException, InterruptedException {
     BrokerOutcome outcome = new BrokerOutcome();
     action.accept(outcome);
@@ -45,12 +46,12 @@ final class BrokerOutcome implements Broker.Outcome {
   }
 
   @Override
-  public void onDone() {
+  public void succeed(Broker node) {
     completed.countDown();
   }
 
   @Override
-  public void onFailed(Throwable cause) {
+  public void fail(Throwable cause) {
     failure = cause;
     completed.countDown();
   }

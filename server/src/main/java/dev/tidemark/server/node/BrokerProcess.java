@@ -350,7 +350,7 @@ public final class BrokerProcess {
 
   private void onDiskFailure(String reason) {
     if (startOutcome.isPending()) {
-      startOutcome.onFailed(new IOException(reason));
+      startOutcome.fail(new IOException(reason));
     }
     LOG.error("Shutting down the broker: {}", reason);
     probe.onFatalFailure(reason);
@@ -363,7 +363,7 @@ public final class BrokerProcess {
     }
     boolean starting = startOutcome.isPending();
     if (starting) { // the failed event may be a startup step, without which startup never completes
-      startOutcome.onFailed(new IOException("startup failed: " + failure, failure));
+      startOutcome.fail(new IOException("startup failed: " + failure, failure));
     }
     if (starting || isFatal(shard, failure)) {
       LOG.error(

@@ -16,6 +16,7 @@ import dev.tidemark.node.NodeDialers;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.server.metrics.ReplicationMetrics;
 import dev.tidemark.server.metrics.Scrape;
+import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualClock;
@@ -112,17 +113,7 @@ final class VirtualNode {
     broker.start(
         List.of(listener("PLAINTEXT", 9092)),
         setup.hasQuorum() ? List.of(listener("CONTROLLER", 9093)) : List.of(),
-        new Broker.Outcome() {
-          @Override
-          public void onDone() {
-            started.complete(null);
-          }
-
-          @Override
-          public void onFailed(Throwable cause) {
-            started.completeExceptionally(cause);
-          }
-        });
+        Reply.of(node -> started.complete(null), started::completeExceptionally));
     await(started, "the node does not start");
   }
 
