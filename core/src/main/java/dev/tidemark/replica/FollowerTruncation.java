@@ -5,6 +5,7 @@ import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.PreparedTruncation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +127,29 @@ final class FollowerTruncation {
     transitionTo(State.KEEPING_TAIL);
     removal = started;
     started.proceed();
+  }
+
+  /**
+   * A leader knows few epochs below its log start offset (DeleteRecords), and none if its log
+   * started there. It may therefore be unable to check a follower log that ends at that offset.
+   * Such a log must be emptied, or its records could reappear when a crash rolls back its log start
+   * offset.
+   */
+  boolean cannotBeCompared(long leaderStartOffset) {
+    return follower.log().logEndOffset() == leaderStartOffset && follower.log().sizeInBytes() > 0;
+  }
+
+  /**
+   * The leader's log start offset may be inside a batch (DeleteRecords), and this log cannot append
+   * only part of a batch. If this whole log is below that offset, it can be emptied, and an empty
+   * log accepts the whole batch (KAFKA-6975).
+   */
+  boolean isAllBelow(long leaderStartOffset, ByteBuffer records) {
+    long end = follower.log().logEndOffset();
+    return end == leaderStartOffset
+        && follower.log().logStartOffset() < end
+        && records.remaining() >= Long.BYTES
+        && records.getLong(records.position()) < end;
   }
 
   /** Empties the log without keeping anything. */

@@ -2,7 +2,6 @@ package dev.tidemark.replica;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
@@ -43,7 +42,6 @@ import org.slf4j.LoggerFactory;
 public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
   private static final long UNKNOWN = -1;
-  private static final long ADOPT_RETRY_MS = 1_000;
 
   private enum State {
     AWAITING_METADATA(FollowerStep.AWAIT_METADATA),
@@ -326,14 +324,15 @@ public final class PartitionFollower extends PartitionReplica {
     }
     PurgeNotice purged = response.purged();
     if (purged != null && !purged.mark().equals(marks().purgeMark())) {
-      return onMissedPurge(purged, leaderStart);
+      return new FollowerPurges(this, truncation).onMissedPurge(purged, leaderStart);
     }
     if (purged == null && marks().takeEmptied() && !marks().purgeMark().equals(PurgeMark.NONE)) {
-      adoptPurgeMark(PurgeMark.NONE); // the mark referred to records that are gone
+      // The mark referred to records that are gone.
+      new FollowerPurges(this, truncation).adoptPurgeMark(PurgeMark.NONE);
       return step();
     }
-    if ((!isPrefixOfLeader && !response.epochVerified() && cannotBeCompared(leaderStart))
-        || (hasRecords && isAllBelow(leaderStart, requireNonNull(records)))) {
+    if ((!isPrefixOfLeader && !response.epochVerified() && truncation.cannotBeCompared(leaderStart))
+        || (hasRecords && truncation.isAllBelow(leaderStart, requireNonNull(records)))) {
       truncation.truncateFullyAndStartAt(leaderStart); // and then fetches these records again
       return step();
     }
@@ -352,88 +351,14 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** This log may hold records whose tombstones or abort markers the leader has already removed. */
-  private FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset)
-      throws IOException {
-    if (log().sizeInBytes() == 0) {
-      adoptPurgeMark(purged.mark());
-    } else if (purged.isCounted()) {
-      context().repairs().withdraw(log().id(), leaderEpoch());
-      return FollowerStep.BACK_OFF;
-    } else {
-      Probe.FOLLOWER_MISSED_PURGE.reached();
-      LOG.warn(
-          "[Partition {}] The log ends at {}, but broker {} has removed tombstones or transaction markers up to {}. Copying the log again from the start",
-          log().id(),
-          log().logEndOffset(),
-          leaderId,
-          purged.mark().endOffset());
-      if (marks().differs()) {
-        truncation.truncateTo(log().logStartOffset()); // it may be the only correct copy
-      } else {
-        truncation.truncateFullyAndStartAt(leaderStartOffset);
-      }
-    }
-    return step();
-  }
-
-  /**
-   * Persists the leader's purge mark. This replica lacks what the leader purged, which matters if
-   * it becomes leader.
-   */
-  private void adoptPurgeMark(PurgeMark mark) {
+  /** Suspends fetching while a purge mark is written. */
+  void beginAdoptingMark() {
     isAdoptingMark = true;
-    boolean unused = marks().takeEmptied();
-    Directory directory = log().dir();
-    context()
-        .background()
-        .run(
-            SYNCS,
-            () -> {
-              mark.write(directory);
-              return mark;
-            },
-            (written, failure) -> {
-              if (written != null) {
-                marks().setPurgeMark(written);
-              } else {
-                LOG.error(
-                    "[Partition {}] Cannot start copying, because writing the purge mark failed: {}",
-                    log().id(),
-                    String.valueOf(failure));
-              }
-              context()
-                  .timers()
-                  .schedule(
-                      written == null ? ADOPT_RETRY_MS : 0,
-                      () -> {
-                        isAdoptingMark = false;
-                        stepListener.run();
-                      });
-            });
   }
 
-  /**
-   * A leader knows few epochs below its log start offset (DeleteRecords), and none if its log
-   * started there. It may therefore be unable to check a follower log that ends at that offset.
-   * Such a log must be emptied, or its records could reappear when a crash rolls back its log start
-   * offset.
-   */
-  private boolean cannotBeCompared(long leaderStartOffset) {
-    return log().logEndOffset() == leaderStartOffset && log().sizeInBytes() > 0;
-  }
-
-  /**
-   * The leader's log start offset may be inside a batch (DeleteRecords), and this log cannot append
-   * only part of a batch. If this whole log is below that offset, it can be emptied, and an empty
-   * log accepts the whole batch (KAFKA-6975).
-   */
-  private boolean isAllBelow(long leaderStartOffset, ByteBuffer records) {
-    long end = log().logEndOffset();
-    return end == leaderStartOffset
-        && log().logStartOffset() < end
-        && records.remaining() >= Long.BYTES
-        && records.getLong(records.position()) < end;
+  void endAdoptingMark() {
+    isAdoptingMark = false;
+    stepListener.run();
   }
 
   private boolean append(ByteBuffer records) throws IOException {
