@@ -19,7 +19,9 @@ import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,8 +48,11 @@ public final class FailedPartitions {
   private final Port port;
   private final TreeMap<String, Failed> failed = new TreeMap<>();
   private final LogDirHealth health;
-  private @Nullable LogId opening;
-  private @Nullable Runnable whenOpened;
+
+  /** More than one only if an aborted attempt still waits for the controller. */
+  private final List<LogId> opening = new ArrayList<>(0);
+
+  private final Map<LogId, Runnable> whenOpened = new HashMap<>();
 
   private volatile boolean isOffline;
 
@@ -311,14 +316,14 @@ public final class FailedPartitions {
       return;
     }
     Failed entry = next;
-    opening = entry.id();
+    opening.add(entry.id());
     List<PartitionLog> old = takeOffline(entry.id());
     // Running syncs must complete before the files are reopened.
     work.afterQueued(
         PartitionReplica.SYNCS,
         () -> {
           if (attempt.isAborted()) {
-            close(old, this::onOpenFinished);
+            close(old, () -> onOpenFinished(entry.id()));
           } else {
             open(attempt, entry, old, remaining);
           }
@@ -348,7 +353,7 @@ public final class FailedPartitions {
 
     Runnable next =
         () -> {
-          onOpenFinished();
+          onOpenFinished(entry.id());
           if (!attempt.isAborted()) {
             openNext(attempt, remaining);
           }
@@ -460,10 +465,9 @@ public final class FailedPartitions {
     LOG.warn("{} accepts writes again, from offset {}", entry.id(), log.logEndOffset());
   }
 
-  private void onOpenFinished() {
-    opening = null;
-    Runnable waiting = whenOpened;
-    whenOpened = null;
+  private void onOpenFinished(LogId id) {
+    opening.remove(id);
+    Runnable waiting = opening.contains(id) ? null : whenOpened.remove(id);
     if (waiting != null) {
       waiting.run();
     }
@@ -471,8 +475,12 @@ public final class FailedPartitions {
 
   /** True while a deleted partition with the same directory name is being opened. */
   boolean occupies(LogId id) {
-    LogId other = opening;
-    return other != null && other.dirName().equals(id.dirName()) && !other.equals(id);
+    for (LogId other : opening) {
+      if (other.dirName().equals(id.dirName()) && !other.equals(id)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -483,8 +491,8 @@ public final class FailedPartitions {
     if (isKnown(id)) {
       failed.remove(id.dirName());
     }
-    if (id.equals(opening)) {
-      whenOpened = andThen;
+    if (opening.contains(id)) {
+      whenOpened.put(id, andThen);
     } else {
       andThen.run();
     }

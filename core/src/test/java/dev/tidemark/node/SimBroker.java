@@ -46,6 +46,7 @@ public final class SimBroker {
   private final List<String> folders;
   private final Map<String, String> properties;
   private final List<String> lastWords = new ArrayList<>();
+  private boolean isControllerPaused;
 
   private SimBroker(
       VirtualDisk disk,
@@ -269,6 +270,12 @@ public final class SimBroker {
     data.hold(queue);
   }
 
+  /** A paused controller takes no requests until it is resumed. */
+  public void setControllerPaused(boolean isPaused) {
+    isControllerPaused = isPaused;
+    runAll();
+  }
+
   /** Runs the held background work. */
   public void release() {
     data.release();
@@ -294,7 +301,7 @@ public final class SimBroker {
 
   /** Runs the next event of each shard. Returns false if there is none. */
   public boolean runNext() {
-    boolean more = control.runNext();
+    boolean more = !isControllerPaused && control.runNext();
     more |= data.runNext();
     return more;
   }

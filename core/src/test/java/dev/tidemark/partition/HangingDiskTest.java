@@ -179,6 +179,31 @@ class HangingDiskTest {
   }
 
   @Test
+  void aDeletionWaitsForAReopeningAlsoAfterTheLateEndOfAnAbortedOne() throws Exception {
+    List<String> lost = topicsIn("b");
+    String deleted = lost.get(0);
+    disk.faults().failNext(Change.WRITE, 0);
+    assertThat(client().produce(deleted, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    broker.setControllerPaused(true);
+    broker.advanceMs(1_000); // the reopened log waits for its new leader epoch
+    hang("b");
+    SimExchange unused = send(lost.get(1));
+    broker.advanceMs(UNTIL_NOTICED_MS);
+    endHang();
+    broker.hold("repair");
+    broker.advanceMs(MAX_BACKOFF_MS); // the second attempt is about to open the log
+
+    broker.setControllerPaused(false);
+    client().delete(deleted);
+    broker.advanceMs(1_000);
+    broker.release();
+    broker.advanceMs(MAX_BACKOFF_MS);
+
+    assertThat(topicsIn("b")).doesNotContain(deleted);
+    assertThat(client().produce(lost.get(1), 1)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
   void aHangingMetadataLogDirStopsTheBrokerWithAOneLineReason() throws Exception {
     hang("a");
     SimExchange unused = send(topicsIn("a").get(0));
