@@ -1,10 +1,14 @@
 package dev.tidemark.quorum;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.snapshot.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a metadata image to a Raft snapshot, grouping the records into batches. */
 final class ImageSnapshot implements ImageWriter {
@@ -12,6 +16,7 @@ final class ImageSnapshot implements ImageWriter {
 
   private final SnapshotWriter<ApiMessageAndVersion> writer;
   private final List<ApiMessageAndVersion> buffered = new ArrayList<>();
+  private final List<ApiMessageAndVersion> unordered = new ArrayList<>();
   private boolean closed;
 
   ImageSnapshot(SnapshotWriter<ApiMessageAndVersion> writer) {
@@ -20,6 +25,36 @@ final class ImageSnapshot implements ImageWriter {
 
   @Override
   public void write(ApiMessageAndVersion record) {
+    if (sortKey(record) != null) {
+      unordered.add(record);
+    } else {
+      writeUnordered();
+      buffer(record);
+    }
+  }
+
+  /**
+   * Kafka keeps configs and credentials in maps whose keys hash an enum, so their order differs
+   * between JVMs. They are sorted so that an image always gives the same bytes.
+   */
+  private static @Nullable String sortKey(ApiMessageAndVersion record) {
+    if (record.message() instanceof ConfigRecord config) {
+      return config.resourceType() + " " + config.resourceName() + " " + config.name();
+    }
+    return record.message() instanceof UserScramCredentialRecord user
+        ? "scram " + user.mechanism() + " " + user.name()
+        : null;
+  }
+
+  private void writeUnordered() {
+    if (!unordered.isEmpty()) {
+      unordered.sort(Comparator.comparing(record -> String.valueOf(sortKey(record))));
+      unordered.forEach(this::buffer);
+      unordered.clear();
+    }
+  }
+
+  private void buffer(ApiMessageAndVersion record) {
     buffered.add(record);
     if (buffered.size() == RECORDS_PER_BATCH) {
       writeBuffered();
@@ -45,6 +80,7 @@ final class ImageSnapshot implements ImageWriter {
     closed = true;
     try {
       if (complete) {
+        writeUnordered();
         writeBuffered();
         writer.freeze();
       }

@@ -4,8 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -124,5 +128,20 @@ final class RaftApis {
 
   private static ByteBuffer copy(ByteBuffer bytes) {
     return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+  }
+
+  /** Kafka's messages for these errors list the voters in an order that differs between JVMs. */
+  static void stabilizeErrorMessage(ApiMessage request, ApiMessage response) {
+    if (request instanceof AddRaftVoterRequestData add
+        && response instanceof AddRaftVoterResponseData result
+        && result.errorCode() == Errors.DUPLICATE_VOTER.code()) {
+      result.setErrorMessage("Node " + add.voterId() + " is already a voter.");
+    } else if (request instanceof RemoveRaftVoterRequestData remove
+        && response instanceof RemoveRaftVoterResponseData result
+        && result.errorCode() == Errors.VOTER_NOT_FOUND.code()) {
+      result.setErrorMessage(
+          "Node %d with directory id %s is not a voter, or is the only one."
+              .formatted(remove.voterId(), remove.voterDirectoryId()));
+    }
   }
 }

@@ -338,6 +338,7 @@ final class RaftNode {
                 (response, failure) -> {
                   if (response != null) {
                     standalone.sign(response.data(), version);
+                    RaftApis.stabilizeErrorMessage(request, response.data());
                     outbox.response(number, () -> onResponse.accept(response.data()));
                   } else {
                     Errors error = Errors.forException(failure);

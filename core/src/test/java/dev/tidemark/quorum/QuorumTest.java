@@ -232,20 +232,18 @@ class QuorumTest {
   /** Sends a request and returns the error code of its response. */
   private static short sendRequest(
       QuorumCluster cluster, QuorumMember whom, int version, ApiMessage what) {
-    Short[] error = {null};
-    whom.run(
-        () ->
-            whom.log()
-                .handle(
-                    (short) version,
-                    what,
-                    answer ->
-                        error[0] =
-                            answer instanceof AddRaftVoterResponseData added
-                                ? added.errorCode()
-                                : ((RemoveRaftVoterResponseData) answer).errorCode()));
-    assertThat(cluster.scheduler.runUntil(() -> error[0] != null, 10_000)).isTrue();
-    return error[0];
+    ApiMessage response = responseTo(cluster, whom, version, what);
+    return response instanceof AddRaftVoterResponseData added
+        ? added.errorCode()
+        : ((RemoveRaftVoterResponseData) response).errorCode();
+  }
+
+  private static ApiMessage responseTo(
+      QuorumCluster cluster, QuorumMember whom, int version, ApiMessage what) {
+    ApiMessage[] response = {null};
+    whom.run(() -> whom.log().handle((short) version, what, one -> response[0] = one));
+    assertThat(cluster.scheduler.runUntil(() -> response[0] != null, 10_000)).isTrue();
+    return response[0];
   }
 
   private static AddRaftVoterRequestData addition(QuorumMember member) {
@@ -264,6 +262,27 @@ class QuorumTest {
                 .setHost(member.host())
                 .setPort(QuorumMember.PORT));
     return request;
+  }
+
+  @Test
+  void aRejectedVoterChangeHasTheSameMessageInEveryJvm() throws IOException {
+    QuorumCluster cluster = new QuorumCluster(13, 3, 0);
+    cluster.startAll();
+    QuorumMember active = cluster.awaitActive();
+    appendSome(cluster, active, 5);
+    assertThat(cluster.awaitTopics(topics)).isTrue();
+    var removal =
+        new RemoveRaftVoterRequestData()
+            .setClusterId("cluster")
+            .setVoterId(9)
+            .setVoterDirectoryId(QuorumMember.directoryId(9));
+
+    var added =
+        (AddRaftVoterResponseData) responseTo(cluster, active, 1, addition(cluster.member(2)));
+    var removed = (RemoveRaftVoterResponseData) responseTo(cluster, active, 0, removal);
+
+    assertThat(added.errorMessage()).isEqualTo("Node 2 is already a voter.");
+    assertThat(removed.errorMessage()).startsWith("Node 9 with directory id");
   }
 
   @Test
