@@ -62,6 +62,7 @@ final class ClusterControl {
   private Timers.@Nullable Timer check;
   private long checkAtMs = Long.MAX_VALUE;
   private boolean electing;
+  private boolean fencingSilent;
 
   /** {@code nextOffset} returns the offset that the next record will get. */
   ClusterControl(
@@ -207,13 +208,14 @@ final class ClusterControl {
     checkAtMs = Long.MAX_VALUE;
     long nowMs = clock.monotonicMs();
     List<Integer> expired = context.liveness().expiredSessions(loop.image(), nowMs);
-    if (!expired.isEmpty()) {
+    if (!expired.isEmpty() && !fencingSilent) {
+      fencingSilent = true;
       Probe.FENCED_BY_SILENCE.reached();
       LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", expired);
       // Check again in the decision: a heartbeat may arrive while the decision is queued.
       loop.decide(
           image -> fence(image, context.liveness().expiredSessions(image, clock.monotonicMs())),
-          new OnStopped());
+          new OnSilentFenced());
     }
     for (int id : context.handovers().brokers()) {
       if (context.liveness().hasStopped(loop.image(), id, nowMs)) {
@@ -464,7 +466,7 @@ final class ClusterControl {
   }
 
   /** Ends the leases of stopped brokers once their fencing has committed. */
-  private final class OnStopped implements Reply<List<Integer>> {
+  private class OnStopped implements Reply<List<Integer>> {
     @Override
     public void succeed(List<Integer> brokerIds) {
       brokerIds.forEach(ClusterControl.this::markStopped);
@@ -475,6 +477,21 @@ final class ClusterControl {
     public void fail(Throwable cause) {
       LOG.warn("Failed to fence brokers: {}", cause.getMessage());
       scheduleCheck();
+    }
+  }
+
+  /** Until this reply, the sessions still count as expired and need no further decision. */
+  private final class OnSilentFenced extends OnStopped {
+    @Override
+    public void succeed(List<Integer> brokerIds) {
+      fencingSilent = false;
+      super.succeed(brokerIds);
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+      fencingSilent = false;
+      super.fail(cause);
     }
   }
 

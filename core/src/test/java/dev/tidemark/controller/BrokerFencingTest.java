@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.List;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -30,6 +31,18 @@ class BrokerFencingTest {
     assertThat(partition.leader).isEqualTo(2);
     assertThat(partition.leaderEpoch).isEqualTo(1);
     assertThat(cluster.isr("t")).containsExactly(2, 3);
+  }
+
+  @Test
+  void a_fencing_that_waits_for_its_commit_is_decided_once() {
+    long before = Probe.FENCED_BY_SILENCE.count();
+    cluster.log.hold();
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000);
+    assertThat(Probe.FENCED_BY_SILENCE.count() - before).isOne();
+
+    cluster.log.releaseAll();
+    cluster.advance(100);
+    assertThat(cluster.broker(1).fenced()).isTrue();
   }
 
   @Test
