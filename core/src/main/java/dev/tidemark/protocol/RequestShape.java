@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param maxEntries the most array entries in a part that cannot be split
  */
 record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
-  /** Kafka takes about 0.1 ms to validate each new topic's configs. */
-  private static final int CONFIGURED_PER_SLICE = 250;
+  /** A new topic takes the controller about 0.1 ms, and four times that before JIT compilation. */
+  private static final int CONFIGURED_PER_SLICE = 100;
 
   /** Each resource's configs are validated, and then applied to existing logs or groups. */
   private static final int ALTERED_PER_SLICE = 100;
