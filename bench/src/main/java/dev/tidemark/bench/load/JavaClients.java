@@ -1,0 +1,98 @@
+package dev.tidemark.bench.load;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Kafka's Java clients with their defaults, for workloads that need retries or transactions. */
+public record JavaClients(Map<String, Object> config) {
+  /** The outcome of {@link #writeSteadily}; the pause is between two acknowledgments. */
+  public record Writes(List<Double> latenciesMs, double longestPauseMs) {}
+
+  public JavaClients with(String key, Object value) {
+    Map<String, Object> extended = new HashMap<>(config);
+    extended.put(key, value);
+    return new JavaClients(extended);
+  }
+
+  public KafkaProducer<byte[], byte[]> producer() {
+    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /**
+   * Sends records of 100 bytes on a fixed schedule while {@code meanwhile} runs, and waits until
+   * all are acknowledged. Each value starts with its index. Latency counts from when it was due.
+   */
+  public Writes writeSteadily(Topic topic, int recordsPerSecond, Callable<?> meanwhile)
+      throws Exception {
+    List<Double> latenciesMs = Collections.synchronizedList(new ArrayList<>());
+    AtomicLong longestPauseNs = new AtomicLong();
+    AtomicReference<Exception> failure = new AtomicReference<>();
+    try (var producer = with("linger.ms", 0).producer()) {
+      producer.send(new ProducerRecord<>(topic.name(), new byte[0])).get(); // connects
+      long startNs = System.nanoTime();
+      AtomicLong lastAckNs = new AtomicLong(startNs);
+      Future<?> other = Tasks.start(meanwhile);
+      for (int i = 0; !other.isDone(); i++) {
+        long dueNs = startNs + i * 1_000_000_000L / recordsPerSecond;
+        Tasks.parkUntil(dueNs);
+        var unused =
+            producer.send(
+                new ProducerRecord<>(topic.name(), ByteBuffer.allocate(100).putInt(i).array()),
+                (metadata, error) -> {
+                  long nowNs = System.nanoTime();
+                  failure.compareAndSet(null, error);
+                  latenciesMs.add((nowNs - dueNs) / 1e6);
+                  longestPauseNs.accumulateAndGet(nowNs - lastAckNs.getAndSet(nowNs), Math::max);
+                });
+      }
+      other.get();
+    }
+    if (failure.get() != null) {
+      throw new IOException("A write to " + topic.name() + " failed", failure.get());
+    }
+    return new Writes(latenciesMs, longestPauseNs.get() / 1e6);
+  }
+
+  /** Reads the topic from its beginning, and throws unless it has at least that many records. */
+  public void read(Topic topic, long records, Consumer<byte[]> values) throws TimeoutException {
+    var bytes = new ByteArrayDeserializer();
+    // Closing waits for the last fetch, which finds no records.
+    var eager = with("fetch.max.wait.ms", 10);
+    try (var consumer = new KafkaConsumer<>(eager.config, bytes, bytes)) {
+      consumer.assign(topic.partitions());
+      consumer.seekToBeginning(topic.partitions());
+      long read = 0;
+      long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Tasks.TIMEOUT_SECONDS);
+      while (read < records) {
+        if (System.nanoTime() > endNs) {
+          throw new TimeoutException(
+              "Read only %d of %d acknowledged records of %s"
+                  .formatted(read, records, topic.name()));
+        }
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
+          values.accept(record.value());
+          read++;
+        }
+      }
+    }
+  }
+}

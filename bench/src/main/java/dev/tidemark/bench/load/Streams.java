@@ -1,0 +1,95 @@
+package dev.tidemark.bench.load;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/**
+ * Unthrottled writers and readers, with one thread per connection. They reuse their requests,
+ * because Kafka's Java client would take more CPU than the brokers that it measures.
+ */
+public final class Streams {
+  private static final int FETCH_VERSION = 11;
+  private static final int FETCH_BYTES = 1 << 20;
+
+  private Streams() {}
+
+  private interface Client {
+    long run(Wire wire, int partition) throws IOException;
+  }
+
+  /** Writes for {@code seconds} or up to {@code maxRecords}; returns the acknowledged records. */
+  public static long produce(
+      Topic topic, Batch batch, int connections, int inFlight, double seconds, long maxRecords)
+      throws Exception {
+    long endNs = System.nanoTime() + (long) (seconds * 1e9);
+    long maxBatches = Math.max(1, maxRecords / batch.count() / connections);
+    Client writer =
+        (wire, partition) -> {
+          ByteBuffer frame = batch.frame(topic.name(), partition);
+          wire.send(frame);
+          long sent = 1;
+          for (long acknowledged = 0; acknowledged < sent; acknowledged++) {
+            Batch.requireAcknowledged(wire.receive());
+            while (sent - acknowledged <= inFlight
+                && sent < maxBatches
+                && System.nanoTime() < endNs) {
+              wire.send(frame);
+              sent++;
+            }
+          }
+          return sent * batch.count();
+        };
+    return sum(topic, connections, seconds, writer);
+  }
+
+  /** Reads every partition from offset 0 to its high watermark, and returns the bytes. */
+  public static long readAll(Topic topic) throws Exception {
+    return sum(topic, topic.leaders().size(), 0, (wire, index) -> read(wire, topic.name(), index));
+  }
+
+  private static long read(Wire wire, String topic, int index) throws IOException {
+    var partition = new FetchPartition().setPartition(index).setPartitionMaxBytes(FETCH_BYTES);
+    var topics = List.of(new FetchTopic().setTopic(topic).setPartitions(List.of(partition)));
+    var request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(500).setTopics(topics);
+    long bytes = 0;
+    while (true) {
+      var response = (FetchResponseData) wire.exchange(request, FETCH_VERSION);
+      var data = response.responses().get(0).partitions().get(0);
+      if (data.errorCode() != 0) {
+        throw new IOException("Fetch failed with " + Errors.forCode(data.errorCode()));
+      }
+      for (RecordBatch batch : ((MemoryRecords) data.records()).batches()) {
+        partition.setFetchOffset(batch.nextOffset());
+        bytes += batch.sizeInBytes();
+      }
+      if (partition.fetchOffset() >= data.highWatermark()) {
+        return bytes;
+      }
+    }
+  }
+
+  private static long sum(Topic topic, int connections, double seconds, Client client)
+      throws Exception {
+    List<Callable<Long>> tasks = new ArrayList<>();
+    for (int i = 0; i < connections; i++) {
+      int partition = i % topic.leaders().size();
+      tasks.add(
+          () -> {
+            try (Wire wire = new Wire(topic.leaders().get(partition))) {
+              return client.run(wire, partition);
+            }
+          });
+    }
+    return Tasks.all(seconds, tasks).stream().mapToLong(Long::longValue).sum();
+  }
+}

@@ -1,0 +1,243 @@
+package dev.tidemark.bench.rig;
+
+import dev.tidemark.bench.load.Endpoint;
+import dev.tidemark.bench.load.JavaClients;
+import dev.tidemark.bench.load.Tasks;
+import dev.tidemark.bench.load.Topic;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** Nodes of one product, numbered from 1. Closing kills them and deletes their data. */
+public final class Cluster implements AutoCloseable {
+  private final Rig rig;
+  private final Product product;
+  private final Path directory;
+  private final List<Node> nodes = new ArrayList<>();
+  private final Map<Integer, Process> running = new ConcurrentHashMap<>();
+  private final Map<String, Object> clientConfig = new HashMap<>();
+  private final Set<String> warmedLoads = new HashSet<>();
+  private @Nullable SSLContext tls;
+  private @Nullable Admin admin;
+
+  /** Configures and formats the nodes, without starting them. */
+  public Cluster(Rig rig, Product product, ClusterSpec spec) throws Exception {
+    this.rig = rig;
+    this.product = product;
+    this.directory = rig.newDirectory(product.getClass().getSimpleName());
+    for (int id = 1; id <= spec.nodes(); id++) {
+      nodes.add(Node.allocate(id, rig));
+    }
+    clientConfig.put("bootstrap.servers", join(node -> Node.address(node.clientPort())));
+    Map<String, String> shared = new HashMap<>(product.config(spec));
+    shared.put("log.segment.delete.delay.ms", "500"); // frees a round's data before the next
+    if (spec.listeners() == ClusterSpec.Listeners.TLS) {
+      Certificate certificate = Certificate.create(rig, directory);
+      tls = certificate.clientContext();
+      shared.putAll(certificate.config("key"));
+      shared.putAll(certificate.config("trust"));
+      shared.put("ssl.client.auth", "requested");
+      clientConfig.putAll(certificate.config("trust"));
+      clientConfig.put("security.protocol", "SSL");
+    }
+    shared.putAll(spec.config());
+    format(spec.listeners(), shared);
+  }
+
+  private void format(ClusterSpec.Listeners listeners, Map<String, String> shared)
+      throws Exception {
+    boolean hasQuorum = nodes.size() > 1 || product.alwaysHasQuorum();
+    String clusterId = Uuid.randomUuid().toString();
+    String voters =
+        join(
+            node ->
+                node.id() + "@" + Node.address(node.controllerPort()) + ":" + Uuid.randomUuid());
+    List<Callable<String>> commands = new ArrayList<>();
+    for (Node node : nodes) {
+      Map<String, String> config =
+          new TreeMap<>(node.listenerConfig(listeners, hasQuorum ? nodes : List.of()));
+      config.put("node.id", String.valueOf(node.id()));
+      config.put("log.dirs", logDirectory(node.id()).toString());
+      config.putAll(shared);
+      Files.write(configFile(node.id()), config.entrySet().stream().map(Object::toString).toList());
+      List<String> command = new ArrayList<>(product.format(configFile(node.id())));
+      if (hasQuorum) {
+        command.addAll(List.of("--cluster-id", clusterId, "--initial-controllers", voters));
+      }
+      commands.add(() -> rig.run(command));
+    }
+    if (product instanceof Tidemark) {
+      commands.remove(0).call(); // alone, because the first format may build the class archive
+    }
+    Tasks.all(0, commands);
+  }
+
+  private String join(Function<Node, String> part) {
+    return nodes.stream().map(part).collect(Collectors.joining(","));
+  }
+
+  private Path configFile(int id) {
+    return directory.resolve(id + ".properties");
+  }
+
+  private Path logDirectory(int id) {
+    return directory.resolve("data-" + id);
+  }
+
+  private Path log(int id) throws IOException {
+    return rig.log(directory.getFileName() + "-node-" + id);
+  }
+
+  /** Starts all nodes, and waits until each lists all brokers. */
+  public void start() throws Exception {
+    for (Node node : nodes) {
+      launch(node.id());
+    }
+    for (Node node : nodes) {
+      await("all brokers", () -> topics().metadata(node.id(), Set.of()).brokers().size() == size());
+    }
+  }
+
+  /** Starts a node's process, without waiting for the node. */
+  public void launch(int id) throws IOException {
+    warmedLoads.clear();
+    running.put(id, rig.start(product.server(configFile(id), log(id)), log(id)));
+  }
+
+  /** Ends a node with SIGKILL. */
+  public void kill(int id) {
+    Rig.kill(process(id));
+    running.remove(id);
+  }
+
+  public void freeze(int id) throws IOException, InterruptedException {
+    rig.run("sh", "-c", "kill -STOP " + process(id).pid());
+  }
+
+  public void thaw(int id) throws IOException, InterruptedException {
+    rig.run("sh", "-c", "kill -CONT " + process(id).pid());
+  }
+
+  private Process process(int id) {
+    return Objects.requireNonNull(running.get(id), "The node is not running");
+  }
+
+  /** Polls a condition and retries failed requests. Throws at once if a node has crashed. */
+  public void await(String what, Callable<Boolean> condition) throws Exception {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Tasks.TIMEOUT_SECONDS);
+    Exception last = null;
+    while (System.nanoTime() < endNs) {
+      requireAlive();
+      long cpuNs = threads.getCurrentThreadCpuTime();
+      try {
+        if (condition.call()) {
+          return;
+        }
+      } catch (ExecutionException e) {
+        last = e;
+      }
+      // An expensive poll, such as one of 20,000 partitions, must leave the CPU to the brokers.
+      long costMs = (threads.getCurrentThreadCpuTime() - cpuNs) / 1_000_000;
+      Thread.sleep(Math.min(250, 10 + 20 * costMs));
+    }
+    throw new IOException(
+        "Timed out after %d s waiting for %s".formatted(Tasks.TIMEOUT_SECONDS, what), last);
+  }
+
+  private void requireAlive() throws IOException {
+    for (var node : running.entrySet()) {
+      if (!node.getValue().isAlive()) {
+        throw new IOException("Node " + node.getKey() + " exited; see " + log(node.getKey()));
+      }
+    }
+  }
+
+  public int size() {
+    return nodes.size();
+  }
+
+  public Node node(int id) {
+    return nodes.get(id - 1);
+  }
+
+  /** Returns the id of the node after {@code id}, in a ring. */
+  public int next(int id) {
+    return id % size() + 1;
+  }
+
+  Endpoint endpoint(int id) {
+    return new Endpoint(node(id).clientPort(), tls);
+  }
+
+  public JavaClients clients() {
+    return new JavaClients(Map.copyOf(clientConfig));
+  }
+
+  /** Returns the shared Admin client. It may pick any broker, so avoid it while one is frozen. */
+  public synchronized Admin admin() {
+    if (admin == null) {
+      admin = Admin.create(clients().with("retry.backoff.ms", 10).config());
+    }
+    return admin;
+  }
+
+  public int activeController() throws Exception {
+    return admin().describeMetadataQuorum().quorumInfo().get().leaderId();
+  }
+
+  public Topics topics() {
+    return new Topics(this);
+  }
+
+  /** Returns the directories of a topic's replicas, including those that await deletion. */
+  public List<Path> directories(Topic topic) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (Node node : nodes) {
+      try (var matches = Files.newDirectoryStream(logDirectory(node.id()), topic.name() + "-*")) {
+        matches.forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  public Usage usage() throws IOException {
+    requireAlive();
+    return Usage.of(running.values().stream().map(Process::pid).toList());
+  }
+
+  /** Returns true for the first call with this name since a node was last started. */
+  public boolean needsWarmUp(String load) {
+    return warmedLoads.add(load);
+  }
+
+  @Override
+  public synchronized void close() {
+    running.values().forEach(Rig::kill);
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+    }
+    Rig.delete(directory);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.tidemark.bench.rig;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.internals.AppInfoParser;
+
+/** Apache Kafka's broker, in the version of the clients, with the JVM flags of its scripts. */
+public record Kafka(String classPath, Path logConfig) implements Product {
+  private static final List<String> JVM_FLAGS =
+      List.of(
+          "-Xms1G",
+          "-Xmx1G",
+          "-XX:+UseG1GC",
+          "-XX:MaxGCPauseMillis=20",
+          "-XX:InitiatingHeapOccupancyPercent=35",
+          "-XX:+ExplicitGCInvokesConcurrent",
+          "-XX:MaxInlineLevel=15",
+          "-Djava.awt.headless=true");
+
+  /** Has Maven copy the broker's jars into {@code home}, unless an earlier run did. */
+  public static Kafka resolve(Rig rig, Path home) throws IOException, InterruptedException {
+    Path work = rig.newDirectory("kafka");
+    Path jars = home.resolve("kafka-" + AppInfoParser.getVersion());
+    if (!Files.isDirectory(jars)) {
+      rig.run(
+          "mvn",
+          "-q",
+          "-B",
+          "--file=" + extract("kafka-pom.xml", work),
+          "dependency:copy-dependencies",
+          "-Dkafka.version=" + AppInfoParser.getVersion(),
+          "-DoutputDirectory=" + work.resolve("jars"));
+      Files.move(work.resolve("jars"), jars);
+    }
+    return new Kafka(jars + "/*", extract("kafka-log4j2.properties", work));
+  }
+
+  private static Path extract(String resource, Path directory) throws IOException {
+    try (InputStream in = Objects.requireNonNull(Kafka.class.getResourceAsStream(resource))) {
+      Files.copy(in, directory.resolve(resource));
+    }
+    return directory.resolve(resource);
+  }
+
+  @Override
+  public String description() {
+    return "Apache Kafka " + AppInfoParser.getVersion() + ", `" + String.join(" ", JVM_FLAGS) + "`";
+  }
+
+  /** Tidemark derives the same values from the number of brokers. */
+  @Override
+  public Map<String, String> config(ClusterSpec spec) {
+    String replicas = String.valueOf(spec.nodes());
+    String minIsr = String.valueOf(Math.min(2, spec.nodes()));
+    return Map.of(
+        "default.replication.factor", replicas,
+        "min.insync.replicas", minIsr,
+        "offsets.topic.replication.factor", replicas,
+        "transaction.state.log.replication.factor", replicas,
+        "transaction.state.log.min.isr", minIsr);
+  }
+
+  @Override
+  public boolean alwaysHasQuorum() {
+    return true;
+  }
+
+  @Override
+  public List<String> format(Path config) {
+    return java(
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+        "kafka.tools.StorageTool",
+        "format",
+        "--config",
+        config.toString());
+  }
+
+  @Override
+  public List<String> server(Path config, Path log) {
+    List<String> flags = new ArrayList<>(JVM_FLAGS);
+    flags.add("-Dbench.log=" + log);
+    flags.add("-Dlog4j2.configurationFile=" + logConfig);
+    return java(flags, "kafka.Kafka", config.toString());
+  }
+
+  private List<String> java(List<String> flags, String... main) {
+    return Stream.of(List.of(Rig.jdkTool("java"), "-cp", classPath), flags, List.of(main))
+        .flatMap(List::stream)
+        .toList();
+  }
+}

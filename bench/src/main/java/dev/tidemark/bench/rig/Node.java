@@ -1,0 +1,54 @@
+package dev.tidemark.bench.rig;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The id and the loopback ports of a node. A spec's listeners decide which ports are in use. */
+public record Node(
+    int id, int clientPort, int controllerPort, int httpPort, int replicationPort, int proxyPort) {
+  static Node allocate(int id, Rig rig) throws IOException {
+    return new Node(
+        id, rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort());
+  }
+
+  static String address(int port) {
+    return "127.0.0.1:" + port;
+  }
+
+  /** Returns the listener configs; {@code voters} is empty for a node without a quorum. */
+  Map<String, String> listenerConfig(ClusterSpec.Listeners kind, List<Node> voters) {
+    Map<String, String> config = new HashMap<>();
+    String clients = "PLAINTEXT://" + address(clientPort);
+    config.put("listeners", clients);
+    if (!voters.isEmpty()) {
+      config.put("process.roles", "broker,controller");
+      config.put("listeners", clients + ",CONTROLLER://" + address(controllerPort));
+      config.put("controller.listener.names", "CONTROLLER");
+      config.put("inter.broker.listener.name", "PLAINTEXT");
+      config.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
+      config.put(
+          "controller.quorum.bootstrap.servers",
+          voters.stream().map(one -> address(one.controllerPort)).collect(Collectors.joining(",")));
+    }
+    switch (kind) {
+      case PLAIN -> {}
+      case TLS -> config.put("listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:SSL");
+      case HTTP -> {
+        config.put("tidemark.http.listener", address(httpPort));
+        config.put("broker.rack", "r" + id);
+        config.put(
+            "replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
+      }
+      case PROXIED -> {
+        config.merge("listeners", ",REPLICATION://" + address(replicationPort), String::concat);
+        config.merge("listener.security.protocol.map", ",REPLICATION:PLAINTEXT", String::concat);
+        config.put("advertised.listeners", clients + ",REPLICATION://" + address(proxyPort));
+        config.put("inter.broker.listener.name", "REPLICATION");
+      }
+    }
+    return config;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.tidemark.bench.rig;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/** A reading of /proc, summed over processes. {@code jitSeconds} is part of {@code cpuSeconds}. */
+public record Usage(
+    double seconds, double cpuSeconds, double jitSeconds, long diskReadBytes, long rssBytes) {
+  /** USER_HZ, which Linux fixes for user space. */
+  private static final double TICKS_PER_SECOND = 100;
+
+  static Usage of(List<Long> pids) throws IOException {
+    double cpu = 0;
+    double jit = 0;
+    long diskRead = 0;
+    long rss = 0;
+    for (long pid : pids) {
+      Path process = Path.of("/proc/" + pid);
+      cpu += cpuSeconds(Files.readString(process.resolve("stat")));
+      jit += jitSeconds(process);
+      diskRead += field(process.resolve("io"), "read_bytes:");
+      rss += field(process.resolve("status"), "VmRSS:") * 1024;
+    }
+    return new Usage(System.nanoTime() / 1e9, cpu, jit, diskRead, rss);
+  }
+
+  /** Returns the growth of the counters since an earlier reading, with the current RSS. */
+  public Usage since(Usage earlier) {
+    return new Usage(
+        seconds - earlier.seconds,
+        cpuSeconds - earlier.cpuSeconds,
+        jitSeconds - earlier.jitSeconds,
+        diskReadBytes - earlier.diskReadBytes,
+        rssBytes);
+  }
+
+  public double percentOfCore() {
+    return 100 * cpuSeconds / seconds;
+  }
+
+  private static double jitSeconds(Path process) throws IOException {
+    double seconds = 0;
+    try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
+      for (Path thread : threads) {
+        try {
+          String stat = Files.readString(thread.resolve("stat"));
+          seconds += stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
+        } catch (IOException e) {
+          // The thread ended after it was listed.
+        }
+      }
+    }
+    return seconds;
+  }
+
+  /** Adds utime and stime. They follow the name, which may hold spaces and parentheses. */
+  static double cpuSeconds(String stat) {
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+  }
+
+  private static long field(Path file, String key) throws IOException {
+    return Long.parseLong(line(file, key).replaceAll("\\D", ""));
+  }
+
+  private static String line(Path file, String key) throws IOException {
+    return Files.readAllLines(file).stream()
+        .filter(one -> one.startsWith(key))
+        .findAny()
+        .orElse("");
+  }
+
+  /** Describes the processor, the memory and the kernel. */
+  public static String machine() throws IOException {
+    return String.format(
+        Locale.ROOT,
+        "%d cores (%s), %.0f GiB of memory, Linux %s",
+        Runtime.getRuntime().availableProcessors(),
+        line(Path.of("/proc/cpuinfo"), "model name").replaceFirst(".*: ", ""),
+        field(Path.of("/proc/meminfo"), "MemTotal:") / 1024.0 / 1024,
+        System.getProperty("os.version"));
+  }
+}

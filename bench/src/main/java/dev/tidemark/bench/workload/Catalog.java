@@ -1,0 +1,66 @@
+package dev.tidemark.bench.workload;
+
+import dev.tidemark.bench.rig.ClusterSpec;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * All workloads, in the order in which they run. Those that share a cluster are adjacent, and those
+ * that restart its nodes come last among them, because a restarted JVM is cold.
+ */
+public final class Catalog {
+  private static final ClusterSpec ONE = ClusterSpec.ONE_NODE;
+  private static final ClusterSpec THREE = ClusterSpec.THREE_NODES;
+  private static final ClusterSpec TLS = THREE.with(ClusterSpec.Listeners.TLS);
+
+  public static final List<Workload> ALL =
+      List.of(
+          new Startup("startup", THREE),
+          new Throughput("throughput", THREE, WriteLoad.UNBATCHED, WriteLoad.BATCHED),
+          new Throughput("batches", THREE, WriteLoad.SMALL, WriteLoad.LZ4),
+          new Latency("latency", THREE, 20),
+          new Consume("consume", THREE),
+          new Transactions(),
+          new Freeze(),
+          new Failover(),
+          new Startup("startup-single", ONE),
+          new Throughput("throughput-single", ONE, WriteLoad.UNBATCHED, WriteLoad.BATCHED),
+          new Throughput("batches-single", ONE, WriteLoad.SMALL, WriteLoad.LZ4, WriteLoad.GZIP),
+          new Latency("latency-single", ONE, 10),
+          new Consume("consume-single", ONE),
+          new Syncs(),
+          new ColdReads(),
+          new Churn(),
+          new Recovery(),
+          new TestkitStart(),
+          new ReadLevels(),
+          new Scrape(),
+          new ManyPartitions("partitions", Workload.Subject.TIDEMARK, 20_000),
+          new Simulator(),
+          new ManyPartitions("partitions-2000", Workload.Subject.ANY_BROKER, 2_000),
+          new QuorumCommit(),
+          new Throughput("tls", TLS, WriteLoad.BATCHED),
+          new Consume("tls-consume", TLS),
+          new Acls(),
+          Variants.shards(),
+          Variants.replicaComparison(),
+          new Rejoin());
+
+  /** The workloads that run if none is named. Their figures are in docs/performance.md. */
+  public static final Set<String> DEFAULT =
+      Set.of(
+          "startup",
+          "throughput",
+          "latency",
+          "consume",
+          "freeze",
+          "failover",
+          "recovery",
+          "testkit",
+          "simulator",
+          "read-levels",
+          "scrape",
+          "partitions");
+
+  private Catalog() {}
+}

@@ -1,0 +1,46 @@
+package dev.tidemark.bench.workload;
+
+import dev.tidemark.bench.load.PacedWriter;
+import dev.tidemark.bench.load.Topic;
+import dev.tidemark.bench.report.Samples;
+import dev.tidemark.bench.rig.Cluster;
+import dev.tidemark.bench.rig.ClusterSpec;
+import java.util.concurrent.Callable;
+
+/** The latency of a small, steady writer on an otherwise idle cluster. */
+final class Latency extends Workload {
+  private static final int RECORDS_PER_SECOND = 500;
+
+  static final String WRITER =
+      RECORDS_PER_SECOND
+          + " records of 100 B a second go to one partition, each timed from when it was due";
+
+  private final int seconds;
+
+  Latency(String name, ClusterSpec spec, int seconds) {
+    super(name, Subject.ANY_BROKER, spec, nodes(spec) + WRITER + ", for " + seconds + " s.");
+    this.seconds = seconds;
+  }
+
+  @Override
+  void run(Trial trial) throws Exception {
+    measure(trial, () -> Trial.sleep(trial.sizing.seconds(seconds)));
+  }
+
+  /** Records the writer's percentiles for as long as {@code meanwhile} runs. */
+  static void measure(Trial trial, Callable<?> meanwhile) throws Exception {
+    Cluster cluster = trial.cluster();
+    WriteLoad.UNBATCHED.warmUp(trial, cluster, WriteLoad.UNBATCHED.title());
+    Topic topic = cluster.topics().create(1);
+    // A paced writer takes other paths through the broker than an unthrottled one.
+    double[] discardedMs =
+        PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, () -> trial.observe(cluster, 3));
+    double[] latenciesMs = PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile);
+    cluster.topics().requireRecords(topic, 1L + discardedMs.length + latenciesMs.length);
+    cluster.topics().delete(topic);
+    Samples samples = new Samples(latenciesMs);
+    trial.record("Write latency p50, ms", samples.percentile(50));
+    trial.record("Write latency p99, ms", samples.percentile(99));
+    trial.record("Write latency p99.9, ms", samples.percentile(99.9));
+  }
+}

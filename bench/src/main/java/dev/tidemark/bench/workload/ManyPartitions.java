@@ -1,0 +1,68 @@
+package dev.tidemark.bench.workload;
+
+import dev.tidemark.bench.rig.Cluster;
+import dev.tidemark.bench.rig.ClusterSpec;
+import dev.tidemark.bench.rig.Topics;
+import dev.tidemark.bench.rig.Usage;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** Creation, idling, failover and restart with many partitions. */
+final class ManyPartitions extends Workload {
+  private static final int PARTITIONS_PER_TOPIC = 2_000;
+
+  private final int standardCount;
+
+  ManyPartitions(String name, Subject subject, int count) {
+    super(
+        name,
+        subject,
+        null,
+        String.format(
+            Locale.ROOT,
+            "Three new nodes with %,d partitions, created %,d at a time. After 10 s of idling, a"
+                + " node that is not the active controller gets `kill -9` and is restarted.",
+            count,
+            PARTITIONS_PER_TOPIC));
+    this.standardCount = count;
+  }
+
+  @Override
+  void run(Trial trial) throws Exception {
+    Cluster cluster = trial.newCluster(ClusterSpec.THREE_NODES);
+    cluster.start();
+    Topics topics = cluster.topics();
+    Set<TopicPartition> all = new HashSet<>();
+    long startNs = System.nanoTime();
+    for (int left = trial.sizing.partitions(standardCount);
+        left > 0;
+        left -= PARTITIONS_PER_TOPIC) {
+      all.addAll(topics.create(Math.min(left, PARTITIONS_PER_TOPIC)).partitions());
+    }
+    trial.record("Create them and write a record to each, s", Trial.secondsSince(startNs));
+    trial.rig.run("sync");
+    trial.observe(cluster, 5);
+    Usage idle = trial.observe(cluster, 5);
+    trial.record("Idle RSS, MB", idle.rssBytes() / 1e6);
+    trial.record("Idle CPU, % of a core", idle.percentOfCore());
+
+    int survivor = cluster.activeController();
+    int victim = cluster.next(survivor);
+    topics.awaitIsr(all, survivor, 3);
+    Set<TopicPartition> led =
+        Objects.requireNonNull(
+            topics.byLeader(all, survivor).get(victim), "The node leads nothing");
+    startNs = System.nanoTime();
+    cluster.kill(victim);
+    topics.writeToEach(led, survivor, victim);
+    trial.record("Kill until its partitions acknowledge writes, s", Trial.secondsSince(startNs));
+    topics.awaitIsr(all, survivor, 2);
+    startNs = System.nanoTime();
+    cluster.launch(victim);
+    topics.awaitIsr(all, survivor, 3);
+    trial.record("Restart until every ISR is full, s", Trial.secondsSince(startNs));
+  }
+}

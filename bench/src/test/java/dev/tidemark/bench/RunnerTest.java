@@ -1,0 +1,28 @@
+package dev.tidemark.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.bench.workload.Catalog;
+import dev.tidemark.bench.workload.Workload;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RunnerTest {
+  @Test
+  void theDefaultSetNamesExistingWorkloads() {
+    assertThat(Catalog.ALL.stream().map(Workload::name))
+        .doesNotHaveDuplicates()
+        .containsAll(Catalog.DEFAULT);
+  }
+
+  @Test
+  void neighborsWithEqualSpecsShareACluster() {
+    assertThat(Runner.groups(new RunOptions().workloads()))
+        .map(group -> group.stream().map(Workload::name).toList())
+        .contains(
+            List.of("startup"),
+            List.of("throughput", "latency", "consume", "freeze", "failover"),
+            List.of("recovery"),
+            List.of("testkit"));
+  }
+}

@@ -1,0 +1,30 @@
+package dev.tidemark.bench.rig;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RigTest {
+  @Test
+  void closingKillsChildrenAndDeletesScratchFiles(@TempDir Path directory) throws Exception {
+    Rig rig = new Rig(directory.resolve("home"), directory.resolve("logs"));
+    Process child = rig.start(List.of("cat"), rig.newDirectory("node").resolve("output"));
+
+    rig.close();
+
+    assertThat(child.isAlive()).isFalse();
+    assertThat(directory.resolve("home")).isEmptyDirectory();
+    assertThatThrownBy(() -> rig.start(List.of("cat"), rig.log("late")))
+        .hasMessageContaining("shutting down");
+  }
+
+  @Test
+  void cpuTimeIsFoundBehindAThreadNameWithSpaces() {
+    assertThat(Usage.cpuSeconds("7 (C2 (a) b) S 1 2 3 4 5 6 7 8 9 10 150 25 1000 1000 20"))
+        .isEqualTo(1.75);
+  }
+}
