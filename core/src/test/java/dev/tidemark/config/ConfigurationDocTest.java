@@ -57,9 +57,20 @@ class ConfigurationDocTest {
     for (ConfigDefinition<?> setting : SupportedConfigs.all()) {
       text.append(
           "| `%s` | %s | %s |\n"
-              .formatted(setting.name(), defaultOf(setting), setting.expected().substring(8)));
+              .formatted(setting.name(), defaultOf(setting), validValues(setting)));
     }
     return text.toString();
+  }
+
+  /** Shortens the wording of the error message for a table cell. */
+  private static String validValues(ConfigDefinition<?> setting) {
+    return setting
+        .expected()
+        .replaceFirst("^must be (an? )?", "")
+        .replaceFirst("whole number of (32|64) bits", "$1-bit integer")
+        .replace("whole number", "integer")
+        .replace(" of at least ", " >= ")
+        .replaceFirst(",? separated by commas,?", "");
   }
 
   private static String defaultOf(ConfigDefinition<?> setting) {
