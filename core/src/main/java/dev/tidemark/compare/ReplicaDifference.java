@@ -20,7 +20,7 @@ public record ReplicaDifference(
   public enum State {
     /** Neither side has a majority. The follower stays out of the ISR and keeps its log. */
     NO_MAJORITY,
-    /** A majority has other records. The replica leaves ISR and ELR and is copied again. */
+    /** A majority has different records. The replica leaves ISR and ELR and is copied again. */
     REPAIRING,
     /** A batch or an index cannot be read, so the comparison waits for the scrubber. */
     UNREADABLE,

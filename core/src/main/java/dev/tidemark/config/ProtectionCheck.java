@@ -198,7 +198,7 @@ final class ProtectionCheck {
         && (nodeMeets(meant.kind()) || !meant.kind().onlyRestricts())
         && !value.strip().equals(properties.getOrDefault(meant.key(), "").strip())) {
       throw new InvalidConfigException(
-          "Unknown key %s looks like a protection, which would not be applied. Did you mean %s%s? Correct the key, or remove it."
+          "Unknown key %s looks like a security config, and would not be applied. Did you mean %s%s? Correct the key, or remove it."
               .formatted(
                   key,
                   meant.key(),
@@ -219,7 +219,7 @@ final class ProtectionCheck {
 
   private static InvalidConfigException unmet(String key, String reason, String remedy) {
     return new InvalidConfigException(
-        "%s asks for a protection that would not be applied: %s. %s, or remove the key."
+        "%s is a security config that would not be applied: %s. %s, or remove the key."
             .formatted(key, reason, remedy));
   }
 }

@@ -110,7 +110,7 @@ public final class SecurityConfigs {
       throw InvalidConfigException.of(
           key,
           value,
-          "this plug-in is not supported; remove the key only if the cluster is safe without it");
+          "this plugin is not supported; remove the key only if the cluster is safe without it");
     }
   }
 

@@ -125,7 +125,7 @@ final class CommitConfigRules {
     }
   }
 
-  /** A reassignment may complete or be cancelled, so the smaller outcome counts. */
+  /** A reassignment may complete or be cancelled, so use the smaller of the two replica counts. */
   private static int fewestReplicas(TopicImage topic) {
     return topic.partitions().values().stream()
         .mapToInt(

@@ -131,7 +131,7 @@ final class IsrAlteration {
       if (RenewedLeadership.isIntact(requested) && change.needsLeadersVote()) {
         throw new RejectedException(
             Errors.OPERATION_NOT_ATTEMPTED,
-            "%s could elect nobody without the vote of broker %d.".formatted(key, leaderId));
+            "%s could not elect a leader without the vote of broker %d.".formatted(key, leaderId));
       }
       change.excludeFromElection(RenewedLeadership.isolatedPeers(requested));
     }

@@ -5,7 +5,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to one leader for read points, on which no Fetch request waits. */
+/** A separate connection to one leader, so that read point requests do not wait behind a Fetch. */
 @FunctionalInterface
 public interface LeaderChannel {
   /** Calls back once, in a later event; with null if no response arrived within the timeout. */

@@ -56,7 +56,7 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
   /** Writes the file. The directory must exist. */
   public void write(Directory dir) throws IOException {
     String text =
-        ("# " + WRITER + ". It says whose this folder is; do not edit it.\n")
+        ("# " + WRITER + ". Identifies the log directory; do not edit it.\n")
             + "version=1\n"
             + ("cluster.id=" + clusterId + "\n")
             + ("node.id=" + nodeId + "\n")

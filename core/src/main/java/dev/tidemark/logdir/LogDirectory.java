@@ -128,15 +128,15 @@ public final class LogDirectory {
     return logDir;
   }
 
-  /** Logs first, since the deletion may take long and cannot be undone. */
+  /** Reports the deletion before it starts, since it may take long and cannot be undone. */
   private static void finishDeletions(Directory directory, List<String> names) throws IOException {
     if (names.isEmpty()) {
       return;
     }
     LOG.info(
-        "Deleting in {} the remaining files of {} deleted partitions: {}",
-        directory.path(),
+        "Removing the remaining files of {} deleted partitions from {}: {}",
         names.size(),
+        directory.path(),
         String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES_LOGGED)))
             + (names.size() > MAX_NAMES_LOGGED ? ", …" : ""));
     for (String name : names) {
@@ -299,7 +299,7 @@ public final class LogDirectory {
       return true;
     }
     LOG.warn(
-        "{}/{} belongs to another topic than {}; it is not deleted or renamed",
+        "{}/{} does not belong to the topic of {}; it is not deleted or renamed",
         directory.path(),
         name,
         id);
@@ -386,7 +386,7 @@ public final class LogDirectory {
     return lostTailDirs;
   }
 
-  /** Drops the checkpoint entry of a partition that leaves, and may be assigned here again. */
+  /** Drops the checkpoint entry of a partition that is reassigned away and may return later. */
   public void forget(LogId id) {
     checkpointed.remove(id);
   }

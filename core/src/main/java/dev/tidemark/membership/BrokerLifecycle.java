@@ -473,8 +473,7 @@ public final class BrokerLifecycle implements MetadataListener {
     }
     if (state == State.STOPPING) {
       if (response.shouldShutDown()) {
-        LOG.info(
-            "Other brokers have taken over the leaderships of broker {}", incarnation.brokerId());
+        LOG.info("Controlled shutdown of broker {} is complete", incarnation.brokerId());
         transitionToStopped();
         return;
       }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongBinaryOperator;
 
-/** Joins the metrics of several shards into one series each. Used by one thread at a time. */
+/** Merges the shards' values of each metric into one series. Used by one thread at a time. */
 public final class MetricTotals implements MetricVisitor {
   private record Series(String name, List<String> labels) {}
 

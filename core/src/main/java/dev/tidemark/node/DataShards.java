@@ -86,7 +86,7 @@ final class DataShards {
       count = supported ? available.size() : 1;
       if (count < available.size()) {
         LOG.info(
-            "The broker uses 1 data shard instead of {}. Upgrade all nodes, raise tidemark.version to 2, and restart it.",
+            "The broker uses 1 data shard instead of {}. Upgrade all nodes, run 'tidemark feature upgrade', and restart it.",
             available.size());
       } else if (count > 1) {
         LOG.info("The broker uses {} data shards", count);

@@ -196,9 +196,11 @@ public final class HostedReplica {
             marks, committed.leaderId(), committed.leaderEpoch(), highWatermark, context);
     startRole(follower);
     LOG.info(
-        "[Partition {}] Following broker {} in leader epoch {} from offset {} with high watermark {}",
+        "[Partition {}] {} in leader epoch {} at offset {} with high watermark {}",
         log.id(),
-        committed.leaderId(),
+        committed.leaderId() < 0
+            ? "Waiting for a leader"
+            : "Following broker " + committed.leaderId(),
         committed.leaderEpoch(),
         log.logEndOffset(),
         follower.highWatermark());

@@ -89,7 +89,7 @@ public final class TransactionVerifier implements WriteVerifier {
       new ConcurrentRetry(
               peers.shard(),
               local.concurrentWaitMs(),
-              // A message can be in only one request's collection.
+              // Kafka's collections link their elements, so each attempt needs its own copy.
               results -> queues.add(coordinator, new Query(transaction.duplicate(), results)),
               later)
           .send();

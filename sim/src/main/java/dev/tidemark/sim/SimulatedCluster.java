@@ -155,7 +155,7 @@ public final class SimulatedCluster {
   public void await(String description, BooleanSupplier condition) {
     if (!scheduler.runUntil(condition, LIMIT_MS)) {
       throw new AssertionError(
-          "waited in vain for "
+          "timed out waiting for "
               + description
               + "; failures: "
               + nodes.values().stream().map(ClusterNode::failures).toList());
@@ -231,7 +231,7 @@ public final class SimulatedCluster {
       int nodeId, ApiKeys api, int version, ApiMessage request, Class<T> type) {
     ApiMessage response = tryCall(nodeId, api, version, request);
     if (response == null) {
-      throw new AssertionError("node " + nodeId + " did not answer " + api);
+      throw new AssertionError("node " + nodeId + " did not respond to " + api);
     }
     return type.cast(response);
   }

@@ -40,7 +40,7 @@ record CanaryTopic(ClusterCalls calls, String name) {
             "unclean.leader.election.enable",
             "false"));
     var request = AdminRequests.createTopic(name, List.of(replicas, replicas), configs);
-    send("Creating the canary topic", request.setTimeoutMs(TIMEOUT_MS));
+    send("Creating the temporary topic", request.setTimeoutMs(TIMEOUT_MS));
   }
 
   void delete() throws IOException {

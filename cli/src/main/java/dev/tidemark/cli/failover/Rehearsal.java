@@ -106,7 +106,8 @@ public final class Rehearsal {
             && lostTails.apply(survey).stream().anyMatch(tail -> tail.topic().equals(topic.name()));
     int successor =
         requireNonNull(
-                survey.partitions().get(topic.partitions().get(0)), "the canary topic was deleted")
+                survey.partitions().get(topic.partitions().get(0)),
+                "the temporary topic was deleted")
             .leader();
     progress.accept("Broker " + successor + " leads. Waiting for the clients to recover.");
     awaitRoundTrip("the clients to recover");

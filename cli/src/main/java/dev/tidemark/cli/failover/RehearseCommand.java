@@ -35,7 +35,7 @@ public final class RehearseCommand implements Callable<Integer> {
   @Option(
       names = "--broker",
       paramLabel = "ID",
-      description = "The canary's first leader. Default: the lowest id.")
+      description = "The first leader of the temporary topic. Default: the lowest id.")
   @Nullable Integer broker;
 
   @Option(
@@ -73,7 +73,7 @@ public final class RehearseCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "KEY=VALUE",
-      description = "A config of the canary topic; may be repeated.")
+      description = "A config of the temporary topic; may be repeated.")
   Map<String, String> configs = new LinkedHashMap<>();
 
   @Option(

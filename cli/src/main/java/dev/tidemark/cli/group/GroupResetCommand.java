@@ -44,7 +44,7 @@ final class GroupResetCommand extends AdminCommand {
   @Option(
       names = "--to",
       required = true,
-      paramLabel = "PLACE",
+      paramLabel = "POSITION",
       description =
           "earliest, latest, an offset, or a time such as 2026-01-31T09:00Z or '2h ago'. A position outside a partition's log is replaced by the nearest offset.")
   String to = "";

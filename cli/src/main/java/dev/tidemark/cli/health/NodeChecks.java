@@ -84,7 +84,7 @@ final class NodeChecks {
               subject,
               "It had an internal error (%s), and some of its work may have stopped."
                   .formatted(snapshot.failures().get(0)),
-              "Keep its log for a bug report, and restart it after:",
+              "Save its log output for a bug report. Then move its leaderships, and restart it.",
               "tidemark failover --broker " + report.node().id()));
     }
   }
@@ -109,7 +109,7 @@ final class NodeChecks {
               "lease-off",
               subject,
               "It can keep serving after its successor is elected.",
-              "Remove tidemark.leader.lease=off from its config file, and restart it after:",
+              "Remove tidemark.leader.lease=off from its config file. Then move its leaderships, and restart it.",
               "tidemark failover --broker " + id));
     }
   }

@@ -86,7 +86,7 @@ final class ReplicationChecks {
               "replica-differs",
               subject,
               difference.describe(),
-              "Let it catch up. If it stays, check that its disk has room for a lost tail.",
+              "Let it catch up. If it does not, check that its disk has space for a lost tail.",
               lostTails);
       case UNREADABLE ->
           new Finding(
@@ -102,7 +102,7 @@ final class ReplicationChecks {
               "replica-repaired",
               subject,
               difference.describe(),
-              "Consumers may have read its other records, which are kept as a lost tail.",
+              "Consumers may have read the records that differed, which are kept as a lost tail.",
               lostTails);
     };
   }
@@ -147,7 +147,7 @@ final class ReplicationChecks {
                 Severity.WARNING,
                 "apply-below-write",
                 subject,
-                "Broker %d is %d offsets behind, and applies %s/s of %s/s."
+                "Broker %d is %d offsets behind, and replicates %s/s while producers write %s/s."
                     .formatted(
                         follower.brokerId(),
                         follower.lagOffsets(),

@@ -179,7 +179,7 @@ public final class ProduceCommand implements Callable<Integer> {
       throw CommandException.usage("--acks " + acks + " is not one of all, 1, 0");
     }
     if (printToken && acks.equals("0")) {
-      throw CommandException.usage("--print-token needs an acknowledgement; use --acks all or 1");
+      throw CommandException.usage("--print-token needs an acknowledgment; use --acks all or 1");
     }
     if (!COMPRESSIONS.contains(compression)) {
       throw CommandException.usage(

@@ -89,7 +89,7 @@ class TokenCommandsTest {
       delimiter = '|',
       textBlock =
           """
-      produce t --print-token --acks 0 | 2 | needs an acknowledgement
+      produce t --print-token --acks 0 | 2 | needs an acknowledgment
       consume t --consistency strong | 2 | not one of eventual
       consume t --consistency session | 2 | needs --token
       consume t --consistency bounded | 2 | needs --max-staleness

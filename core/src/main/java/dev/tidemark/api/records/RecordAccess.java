@@ -54,7 +54,7 @@ public final class RecordAccess {
       done.accept(
           new Rejected(
               Errors.UNSUPPORTED_VERSION,
-              "Consistency levels need tidemark.version 2. Upgrade all nodes, then raise the feature level."));
+              "Consistency levels need tidemark.version 2. Upgrade all nodes, then run 'tidemark feature upgrade'."));
     } else {
       return router.read(read, done, failure -> done.accept(unexpected(failure)));
     }

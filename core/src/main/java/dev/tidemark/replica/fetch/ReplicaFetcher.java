@@ -201,7 +201,7 @@ public final class ReplicaFetcher {
 
   private void onFailure(String reason) {
     LOG.warn(
-        "Fetch from broker {} failed: {}; retrying in {} ms", leaderId, reason, config.backoffMs());
+        "Fetch from broker {} failed; retrying in {} ms: {}", leaderId, config.backoffMs(), reason);
     endFetch();
     session.restart();
     backOffAll();

@@ -7,10 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Ends a request with {@code {"error", "message", "retriable"}}. Exactly the 503 errors are
- * retriable.
- */
+/** Ends a request with {@code {"error", "message", "retriable"}}. Only status 503 is retriable. */
 public final class HttpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -94,7 +94,7 @@ public final class NodeConfigs {
         && hasData(ofFile)
         && !hasData(chosen)) {
       throw new InvalidConfigException(
-          "%s names %s, but this node's data are in %s (%s). Move them there, or remove the variable."
+          "%s names %s, but this node's data is in %s (%s). Move them there, or remove the variable."
               .formatted(chosen.origin(), chosen.value(), ofFile.value(), ofFile));
     }
   }
@@ -130,7 +130,7 @@ public final class NodeConfigs {
     for (String name : names.subList(0, names.indexOf(finest))) {
       if (all.containsKey(name)) {
         warnings.add(
-            "%s (from %s) has no effect beside %s (from %s); remove one of them."
+            "%s (from %s) is overridden by %s (from %s); remove one of them."
                 .formatted(finest, stronger.get(finest), name, all.get(name)));
       }
     }

@@ -19,8 +19,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the topic of a first write: the fence topic always, others under {@code
- * auto.create.topics.enable}. Runs on the data shard.
+ * Creates a missing topic before an HTTP write. The fence topic is always created, others only if
+ * {@code auto.create.topics.enable} is set. Runs on the data shard.
  */
 final class TopicAutoCreation {
   private TopicAutoCreation() {}

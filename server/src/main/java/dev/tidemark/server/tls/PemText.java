@@ -122,7 +122,10 @@ final class PemText {
           keys.isEmpty()
               ? source
                   + " has no PEM private key. Add it, name its file after a comma, or convert a DER file with 'openssl pkey -inform DER -in FILE'"
-              : source + " has " + keys.size() + " private keys. Keep the certificate's only");
+              : source
+                  + " has "
+                  + keys.size()
+                  + " private keys. Keep only the one that matches the certificate");
     }
     Block key = keys.get(0);
     if (key.label().startsWith("OPENSSH")) {

@@ -59,7 +59,7 @@ final class Renewal {
       return "the new certificate's extensions cannot be read: " + TlsErrors.rootMessage(e);
     }
     if (before.trustedItself() && !after.trustedItself()) {
-      return "the trust store accepted this node's chain before, and would not now. Add the missing intermediate CA to the chain or the new CA to the trust store; if the change is meant, restart the node";
+      return "the trust store accepted this node's chain before, and would not now. Add the missing intermediate CA to the chain or the new CA to the trust store; if the change is intended, restart the node";
     }
     return null;
   }

@@ -28,7 +28,7 @@ public final class Transaction {
     this.violations = violations;
   }
 
-  /** The value of each of its records. */
+  /** The transaction's name, which is also the value of each of its records. */
   public String name() {
     return name;
   }

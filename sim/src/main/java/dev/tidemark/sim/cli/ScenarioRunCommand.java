@@ -95,7 +95,7 @@ final class ScenarioRunCommand implements Callable<Integer> {
     }
     if (!rewrite && !outcome.differences().isEmpty()) {
       outcome.differences().forEach(err::println);
-      err.println("If that is right, --rewrite takes it into the file.");
+      err.println("If the new picture is right, --rewrite updates the file.");
     }
   }
 }

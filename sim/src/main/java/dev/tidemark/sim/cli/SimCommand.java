@@ -101,7 +101,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--faults",
       paramLabel = "LIST",
       description =
-          "Comma-separated faults to inject, each as KIND[:RATE[:MS]] with its relative rate and maximum duration. Also: all (the default; the seed draws the rates) or none.")
+          "Comma-separated faults to inject, each as KIND[:RATE[:MS]] with its relative rate and maximum duration. Also: all (the default; the seed chooses the rates) or none.")
   private String faults = "all";
 
   @Option(

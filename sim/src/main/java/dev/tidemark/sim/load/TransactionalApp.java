@@ -62,7 +62,7 @@ abstract class TransactionalApp {
     return quiesced;
   }
 
-  /** Draws whether something goes wrong on the client's side. */
+  /** Randomly decides whether to inject a client-side fault. */
   final boolean misbehaves(int percent) {
     return !quiesced && client.randomness().chance(percent);
   }

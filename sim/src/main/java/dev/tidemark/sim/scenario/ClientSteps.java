@@ -70,7 +70,7 @@ final class ClientSteps {
                 broker,
                 (short) 1,
                 MemoryRecords.withRecords(Compression.NONE, records(context, List.of("w"))));
-    stage.cluster.await("the answer to a write", () -> !write.isPending());
+    stage.cluster.await("the Produce response", () -> !write.isPending());
   }
 
   static SimpleRecord[] records(ScenarioContext context, List<String> values) {

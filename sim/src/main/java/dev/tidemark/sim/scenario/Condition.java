@@ -28,7 +28,7 @@ record Condition(String pattern, Evaluator evaluator) {
           Finding finding = evaluator.evaluate(context, args);
           if (!finding.holds()) {
             throw new AssertionError(
-                "expected: " + finding.expected + "\n     there: " + finding.found);
+                "expected: " + finding.expected + "\n    actual: " + finding.found);
           }
         });
   }
@@ -41,7 +41,7 @@ record Condition(String pattern, Evaluator evaluator) {
           for (long ms = 0; !finding.holds(); ms += ScenarioContext.POLL_INTERVAL_MS) {
             if (ms > ScenarioContext.WAIT_TIMEOUT_MS) {
               throw new AssertionError(
-                  "waited for: " + finding.expected + "\n     there: " + finding.found);
+                  "waited for: " + finding.expected + "\n    actual: " + finding.found);
             }
             context.stage().cluster.scheduler.runForMs(ScenarioContext.POLL_INTERVAL_MS);
             finding = evaluator.evaluate(context, args);

@@ -143,7 +143,7 @@ final class FaultSteps {
     ClusterNode node = context.stage().node(down(context, args));
     if (!node.machine().disk().hasBackup()) {
       throw new InvalidScenarioException(
-          "there is no backup; write 'back up the disk of %d' first".formatted(node.id()));
+          "there is no backup; add 'back up the disk of %d' first".formatted(node.id()));
     }
     node.restoreBackup();
   }
@@ -152,7 +152,7 @@ final class FaultSteps {
     int broker = context.broker(args.number(BROKER));
     if (context.stage().node(broker).isRunning()) {
       throw new InvalidScenarioException(
-          "broker " + broker + " runs; kill it before its files are changed");
+          "broker " + broker + " is running; kill it before its files are changed");
     }
     return broker;
   }

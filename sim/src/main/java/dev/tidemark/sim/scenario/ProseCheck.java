@@ -26,7 +26,7 @@ final class ProseCheck {
 
   static InvalidScenarioException misindented(String step) {
     return new InvalidScenarioException(
-        "'%s' reads as a step but would not run; indent it by exactly four blanks, or put it in backticks if it is prose"
+        "'%s' reads as a step but would not run; indent it by exactly four spaces, or put it in backticks if it is prose"
             .formatted(step.strip()));
   }
 }

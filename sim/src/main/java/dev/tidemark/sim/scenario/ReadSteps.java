@@ -86,11 +86,11 @@ final class ReadSteps {
     String level = args.one(LEVEL);
     if (level.equals("bounded") != args.has(NUMBER)) {
       throw new InvalidScenarioException(
-          "a bounded read, and no other, takes a bound such as 'within 500 ms'");
+          "a bound such as 'within 500 ms' is required for a bounded read, and not allowed for others");
     }
     if (level.equals("session") != args.has(RECORD)) {
       throw new InvalidScenarioException(
-          "a session read, and no other, takes a token such as 'after a'");
+          "a token such as 'after a' is required for a session read, and not allowed for others");
     }
     ContractRead read =
         new ContractRead(

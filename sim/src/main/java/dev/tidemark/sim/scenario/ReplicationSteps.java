@@ -89,11 +89,11 @@ final class ReplicationSteps {
   private static int leaderOf(ReplicaStage stage, int broker) {
     if (!(stage.replica(broker) instanceof PartitionFollower follower)
         || follower.leaderId() <= 0) {
-      throw new InvalidScenarioException("broker " + broker + " follows nobody now");
+      throw new InvalidScenarioException("broker " + broker + " is not following a leader");
     }
     if (!stage.isHeld(broker, follower.leaderId())) {
       throw new InvalidScenarioException(
-          "broker " + broker + " fetches by itself; say 'hold replication' before it is told to");
+          "broker " + broker + " is replicating freely; add 'hold replication' before this step");
     }
     return follower.leaderId();
   }

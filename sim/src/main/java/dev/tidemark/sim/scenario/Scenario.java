@@ -71,7 +71,8 @@ public final class Scenario {
       }
     }
     if (title.isEmpty()) {
-      throw new InvalidScenarioException("a story begins with its title, as in '# The safe prefix'")
+      throw new InvalidScenarioException(
+              "a scenario begins with its title, as in '# The safe prefix'")
           .at(file, 1);
     }
     return new Scenario(file, title, passages);
@@ -88,13 +89,13 @@ public final class Scenario {
       }
     }
     throw new InvalidScenarioException(
-        "a picture (eight blanks) belongs below a step (four blanks)");
+        "a picture (eight spaces) belongs below a step (four spaces)");
   }
 
   private static Sentence step(int number, String line) {
     String text = line.substring(STEP.length());
     if (text.startsWith(" ")) {
-      throw new InvalidScenarioException("a step is indented by four blanks, a picture by eight");
+      throw new InvalidScenarioException("a step is indented by four spaces, a picture by eight");
     }
     return Vocabulary.read(number, text);
   }

@@ -50,7 +50,7 @@ final class ScenarioContext {
     for (int id : ids) {
       if (id != brokers.size() + 1) {
         throw new InvalidScenarioException(
-            "brokers are numbered from 1 on: the next one is " + (brokers.size() + 1));
+            "brokers are numbered consecutively from 1; the next one is " + (brokers.size() + 1));
       }
       brokers.add(configs);
     }
@@ -67,7 +67,7 @@ final class ScenarioContext {
   void createStage(String topic, List<Integer> replicas, Map<String, String> configs)
       throws IOException {
     if (stage != null) {
-      throw new InvalidScenarioException("a story has one topic");
+      throw new InvalidScenarioException("a scenario has only one topic");
     }
     checkBrokers(replicas);
     try {
@@ -104,7 +104,7 @@ final class ScenarioContext {
     for (int id : ids) {
       if (id < 1 || id > brokers.size()) {
         throw new InvalidScenarioException(
-            "there is no broker " + id + ", but 1 to " + brokers.size());
+            "there is no broker " + id + "; the brokers are 1 to " + brokers.size());
       }
     }
   }
@@ -129,7 +129,7 @@ final class ScenarioContext {
     TransactionClient producer = producers.get(name);
     if (producer == null) {
       throw new InvalidScenarioException(
-          "there is no producer %s; say 'producer %s starts' first".formatted(name, name));
+          "there is no producer %s; add 'producer %s starts' first".formatted(name, name));
     }
     return producer;
   }
@@ -141,7 +141,7 @@ final class ScenarioContext {
   BackgroundWrites backgroundWrites() {
     if (backgroundWrites == null) {
       throw new InvalidScenarioException(
-          "there are no background writes; say 'send 100 background writes to 1' first");
+          "there are no background writes; add 'send 100 background writes to 1' first");
     }
     return backgroundWrites;
   }
@@ -150,7 +150,7 @@ final class ScenarioContext {
     Write write = writes.get(record);
     if (write == null) {
       throw new InvalidScenarioException(
-          "no batch was produced that begins with '" + record + "', but " + writes.keySet());
+          "no produced batch begins with '" + record + "'; use one of " + writes.keySet());
     }
     return write;
   }
@@ -189,7 +189,7 @@ final class ScenarioContext {
   String lastOutcome() {
     PendingCall last = lastCall;
     if (last == null) {
-      throw new InvalidScenarioException("no operator has asked for anything yet");
+      throw new InvalidScenarioException("there has been no administrative step yet");
     }
     return last.outcome();
   }

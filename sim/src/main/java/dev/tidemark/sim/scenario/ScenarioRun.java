@@ -74,7 +74,8 @@ public final class ScenarioRun {
     drawn.forEach(line -> lines.accept(Scenario.picture(line)));
     if (!scene.picture().isEmpty() && !scene.picture().equals(drawn)) {
       differences.add(
-          "%s:%d: the picture is another one now".formatted(scenario.file(), scene.pictureLine()));
+          "%s:%d: the picture differs from the file"
+              .formatted(scenario.file(), scene.pictureLine()));
     }
     return null;
   }

@@ -4,16 +4,16 @@ import java.util.regex.Pattern;
 
 /** A placeholder for an argument in a {@link Phrase}. */
 enum Slot {
-  BROKER("a broker's number", "\\d+", false),
-  OTHER("another broker's number", "\\d+", false),
-  BROKERS("brokers' numbers, as in '1, 2 and 3'", "\\d+|and", true),
-  NODES("brokers' numbers or 'controller'", "\\d+|and|the|controller", true),
-  PEERS("brokers' numbers or 'controller'", "\\d+|and|the|controller", true),
+  BROKER("a broker id", "\\d+", false),
+  OTHER("another broker id", "\\d+", false),
+  BROKERS("broker ids, as in '1, 2 and 3'", "\\d+|and", true),
+  NODES("broker ids or 'controller'", "\\d+|and|the|controller", true),
+  PEERS("broker ids or 'controller'", "\\d+|and|the|controller", true),
   OFFSET("an offset", "\\d+", false),
   EPOCH("a leader epoch", "\\d+", false),
   OTHER_EPOCH("a leader epoch", "\\d+", false),
   SEQUENCE("a sequence number", "\\d+", false),
-  PRODUCER("a producer's id", "\\d+", false),
+  PRODUCER("a producer id", "\\d+", false),
   MARK("an epoch and an offset, as in '1@4'", "-?\\d+@\\d+", false),
   MARKS("epochs and the offsets where they begin, as in '0@0 1@4'", "\\d+@\\d+", true),
   RATE("a number", "\\d+", false),
@@ -30,8 +30,8 @@ enum Slot {
   RECORD("a record", Slot.A_RECORD, false),
   RECORDS("one or more records", Slot.A_RECORD, true),
   LOG("records with their epochs, as in '0:a 0:b 1:c'", "\\d+:\\S+", true),
-  SETTINGS("settings, as in 'min.insync.replicas=2'", "[a-z0-9._-]+=\\S*", true),
-  ERROR("an error of Kafka's, as in 'NOT_LEADER_OR_FOLLOWER'", "[A-Z][A-Z0-9_]+", false);
+  SETTINGS("configs, as in 'min.insync.replicas=2'", "[a-z0-9._-]+=\\S*", true),
+  ERROR("a Kafka error, as in 'NOT_LEADER_OR_FOLLOWER'", "[A-Z][A-Z0-9_]+", false);
 
   /** Any word except the keywords that can follow a record. */
   private static final String A_RECORD = "(?!(to|as|at|from|with|is|and|of)$)[^\\s:]+";

@@ -109,7 +109,7 @@ final class StateConditions {
   static PartitionReplica replica(ScenarioContext context, Phrase.Args args) {
     PartitionReplica replica = context.stage().replica(context.broker(args.number(BROKER)));
     if (replica == null) {
-      throw new AssertionError("broker " + args.number(BROKER) + " has no replica that runs");
+      throw new AssertionError("broker " + args.number(BROKER) + " has no running replica");
     }
     return replica;
   }

@@ -86,7 +86,7 @@ final class TransactionSteps {
   private static void start(ScenarioContext context, Phrase.Args args, boolean version2) {
     if (!context.stage().hasTransactions()) {
       throw new InvalidScenarioException(
-          "there is no coordinator yet; say 'transaction log on 1' first");
+          "there is no coordinator yet; add 'transaction log on 1' first");
     }
     TransactionClient producer =
         new TransactionClient(context.stage(), args.one(args.has(ID) ? ID : NAME), version2);
@@ -106,7 +106,7 @@ final class TransactionSteps {
     ClusterNode node = context.stage().node(context.broker(args.number(BROKER)));
     NodeInsight insight = node.insight();
     if (insight == null || !node.isReady()) {
-      throw new InvalidScenarioException("broker " + node.id() + " does not run");
+      throw new InvalidScenarioException("broker " + node.id() + " is not running");
     }
     node.onDataShard(() -> insight.transactions().holdMarkers(held));
     context.stage().settle();

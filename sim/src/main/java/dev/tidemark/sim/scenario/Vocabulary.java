@@ -82,7 +82,7 @@ final class Vocabulary {
                 ? "'" + words.get(hints.reached()) + "' is not understood"
                 : "the line is not complete")
             + (read.isEmpty() ? "" : " after '" + read + "'")
-            + "; there could stand "
+            + "; expected "
             + String.join(", ", hints.possible()));
   }
 }

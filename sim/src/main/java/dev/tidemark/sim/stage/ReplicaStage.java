@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * only traffic between two brokers, so it can be held back and released frame by frame.
  */
 public final class ReplicaStage {
-  /** Long enough for all effects of a step, except those behind a timer of a second or more. */
+  /** Long enough for all effects of a step, except those of timers of a second or more. */
   private static final long SETTLE_MS = 100;
 
   /** Long enough for a frame to arrive and be handled. */
@@ -220,7 +220,7 @@ public final class ReplicaStage {
   /** Advances time until a condition holds, for at most a minute. */
   public void await(String description, BooleanSupplier condition) {
     if (!tryAwait(condition)) {
-      throw new AssertionError("waited a minute in vain for " + description);
+      throw new AssertionError("timed out after a minute waiting for " + description);
     }
   }
 
@@ -247,8 +247,8 @@ public final class ReplicaStage {
   }
 
   /**
-   * Holds each frame between two brokers until it is released. If one follows the other, this
-   * returns with its next Fetch held, and none waiting at the leader.
+   * Holds each frame between two brokers until it is released. If one of them is the leader, this
+   * returns once the follower's next Fetch is held and the leader has no delayed Fetch from it.
    */
   public void hold(int one, int other) {
     onHold.add(new Link(one, other));
@@ -317,7 +317,7 @@ public final class ReplicaStage {
 
   /** Delivers the leader's next response to the follower. */
   public void passResponse(int leader, int follower) {
-    pass("an answer of broker " + leader + " to broker " + follower, leader, follower);
+    pass("a response of broker " + leader + " to broker " + follower, leader, follower);
   }
 
   private void pass(String description, int from, int to) {
@@ -330,7 +330,7 @@ public final class ReplicaStage {
   public void passRound(int follower, int leader) {
     cluster.await("a fetch of broker " + follower, () -> held(follower, leader) > 0);
     cluster.network.passFrame(host(follower), host(leader));
-    cluster.await("the answer to it", () -> held(leader, follower) > 0);
+    cluster.await("the Fetch response", () -> held(leader, follower) > 0);
     cluster.network.passFrame(host(leader), host(follower));
   }
 
@@ -349,7 +349,7 @@ public final class ReplicaStage {
     TopicImage topic = insight == null ? null : insight.applied().topics().getTopic(name);
     PartitionRegistration partition = topic == null ? null : topic.partitions().get(0);
     if (partition == null) {
-      throw new AssertionError("the controller knows no topic " + name);
+      throw new AssertionError("the controller has no topic " + name);
     }
     return partition;
   }

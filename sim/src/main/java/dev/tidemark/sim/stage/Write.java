@@ -47,7 +47,7 @@ public final class Write {
   private ProduceResponseData.PartitionProduceResponse partition() {
     ProduceResponseData data = (ProduceResponseData) sent.response();
     if (data == null) {
-      throw new AssertionError("the write has no answer");
+      throw new AssertionError("the write has no response");
     }
     return data.responses().iterator().next().partitionResponses().get(0);
   }

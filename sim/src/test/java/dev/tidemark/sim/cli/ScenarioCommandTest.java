@@ -54,7 +54,7 @@ class ScenarioCommandTest {
 
     Files.writeString(story, Files.readString(story).replace("HW 0", "HW 3"));
     assertThat(run("run", "--quiet", story.toString())).isEqualTo(1);
-    assertThat(complaints.toString()).contains("story.md:5: the picture is another one now");
+    assertThat(complaints.toString()).contains("story.md:5: the picture differs from the file");
   }
 
   @Test

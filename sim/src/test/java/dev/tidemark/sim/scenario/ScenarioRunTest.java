@@ -22,7 +22,7 @@ class ScenarioRunTest {
     ScenarioRun.Outcome outcome = run(STAGE + "\n    expect LEO of 1 is 5\n\nNever told.");
     assertThat(outcome.passed()).isFalse();
     assertThat(outcome.failure())
-        .isEqualTo("story.md:5: expect LEO of 1 is 5\n  expected: 5\n     there: 0");
+        .isEqualTo("story.md:5: expect LEO of 1 is 5\n  expected: 5\n    actual: 0");
     assertThat(told).doesNotContain("Never told.");
   }
 
@@ -55,11 +55,13 @@ class ScenarioRunTest {
   void anImpossibleStepIsAnErrorInTheFile() {
     assertThatThrownBy(() -> run("# t\n    kill 1"))
         .hasMessageContaining("story.md:2: there is no");
-    assertThatThrownBy(() -> run(STAGE + "    kill 4")).hasMessageContaining("no broker 4, but 1");
-    assertThatThrownBy(() -> run(STAGE + "    1 fetches")).hasMessageContaining("follows nobody");
+    assertThatThrownBy(() -> run(STAGE + "    kill 4"))
+        .hasMessageContaining("no broker 4; the brokers are 1");
+    assertThatThrownBy(() -> run(STAGE + "    1 fetches"))
+        .hasMessageContaining("is not following a leader");
     assertThatThrownBy(() -> run("# t\n    brokers 1, 2\n    topic t on 1, 2\n    2 fetches"))
         .hasMessageContaining("'hold replication'");
     assertThatThrownBy(() -> run(STAGE + "    expect x is pending"))
-        .hasMessageContaining("no batch was produced that begins with 'x'");
+        .hasMessageContaining("no produced batch begins with 'x'");
   }
 }

@@ -20,7 +20,7 @@ class VocabularyTest {
   void anUnknownLineIsReportedWithSuggestions() {
     assertRejected(
         "# t\n\n    2 fetchs", "story.md:3", "'fetchs'", "after '2'", "'fetch' or 'fetches'");
-    assertRejected("# t\n    kill", "story.md:2", "not complete after 'kill'", "brokers' numbers");
+    assertRejected("# t\n    kill", "story.md:2", "not complete after 'kill'", "broker ids");
     assertRejected("# t\n    wait 5 weeks", "'weeks'", "ms, s, min or h");
     assertRejected("# t\n    expect HW of 1 was 5", "'was'", "'is'");
   }
@@ -29,7 +29,7 @@ class VocabularyTest {
   void aFileWithoutATitleOrWithAMisplacedLineIsRejected() {
     assertRejected("    kill 1", "story.md:1", "title");
     assertRejected("# t\n\n        1 leads", "story.md:3", "below a step");
-    assertRejected("# t\n      kill 1", "story.md:2", "four blanks");
+    assertRejected("# t\n      kill 1", "story.md:2", "four spaces");
   }
 
   @Test
