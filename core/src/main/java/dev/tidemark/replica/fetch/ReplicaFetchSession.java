@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -45,6 +46,30 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
 
   private record Part(SessionPartition partition, PartitionData data) {}
 
+  /**
+   * A response that is being read. A partition that changes after its turn is queued again, as if
+   * the response were already on its way.
+   */
+  private static final class Reading {
+    private final List<Part> parts = new ArrayList<>();
+    private int left;
+    private int bytes;
+    private boolean isDue;
+    private boolean isOutdated;
+    private Timers.@Nullable Timer nextStep;
+
+    Reading(int partitions, boolean isDue) {
+      this.left = partitions;
+      this.isDue = isDue;
+    }
+  }
+
+  private static final int MAX_READS_PER_EVENT = 1_000;
+  private static final int MIN_READS_PER_EVENT = 8;
+
+  /** Small responses take small steps, which lets the simulator reach them with few partitions. */
+  private static final int RESPONSE_BYTES_PER_READ = 4_096;
+
   /** The longest wait of a Fetch request while a leader expects an update from its sender. */
   private static final long SHORT_WAIT_MS = 20;
 
@@ -59,12 +84,14 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private final List<SessionPartition> sentFinalEnd = new ArrayList<>();
   private int sessionId;
   private int sessionEpoch;
+  private int readsPerEvent = MAX_READS_PER_EVENT;
   private @Nullable FetchRequestData waiting;
   private @Nullable ResponseCallback waitingCallback;
   private Timers.@Nullable Timer maxWait;
   private Timers.@Nullable Timer linger;
   private Timers.@Nullable Timer quotaTimer;
   private Timers.@Nullable Timer shortWait;
+  private @Nullable Reading reading; // between the steps of a response
   private boolean isCheckScheduled;
   private long reads;
 
@@ -102,6 +129,10 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
       callback.send(new FetchResponseData().setErrorCode(sessionError.code()));
       return;
     }
+    readsPerEvent =
+        Math.max(
+            MIN_READS_PER_EVENT,
+            Math.min(MAX_READS_PER_EVENT, request.maxBytes() / RESPONSE_BYTES_PER_READ));
     Share fetcher = ShardRouteField.of(request).follower();
     context
         .contacts()
@@ -162,6 +193,9 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
         partitions.computeIfAbsent(key, one -> new SessionPartition(one, fetch, source, this));
     partition.onRequest(fetch);
     enqueue(partition);
+    if (changed.size() <= readsPerEvent) {
+      partition.recordRequest(); // otherwise a later step reads it
+    }
   }
 
   private static FollowerFetch toFetch(FetchRequestData request, FetchPartition requested) {
@@ -250,6 +284,11 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private void endWait() {
     waiting = null;
     waitingCallback = null;
+    if (reading != null) {
+      Objects.requireNonNull(reading.nextStep).cancel();
+      putBack(reading.parts);
+      reading = null;
+    }
     if (maxWait != null) {
       maxWait.cancel();
       maxWait = null;
@@ -271,30 +310,57 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   // --- responses ---
 
   private void respondNow() {
-    FetchRequestData request = waiting;
-    if (request != null) {
-      send(readChanged(request));
-    }
+    respond(true);
   }
 
   /** Responds if there is enough data. Otherwise starts or continues the wait. */
   private void respondIfEnough() {
+    respond(false);
+  }
+
+  private void respond(boolean isDue) {
     FetchRequestData request = waiting;
     if (request == null) {
       return;
     }
-    List<Part> parts = readChanged(request);
-    if (isEnough(request, parts)) {
-      send(parts);
+    if (reading != null) {
+      reading.isDue |= isDue;
+      reading.isOutdated = true;
       return;
     }
+    throttled.release(context.clock().monotonicMs(), this::enqueue);
+    continueReading(request, new Reading(changed.size(), isDue));
+  }
+
+  private void continueReading(FetchRequestData request, Reading current) {
+    reading = null;
+    readChanged(request, current);
+    if (current.left > 0) {
+      current.nextStep = timers.schedule(0, () -> continueReading(request, current));
+      reading = current;
+    } else if (current.isDue || isEnough(request, current.parts)) {
+      send(current.parts);
+    } else {
+      keepWaiting(request, current.parts);
+      if (current.isOutdated) {
+        respondIfEnough();
+      }
+    }
+  }
+
+  /** Returns whether any of the parts has a minor change. */
+  private boolean putBack(List<Part> parts) {
     boolean minor = false;
     for (Part part : parts) {
       minor |= part.partition().hasMinorChange(part.data());
       SessionPartition.release(part.data());
       enqueue(part.partition());
     }
-    if (minor) {
+    return minor;
+  }
+
+  private void keepWaiting(FetchRequestData request, List<Part> parts) {
+    if (putBack(parts)) {
       lingerForMore();
     }
     awaitQuota();
@@ -329,23 +395,24 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   }
 
   /**
-   * Reads the changed partitions in the order of their changes, omitting those with nothing to
+   * Reads the next changed partitions in the order of their changes, omitting those with nothing to
    * send.
    */
-  private List<Part> readChanged(FetchRequestData request) {
-    List<Part> parts = new ArrayList<>();
-    long nowMs = context.clock().monotonicMs();
-    throttled.release(nowMs, this::enqueue);
-    boolean quotaExceeded = throttle.isQuotaExceeded(nowMs);
-    int bytes = 0;
+  private void readChanged(FetchRequestData request, Reading into) {
+    boolean quotaExceeded = throttle.isQuotaExceeded(context.clock().monotonicMs());
     int limit = Math.min(request.maxBytes(), config.maxBytes());
-    Prefetch prefetch = new Prefetch(limit);
+    Prefetch prefetch = new Prefetch(Math.max(0, limit - into.bytes));
     List<SessionPartition> loading = new ArrayList<>(0);
-    for (int left = changed.size(); left > 0; left--) {
+    for (int i = 0; i < readsPerEvent && into.left > 0; i++) {
+      into.left--;
       SessionPartition partition = changed.remove();
+      boolean isInSession = partitions.get(partition.key) == partition;
+      if (isInSession) {
+        partition.recordRequest();
+      }
       partition.queued = false;
-      if (partitions.get(partition.key) != partition) {
-        continue; // removed from the session meanwhile
+      if (!isInSession) {
+        continue;
       }
       reads++;
       throttled.remove(partition);
@@ -355,11 +422,11 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
         loading.add(partition);
       }
       boolean readsNow = ready == Prefetch.Ready.NOW;
-      int maxBytes = readsNow ? Math.max(0, limit - bytes) : 0;
-      PartitionData data = partition.read(maxBytes, readsNow && bytes == 0);
-      bytes += FetchResponse.recordsSize(data);
+      int maxBytes = readsNow ? Math.max(0, limit - into.bytes) : 0;
+      PartitionData data = partition.read(maxBytes, readsNow && into.bytes == 0);
+      into.bytes += FetchResponse.recordsSize(data);
       if (partition.isUrgent(data) || partition.hasMinorChange(data)) {
-        parts.add(new Part(partition, data));
+        into.parts.add(new Part(partition, data));
       } else if (waits && partition.hasUnsentRecords(data)) {
         throttled.add(partition);
       } else if (partition.hasUnsentRecords(data)) {
@@ -369,7 +436,6 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     if (!prefetch.isEmpty()) {
       prefetch.start(context.background(), () -> loading.forEach(SessionPartition::onLoaded));
     }
-    return parts;
   }
 
   private void send(List<Part> parts) {

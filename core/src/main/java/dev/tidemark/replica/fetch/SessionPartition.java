@@ -45,6 +45,7 @@ final class SessionPartition implements LeaderObserver {
   private long sentLogStartOffset;
   private int sentError;
   private boolean sentFinalEnd;
+  private boolean isRecorded;
   private boolean responseRequested;
   private boolean loading;
   private int loads;
@@ -72,9 +73,21 @@ final class SessionPartition implements LeaderObserver {
     sentError = Errors.NONE.code();
     sentHighWatermark = newRequest.highWatermark();
     sentLogStartOffset = newRequest.logStartOffset();
-    attach();
-    if (leader != null) {
-      leader.recordFetch(newRequest);
+    isRecorded = false;
+  }
+
+  /**
+   * Gives the latest request to the leader, once. Call it in the event that reads the partition: if
+   * the leader ignores the request, that read must report the error, or the follower would never
+   * repeat it.
+   */
+  void recordRequest() {
+    if (!isRecorded) {
+      isRecorded = true;
+      attach();
+      if (leader != null) {
+        leader.recordFetch(request);
+      }
     }
   }
 

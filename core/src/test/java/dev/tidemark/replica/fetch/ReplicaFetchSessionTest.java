@@ -65,6 +65,24 @@ class ReplicaFetchSessionTest {
   }
 
   @Test
+  void manyChangedPartitionsAreReadInSteps() throws Exception {
+    int partitions = 1_200;
+    start(partitions);
+    for (int i = 0; i < partitions; i++) {
+      brokers.produce(i, "a");
+    }
+    long before = session.reads();
+    while (session.reads() == before) {
+      timers.runNext();
+    }
+    assertThat(session.reads() - before).isEqualTo(1_000);
+
+    brokers.produce(0, "after its turn");
+    timers.advanceMs(3 * ROUND_TRIP_MS);
+    assertThat(List.of(brokers.end(0), brokers.end(partitions - 1))).containsExactly(2L, 1L);
+  }
+
+  @Test
   void recordsOutsideThePageCacheFollowWhenLoadedAndDelayNoOthers() throws Exception {
     start(2);
     brokers.produce(0, "cold");
@@ -108,6 +126,34 @@ class ReplicaFetchSessionTest {
   }
 
   /** Without the repeated error, the follower would wait forever. */
+  @Test
+  void aLeaderThatIsElectedBetweenTheStepsLearnsTheFollowersPosition() throws Exception {
+    int last = 1_100;
+    start(last + 1);
+    fetcher.stop();
+    brokers.produce(last, "a");
+    PartitionLeader late = brokers.leaders.remove(last);
+    var topic = new FetchRequestData.FetchTopic().setTopicId(TwoBrokers.TOPIC_ID);
+    for (int i = 0; i <= last; i++) {
+      topic
+          .partitions()
+          .add(
+              new FetchRequestData.FetchPartition()
+                  .setPartition(i)
+                  .setCurrentLeaderEpoch(late.leaderEpoch())
+                  .setFetchOffset(i == last ? 1 : 0));
+    }
+    var request =
+        new FetchRequestData().setSessionEpoch(0).setMaxWaitMs(500).setTopics(List.of(topic));
+    request.replicaState().setReplicaId(2);
+
+    session.onFetch(request, response -> {});
+    brokers.leaders.put(last, late);
+    timers.advanceMs(1);
+
+    assertThat(late.highWatermark()).isEqualTo(1);
+  }
+
   @Test
   void anErrorThatCoincidesWithANewEpochIsSentAgain() throws Exception {
     start(1);
