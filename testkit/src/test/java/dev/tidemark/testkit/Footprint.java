@@ -11,35 +11,10 @@ import java.util.stream.Stream;
 /** What this JVM holds at one moment, after a garbage collection; memory in bytes. */
 record Footprint(
     long heap, long metaspace, long directBuffers, long openFiles, List<String> threads) {
-  private static final int WARM_UP = 10;
-  private static final int CYCLES = 50;
 
   static Footprint now() throws IOException {
     return new Footprint(
         heapNow(), metaspaceNow(), directBuffersNow(), openFilesNow(), threadsNow());
-  }
-
-  /**
-   * For bench/testkit.sh: prints the footprint with one broker, then before and after 50 clusters
-   * of three.
-   */
-  public static void main(String[] args) throws IOException {
-    try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
-      BareWrite.acknowledged(cluster, "t");
-      now().print();
-    }
-    for (int cycles : List.of(WARM_UP, CYCLES)) {
-      for (int i = 0; i < cycles; i++) {
-        try (TidemarkCluster cluster = TidemarkCluster.builder().brokers(3).topic("t", 1).start()) {
-          BareWrite.acknowledged(cluster, "t");
-        }
-      }
-      now().print();
-    }
-  }
-
-  private void print() {
-    System.out.println(heap + " " + metaspace + " " + openFiles + " " + threads.size());
   }
 
   /** The thread names without their numbers. */

@@ -3,8 +3,8 @@ package dev.tidemark.testkit;
 import java.io.IOException;
 
 /**
- * Measures startup for bench/testkit.sh. For each cluster it prints the milliseconds from before
- * the builder until a write with acks=all is acknowledged, and the duration of the close.
+ * Measures startup for {@code bench/run testkit}. For each cluster it prints the milliseconds from
+ * before the builder until a write with acks=all is acknowledged, and the duration of the close.
  */
 final class StartTimes {
   private static final long NS_PER_MS = 1_000_000;
