@@ -309,7 +309,7 @@ public final class GroupCoordination implements MetadataListener {
         new ShardGroupCoordinator.Ports(
             writer,
             new OffsetsLoader(
-                partitions, shard, heapUsage.countingSerde(), view, new LoadListener()),
+                partitions, shard, events, heapUsage.countingSerde(), view, new LoadListener()),
             heapUsage.countingSerde(),
             new NoOpStatePersister(),
             noPartitionMetadata(),
@@ -373,16 +373,52 @@ public final class GroupCoordination implements MetadataListener {
     }
     led.forEach(
         (id, epoch) -> {
-          if (elected.computeIfAbsent(id, key -> new OffsetsLeadership()).updateEpoch(epoch)) {
-            instance.onElection(id, epoch);
+          OffsetsLeadership leadership =
+              elected.computeIfAbsent(id, key -> new OffsetsLeadership());
+          if (leadership.updateEpoch(epoch)) {
+            load(instance, id, leadership);
           }
         });
   }
 
+  /**
+   * Skips the load if the leadership ends while its event is queued. It would otherwise run for the
+   * next leadership, beside that one's own load, and the runtime would serve the partition as soon
+   * as either has finished.
+   */
+  private void load(GroupCoordinator instance, int partition, OffsetsLeadership leadership) {
+    events.divert(
+        () -> {
+          instance.onElection(partition, leadership.leaderEpoch());
+          return leadership;
+        },
+        load ->
+            events.afterQueued(
+                load.key(),
+                () -> {
+                  if (leadership.equals(elected.get(partition))) {
+                    ShardEvents.run(load);
+                  }
+                }));
+  }
+
+  /** Resigns first, since the runtime otherwise reloads a partition only in a higher epoch. */
+  private void reload(int partition, OffsetsLeadership failed) {
+    OffsetsLeadership next = new OffsetsLeadership();
+    next.updateEpoch(failed.leaderEpoch());
+    next.defer(failed.finishLoading());
+    elected.put(partition, next);
+    resign(coordinator(), partition);
+    load(coordinator(), partition, next);
+  }
+
   private void resign(GroupCoordinator instance, int partition) {
-    writer.fence(new TopicPartition(OFFSETS, partition));
+    TopicPartition resigned = new TopicPartition(OFFSETS, partition);
+    writer.fence(resigned);
     instance.onResignation(partition, OptionalInt.empty());
-    heapUsage.removeIf(group -> instance.partitionFor(group) == partition);
+    // The events before the unload still count their records.
+    events.afterQueued(
+        resigned, () -> heapUsage.removeIf(group -> instance.partitionFor(group) == partition));
   }
 
   private void addIfLed(Map<Integer, Integer> led, int id, PartitionRegistration partition) {
@@ -404,12 +440,7 @@ public final class GroupCoordination implements MetadataListener {
       if (failed != null && !stopped) {
         LOG.warn(
             "Reloading the groups of {} after a failed change: {}", partition, cause.toString());
-        OffsetsLeadership next = new OffsetsLeadership();
-        next.updateEpoch(failed.leaderEpoch());
-        next.defer(failed.finishLoading());
-        elected.put(id, next);
-        resign(coordinator(), id);
-        coordinator().onElection(id, next.leaderEpoch());
+        reload(id, failed);
       }
     }
   }
@@ -440,11 +471,9 @@ public final class GroupCoordination implements MetadataListener {
       }
     }
 
-    /** Resigns first, since the runtime otherwise reloads a partition only in a higher epoch. */
     private void retry(int partition, OffsetsLeadership failed, int epoch) {
       if (failed.equals(leadership(partition)) && failed.leaderEpoch() == epoch) {
-        coordinator().onResignation(partition, OptionalInt.empty());
-        coordinator().onElection(partition, epoch);
+        reload(partition, failed);
       }
     }
   }

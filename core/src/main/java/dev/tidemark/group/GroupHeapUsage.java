@@ -68,7 +68,7 @@ final class GroupHeapUsage {
       @Override
       public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
         CoordinatorRecord record = super.deserialize(key, value);
-        count(record);
+        Detour.onShard(() -> count(record));
         return record;
       }
     };

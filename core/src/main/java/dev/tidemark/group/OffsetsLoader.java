@@ -18,18 +18,19 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
+import org.apache.kafka.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replays an offsets partition into the coordinator, a bounded chunk per event so that the shard
- * can do other work in between.
+ * Replays an offsets partition into the coordinator. The shard reads it in chunks, and each is
+ * replayed on a {@link Detour}, because a single batch may hold a whole large group.
  */
 final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetsLoader.class);
 
-  /** Bytes replayed per event. */
+  /** Bytes read per event, unless a batch is larger. */
   private static final int STEP_BYTES = 256 * 1024;
 
   /** The polling interval for a partition that is not open yet. */
@@ -58,6 +59,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
 
   private final OffsetsPartitions partitions;
   private final Shard shard;
+  private final ShardEvents events;
   private final Deserializer<CoordinatorRecord> deserializer;
   private final LoadProgress progress;
   private final MetadataView view;
@@ -67,6 +69,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   OffsetsLoader(
       OffsetsPartitions partitions,
       Shard shard,
+      ShardEvents events,
       Deserializer<CoordinatorRecord> deserializer,
       MetadataView view,
       Listener listener) {
@@ -74,6 +77,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     this.listener = listener;
     this.partitions = partitions;
     this.shard = shard;
+    this.events = events;
     this.deserializer = deserializer;
     this.progress = new LoadProgress(shard.clock());
   }
@@ -93,13 +97,13 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     closed = true;
   }
 
-  /** The load of one partition. */
+  /** The load of one partition. Its steps on the shard and its detours take turns. */
   private final class Load {
     private final CompletableFuture<LoadSummary> future = new CompletableFuture<>();
     private final TopicPartition partition;
     private final CoordinatorPlayback<CoordinatorRecord> playback;
     private final @Nullable OffsetsLeadership leadership;
-    private final StaleOffsets stale = new StaleOffsets(() -> view.image().topics());
+    private final StaleOffsets stale = new StaleOffsets();
     private final long startedMs = shard.clock().wallMs();
     private long offset = -1; // -1 until the load starts
     private long writtenOffset;
@@ -125,18 +129,28 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     }
 
     private void replayNext() {
-      if (leadership == null || !leadership.equals(listener.leadership(partition.partition()))) {
-        // Leave the future incomplete: the runtime would mistake its result for that of a later
-        // load.
-        progress.onEnded(records);
+      if (endIfResigned()) {
         return;
       }
       try {
         stepOrThrow();
       } catch (IOException | RuntimeException e) {
-        future.completeExceptionally(e);
-        listener.onFailed(partition.partition());
+        fail(e);
       }
+    }
+
+    /** Leaves the future incomplete: the runtime would mistake its result for a later load's. */
+    private boolean endIfResigned() {
+      if (leadership != null && leadership.equals(listener.leadership(partition.partition()))) {
+        return false;
+      }
+      progress.onEnded(records);
+      return true;
+    }
+
+    private void fail(Throwable cause) {
+      future.completeExceptionally(cause);
+      listener.onFailed(partition.partition());
     }
 
     private void stepOrThrow() throws IOException {
@@ -161,10 +175,23 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         return;
       }
       bytes += batches.remaining();
-      for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
-        replay(batch);
+      long highWatermark = partitions.highWatermark(partition);
+      TopicsImage topics = view.image().topics();
+      events.onDetour(
+          partition,
+          () ->
+              MemoryRecords.readableRecords(batches)
+                  .batches()
+                  .forEach(batch -> replay(batch, highWatermark, topics)),
+          this::onReplayed);
+    }
+
+    private void onReplayed(@Nullable Throwable failure) {
+      if (failure == null) {
+        shard.execute(this::step);
+      } else if (!endIfResigned()) {
+        fail(failure);
       }
-      shard.execute(this::step);
     }
 
     private void waitForPartition() {
@@ -175,7 +202,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       shard.timers().schedule(WAIT_MS, this::step);
     }
 
-    private void replay(MutableRecordBatch batch) {
+    private void replay(MutableRecordBatch batch, long highWatermark, TopicsImage topics) {
       if (batch.nextOffset() <= offset) {
         return; // a read starts with the whole batch that contains its offset
       }
@@ -185,12 +212,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       } else {
         for (Record record : batch) {
           if (record.offset() >= offset) {
-            replay(batch, record);
+            replay(batch, record, topics);
           }
         }
       }
       offset = batch.nextOffset();
-      long highWatermark = partitions.highWatermark(partition);
       if (offset >= highWatermark) {
         writtenOffset = offset;
         playback.updateLastWrittenOffset(offset);
@@ -201,7 +227,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       }
     }
 
-    private void replay(MutableRecordBatch batch, Record record) {
+    private void replay(MutableRecordBatch batch, Record record, TopicsImage topics) {
       records++;
       ByteBuffer key = record.key();
       if (key == null) {
@@ -213,7 +239,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             record.offset(),
             batch.producerId(),
             batch.producerEpoch(),
-            stale.filter(deserializer.deserialize(key, record.value())));
+            stale.filter(deserializer.deserialize(key, record.value()), topics));
       } catch (UnknownRecordTypeException e) {
         LOG.warn(
             "{}: the record at offset {} is of an unknown type {}, perhaps of a newer version;"

@@ -16,6 +16,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the coordinator's events, in order for each offsets partition. An event whose time grows
@@ -23,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  * Kafka's coordinator cannot split it. Only the later events of its partition wait meanwhile.
  */
 final class ShardEvents implements CoordinatorEventProcessor {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardEvents.class);
+
   /** The most events per turn, so that a burst does not starve the shard's other work. */
   private static final int MAX_PER_TURN = 64;
 
   private static final int EFFECTS_PER_TURN = 5_000;
+
+  /** A turn also ends after this long, since one large commit or response takes milliseconds. */
+  private static final long MAX_TURN_NS = 5_000_000;
+
   private static final String QUEUE = "group events";
 
   /**
@@ -55,6 +63,22 @@ final class ShardEvents implements CoordinatorEventProcessor {
   }
 
   private record Queued(CoordinatorEvent event, boolean takesDetour) {}
+
+  /** An event of our own, which keeps its place among the coordinator's. */
+  private record Task(
+      TopicPartition key, long createdTimeMs, Runnable work, Consumer<@Nullable Throwable> done)
+      implements CoordinatorEvent {
+    @Override
+    public void run() {
+      work.run();
+      complete(null);
+    }
+
+    @Override
+    public void complete(@Nullable Throwable failure) {
+      Detour.onShard(() -> done.accept(failure));
+    }
+  }
 
   private final Shard shard;
   private final Listener listener;
@@ -116,11 +140,34 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
+  /** Runs {@code work} on the shard after the partition's earlier events, unless closed by then. */
+  void afterQueued(TopicPartition partition, Runnable work) {
+    Consumer<@Nullable Throwable> done =
+        failure -> {
+          if (failure != null && !closed) {
+            LOG.error("An event of {} failed", partition, failure);
+          }
+        };
+    enqueue(new Task(partition, shard.clock().wallMs(), work, done), false);
+  }
+
+  /**
+   * Runs {@code work} on a detour after the partition's earlier events, and then {@code done} on
+   * the shard, with the failure or null.
+   */
+  void onDetour(TopicPartition partition, Runnable work, Consumer<@Nullable Throwable> done) {
+    enqueue(new Task(partition, shard.clock().wallMs(), work, done), true);
+  }
+
   private void enqueueResult(CoordinatorEvent event) {
+    enqueue(event, forcesDetour || mayBeSlow(event.toString()));
+  }
+
+  private void enqueue(CoordinatorEvent event, boolean takesDetour) {
     if (closed) {
       event.complete(stopped());
     } else {
-      events.addLast(new Queued(event, forcesDetour || mayBeSlow(event.toString())));
+      events.addLast(new Queued(event, takesDetour));
       schedule();
     }
   }
@@ -157,7 +204,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   private void runSome() {
     scheduled = false;
-    for (int i = 0; i < MAX_PER_TURN && !events.isEmpty(); i++) {
+    long startNs = shard.clock().monotonicNs();
+    for (int i = 0; i < MAX_PER_TURN && !events.isEmpty() && hasTimeLeft(startNs); i++) {
       Queued next = events.removeFirst();
       Deque<Queued> waiting = parked.get(next.event().key().partition());
       if (waiting != null) {
@@ -169,6 +217,10 @@ final class ShardEvents implements CoordinatorEventProcessor {
       }
     }
     schedule();
+  }
+
+  private boolean hasTimeLeft(long turnStartNs) {
+    return shard.clock().monotonicNs() - turnStartNs < MAX_TURN_NS;
   }
 
   /** Takes along the directly following events that need the same detour. */
@@ -202,7 +254,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
   }
 
   private void apply(TopicPartition partition, Deque<Runnable> effects) {
-    for (int i = 0; i < EFFECTS_PER_TURN && !effects.isEmpty(); i++) {
+    long startNs = shard.clock().monotonicNs();
+    for (int i = 0; i < EFFECTS_PER_TURN && !effects.isEmpty() && hasTimeLeft(startNs); i++) {
       try {
         effects.removeFirst().run();
       } catch (RuntimeException e) {

@@ -3,13 +3,13 @@ package dev.tidemark.group;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, during one load, the offsets of topics that were deleted while no coordinator was active.
@@ -18,19 +18,14 @@ import org.apache.kafka.image.TopicsImage;
  * coordinator would have seen its own resignation before that topic's creation.
  */
 final class StaleOffsets {
-  private final Supplier<TopicsImage> topics;
   private final Set<OffsetCommitKey> stale = new LinkedHashSet<>();
 
-  StaleOffsets(Supplier<TopicsImage> topics) {
-    this.topics = topics;
-  }
-
   /** Returns the record to replay: a tombstone in place of a stale offset. */
-  CoordinatorRecord filter(CoordinatorRecord record) {
+  CoordinatorRecord filter(CoordinatorRecord record, TopicsImage topics) {
     if (record.key() instanceof OffsetCommitKey key) {
       if (record.value() != null
           && record.value().message() instanceof OffsetCommitValue value
-          && isDeleted(key.topic(), value.topicId())) {
+          && isDeleted(topics.getTopic(key.topic()), value.topicId())) {
         stale.add(key);
         return CoordinatorRecord.tombstone(key);
       }
@@ -40,8 +35,7 @@ final class StaleOffsets {
   }
 
   /** Tidemark 0.1.0 stored no topic id for commits by name. */
-  private boolean isDeleted(String name, Uuid id) {
-    TopicImage topic = topics.get().getTopic(name);
+  private static boolean isDeleted(@Nullable TopicImage topic, Uuid id) {
     return topic == null || !(id.equals(Uuid.ZERO_UUID) || id.equals(topic.id()));
   }
 

@@ -1,0 +1,139 @@
+package dev.tidemark.group;
+
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.virtual.FakeShard;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataProvenance;
+
+/** Broker 1's group coordinator with one offsets partition, whose leader a test chooses. */
+final class CoordinatorFixture {
+  static final String QUEUE = "group events";
+  private static final Uuid OFFSETS_ID = new Uuid(1, 1);
+
+  /** Room for a few groups. */
+  private static final long HEAP_BYTES = 8_000;
+
+  final FakeShard shard = new FakeShard();
+  private final MetadataView view = new MetadataView();
+  final GroupCoordination groups =
+      new GroupCoordination(
+          new MemoryOffsetsPartition(shard),
+          view,
+          shard,
+          1,
+          Map.of(),
+          topic -> 1 << 20,
+          HEAP_BYTES,
+          Optional.empty());
+
+  /** Creates the topics t0, t1 and so on, with one partition each. */
+  CoordinatorFixture(int topics) {
+    view.addListener(groups);
+    publish(
+        delta -> {
+          addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS_ID);
+          for (int i = 0; i < topics; i++) {
+            addTopic(delta, "t" + i, new Uuid(2, i));
+          }
+        });
+    groups.whenStarted(() -> {});
+    shard.runAll();
+  }
+
+  private static void addTopic(MetadataDelta delta, String name, Uuid id) {
+    delta.replay(new TopicRecord().setName(name).setTopicId(id));
+    delta.replay(
+        new PartitionRecord()
+            .setTopicId(id)
+            .setPartitionId(0)
+            .setReplicas(List.of(1, 2))
+            .setIsr(List.of(1, 2))
+            .setLeader(1)
+            .setLeaderEpoch(0));
+  }
+
+  private void publish(Consumer<MetadataDelta> change) {
+    MetadataDelta delta = new MetadataDelta.Builder().setImage(view.image()).build();
+    change.accept(delta);
+    view.publish(delta, delta.apply(MetadataProvenance.EMPTY));
+  }
+
+  /** Changes the leader of the offsets partition, without running any event. */
+  void elect(int leader) {
+    var change = new PartitionChangeRecord().setTopicId(OFFSETS_ID).setPartitionId(0);
+    publish(delta -> delta.replay(change.setLeader(leader)));
+  }
+
+  /** Commits an offset of t0 for the group "g". Returns null if there is no response. */
+  Errors commit(long offset) {
+    var topic =
+        new OffsetCommitRequestTopic()
+            .setName("t0")
+            .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+    var request = new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic));
+    var error =
+        groups
+            .coordinator()
+            .commitOffsets(context(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
+            .thenApply(done -> done.topics().get(0).partitions().get(0).errorCode());
+    shard.runAll();
+    return error.thenApply(Errors::forCode).getNow(null);
+  }
+
+  /** Starts to join a consumer group with a subscription to these topics. */
+  CompletableFuture<ConsumerGroupHeartbeatResponseData> join(String group, List<String> topics) {
+    return groups.joinConsumerGroup(
+        context(ApiKeys.CONSUMER_GROUP_HEARTBEAT),
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(group)
+            .setMemberId("m")
+            .setRebalanceTimeoutMs(10_000)
+            .setSubscribedTopicNames(topics)
+            .setTopicPartitions(List.of()));
+  }
+
+  /** Starts to fetch all offsets of the group "g". */
+  CompletableFuture<OffsetFetchResponseGroup> fetch() {
+    var all = new OffsetFetchRequestGroup().setGroupId("g").setTopics(null);
+    return groups.coordinator().fetchOffsets(context(ApiKeys.OFFSET_FETCH), all, false);
+  }
+
+  static RequestContext context(ApiKeys api) {
+    return new RequestContext(
+        new RequestHeader(api, api.latestVersion(), "client", 0),
+        "connection",
+        InetAddress.getLoopbackAddress(),
+        KafkaPrincipal.ANONYMOUS,
+        ListenerName.forSecurityProtocol(SecurityProtocol.PLAINTEXT),
+        SecurityProtocol.PLAINTEXT,
+        ClientInformation.EMPTY,
+        false);
+  }
+}
