@@ -1,6 +1,7 @@
 package dev.tidemark.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
@@ -117,7 +118,7 @@ public final class GroupCoordination implements MetadataListener {
     if (awaitingStart.isEmpty()) {
       shard
           .background()
-          .run("group events", this::create, (created, failure) -> onCreated(created));
+          .run(Background.GROUP_EVENTS, this::create, (created, failure) -> onCreated(created));
     }
     awaitingStart.add(action);
   }

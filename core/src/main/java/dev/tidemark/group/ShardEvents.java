@@ -1,5 +1,6 @@
 package dev.tidemark.group;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,8 +35,6 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   /** A turn also ends after this long, since one large commit or response takes milliseconds. */
   private static final long MAX_TURN_NS = 5_000_000;
-
-  private static final String QUEUE = "group events";
 
   /**
    * The reads and writes that stay on the shard, since they are frequent or take steps of their
@@ -238,7 +237,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
       shard
           .background()
           .run(
-              QUEUE,
+              Background.GROUP_EVENTS,
               () -> Detour.record(() -> batch.forEach(ShardEvents::run)),
               (effects, failure) -> {
                 if (failure != null) {

@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
  * completions never run.
  */
 public interface Background {
+  /**
+   * The queue of the group coordinator's events. It has a thread of its own, so that heartbeats and
+   * commits do not wait for a slow disk. Its tasks must not block.
+   */
+  String GROUP_EVENTS = "group events";
+
   /** Runs {@code work} off the shard, then {@code completion} on it. */
   <T> void run(String queue, Work<T> work, Completion<T> completion);
 

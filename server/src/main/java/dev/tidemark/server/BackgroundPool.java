@@ -31,6 +31,7 @@ public final class BackgroundPool {
   private final ArrayDeque<Object> ready = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
   private final Map<Thread, Object> runningQueues = new HashMap<>();
+  private @Nullable BackgroundPool reserved;
   private long tasksDone;
   private int idleThreads;
   private int threadCounter;
@@ -43,6 +44,14 @@ public final class BackgroundPool {
   BackgroundPool(int maxThreads, long maxStopMs) {
     this.maxThreads = maxThreads;
     this.maxStopMs = maxStopMs;
+  }
+
+  /** A pool of one further thread, which this one's tasks cannot occupy. It ends with this one. */
+  synchronized BackgroundPool reserved() {
+    if (reserved == null && !closed) {
+      reserved = new BackgroundPool(1, maxStopMs);
+    }
+    return reserved == null ? this : reserved;
   }
 
   /**
@@ -79,8 +88,10 @@ public final class BackgroundPool {
    */
   public void stop() throws InterruptedException {
     List<Thread> all;
+    BackgroundPool further;
     synchronized (this) {
       closed = true;
+      further = reserved;
       notifyAll();
       all = new ArrayList<>(threads);
       awaitThreadsExit();
@@ -95,6 +106,9 @@ public final class BackgroundPool {
     }
     for (Thread thread : all) {
       thread.join();
+    }
+    if (further != null) {
+      further.stop();
     }
   }
 
@@ -118,6 +132,9 @@ public final class BackgroundPool {
   public void crash() {
     synchronized (this) {
       closed = true;
+      if (reserved != null) {
+        reserved.crash();
+      }
       ready.clear();
       for (ArrayDeque<Runnable> tasks : queues.values()) {
         tasks.clear();

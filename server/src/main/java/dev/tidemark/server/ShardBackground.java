@@ -24,7 +24,8 @@ public final class ShardBackground implements Background {
 
   @Override
   public <T> void run(String queue, Work<T> work, Completion<T> completion) {
-    pool.submit(new QueueName(shard.name(), queue), () -> runOne(work, completion));
+    BackgroundPool threads = queue.equals(GROUP_EVENTS) ? pool.reserved() : pool;
+    threads.submit(new QueueName(shard.name(), queue), () -> runOne(work, completion));
   }
 
   private <T> void runOne(Work<T> work, Completion<T> completion) {
