@@ -4,7 +4,7 @@
 set -eu
 target=$(CDPATH='' cd -- "$1" && pwd -P)
 name=tidemark-$2
-# One time for all files: the build is the same each time, and the archive, which holds the jars' times, fits the packed ones.
+# All files get one timestamp. The build is then reproducible, and the class archive, which checks the jars' times, stays valid.
 stamp() {
   TZ=UTC0 find "$target/dist" -exec touch -t 202601010000 {} +
 }

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ten thousand partitions on one node. The documented figures are measured on an idle machine (see
- * docs/performance.md). The bounds here are several times wider, since a build shares its machine.
+ * Ten thousand partitions on one node. The bounds are several times what an idle machine needs,
+ * since a build shares its machine.
  */
 @Tag("slow")
 class ManyPartitionsIT {
