@@ -17,6 +17,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -63,6 +65,9 @@ public final class GroupCoordination implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCoordination.class);
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
+
+  /** A marker takes about 6 µs for each offset that it applies. */
+  private static final int MAX_MARKER_OFFSETS_ON_SHARD = 1_000;
 
   private final OffsetsPartitions partitions;
   private final MetadataView view;
@@ -271,6 +276,41 @@ public final class GroupCoordination implements MetadataListener {
       applyLeadership(instance, image);
       // Each offsets partition visits every changed topic and the groups that subscribe to it.
       events.withDetours(() -> current.onMetadataUpdate(delta, image));
+    }
+  }
+
+  /**
+   * Appends a transaction marker, and applies or drops the transaction's pending offsets. {@code
+   * done} runs on the shard, with the failure or null.
+   */
+  public void completeTransaction(
+      TopicPartition partition,
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      TransactionResult result,
+      boolean isVersion2,
+      Consumer<@Nullable Throwable> done) {
+    Runnable call =
+        () -> {
+          var unused =
+              coordinator()
+                  .completeTransaction(
+                      partition,
+                      producerId,
+                      producerEpoch,
+                      coordinatorEpoch,
+                      result,
+                      (short) (isVersion2 ? 2 : 0))
+                  .whenComplete((none, failure) -> Detour.onShard(() -> done.accept(failure)));
+        };
+    // A marker that the log would reject stays on the shard, where its error reaches the sender.
+    if (partitions.offsetsEndedByMarker(
+            partition, producerId, producerEpoch, coordinatorEpoch, isVersion2)
+        > MAX_MARKER_OFFSETS_ON_SHARD) {
+      events.withDetours(call);
+    } else {
+      call.run();
     }
   }
 

@@ -28,6 +28,14 @@ public interface OffsetsPartitions {
   /** Why an {@link #append} without a transaction would be rejected now, or {@code NONE}. */
   Errors appendError(TopicPartition partition);
 
+  /** An upper bound on the pending offsets that a marker would end; 0 if it would be rejected. */
+  long offsetsEndedByMarker(
+      TopicPartition partition,
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      boolean isVersion2);
+
   /**
    * Verifies or adds the partition at the transaction coordinator before a transactional append.
    * {@code done} receives the guard for that append, which may be null, and the error.

@@ -27,8 +27,6 @@ final class OffsetsWriter implements PartitionWriter {
   /** A commit that fails after its verification never appends, so old guards are dropped. */
   private static final int MAX_GUARDS = 10_000;
 
-  private static final short NO_TRANSACTION_VERSION = -1;
-
   private final OffsetsPartitions partitions;
   private final Map<VerificationGuard, TransactionGuard> guards = new LinkedHashMap<>();
   private final ToIntFunction<String> maxMessageBytes;
@@ -129,7 +127,7 @@ final class OffsetsWriter implements PartitionWriter {
       throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
     }
     if (Detour.isCurrent()) {
-      loaded.endOffset = appendLater(partition, loaded, records);
+      loaded.endOffset = appendLater(partition, loaded, records, transactionVersion);
     } else {
       loaded.endOffset = appendNow(partition, verificationGuard, records, transactionVersion);
       loaded.appendedOffset = loaded.endOffset;
@@ -137,8 +135,9 @@ final class OffsetsWriter implements PartitionWriter {
     return loaded.endOffset;
   }
 
-  /** Only a full batch gets here, or one whose linger time is over. None is transactional. */
-  private long appendLater(TopicPartition partition, Writable loaded, MemoryRecords records) {
+  /** Appends a full batch, one whose linger time is over, or a marker. None needs a guard. */
+  private long appendLater(
+      TopicPartition partition, Writable loaded, MemoryRecords records, short transactionVersion) {
     loaded.errorBeforeDetour.maybeThrow();
     long expected = loaded.endOffset + records.firstBatch().nextOffset();
     ByteBuffer copy = ByteBuffer.wrap(Utils.toArray(records.buffer())); // the buffer is reused
@@ -147,7 +146,7 @@ final class OffsetsWriter implements PartitionWriter {
           if (!loaded.equals(writable.get(partition))) {
             return;
           }
-          if (partitions.append(partition, copy, null, NO_TRANSACTION_VERSION) != expected) {
+          if (partitions.append(partition, copy, null, transactionVersion) != expected) {
             throw Errors.NOT_COORDINATOR.exception(
                 "The log has grown since the groups were loaded");
           }

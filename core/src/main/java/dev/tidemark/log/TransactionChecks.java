@@ -64,12 +64,33 @@ public final class TransactionChecks {
   public static void checkVersion2Marker(PartitionLog log, long producerId, short epoch)
       throws AppendRejectedException {
     ProducerWindow window = log.producers().find(producerId);
-    if (window != null && window.isOpenIn(epoch) && epoch != Short.MAX_VALUE) {
+    if (window != null && isLateVersion2Marker(window, epoch)) {
       Probe.TXN_MARKER_TOO_LATE.reached();
       throw new AppendRejectedException(
           Errors.INVALID_PRODUCER_EPOCH,
           "The marker of producer %d for %s belongs to an earlier transaction."
               .formatted(producerId, log.id()));
     }
+  }
+
+  /**
+   * Returns the number of offsets since the start of the transaction that a marker would end. It is
+   * 0 if the producer has no open transaction, or if the log would reject the marker.
+   */
+  public static long offsetsEndedBy(
+      PartitionLog log, long producerId, short epoch, int coordinatorEpoch, boolean isVersion2) {
+    ProducerWindow window = log.producers().find(producerId);
+    if (window == null
+        || window.txnFirstOffset() < 0
+        || epoch < window.epoch()
+        || coordinatorEpoch < window.coordinatorEpoch()
+        || (isVersion2 && isLateVersion2Marker(window, epoch))) {
+      return 0;
+    }
+    return log.logEndOffset() - window.txnFirstOffset();
+  }
+
+  private static boolean isLateVersion2Marker(ProducerWindow window, short epoch) {
+    return window.isOpenIn(epoch) && epoch != Short.MAX_VALUE;
   }
 }

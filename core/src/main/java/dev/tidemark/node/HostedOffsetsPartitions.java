@@ -84,6 +84,20 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
   }
 
   @Override
+  public long offsetsEndedByMarker(
+      TopicPartition partition,
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      boolean isVersion2) {
+    PartitionLeader leader = find(partition);
+    return leader == null
+        ? 0
+        : TransactionChecks.offsetsEndedBy(
+            leader.log(), producerId, producerEpoch, coordinatorEpoch, isVersion2);
+  }
+
+  @Override
   public void verifyTransaction(
       TopicPartition partition,
       String transactionalId,

@@ -2,6 +2,7 @@ package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.TransactionGuard;
+import dev.tidemark.replica.HighWatermarkListener;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,16 @@ final class MemoryOffsetsPartition implements OffsetsPartitions {
   @Override
   public Errors appendError(TopicPartition partition) {
     return Errors.NONE;
+  }
+
+  @Override
+  public long offsetsEndedByMarker(
+      TopicPartition partition,
+      long producerId,
+      short producerEpoch,
+      int coordinatorEpoch,
+      boolean isVersion2) {
+    return 0;
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.tidemark.node.SimExchange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -186,6 +187,10 @@ final class SimTransactor {
   }
 
   Errors sendOffset(String group, String topic, long offset, boolean added) {
+    return sendOffsets(group, topic, 1, offset, added);
+  }
+
+  Errors sendOffsets(String group, String topic, int partitions, long offset, boolean added) {
     findCoordinator(CoordinatorType.GROUP, group);
     if (added && !version2) {
       var add =
@@ -207,7 +212,13 @@ final class SimTransactor {
             new TxnOffsetCommitRequestTopic()
                 .setName(topic)
                 .setPartitions(
-                    List.of(new TxnOffsetCommitRequestPartition().setCommittedOffset(offset))));
+                    IntStream.range(0, partitions)
+                        .mapToObj(
+                            i ->
+                                new TxnOffsetCommitRequestPartition()
+                                    .setPartitionIndex(i)
+                                    .setCommittedOffset(offset))
+                        .toList()));
     var response = (TxnOffsetCommitResponseData) call(data, version2 ? 5 : 4);
     return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
   }

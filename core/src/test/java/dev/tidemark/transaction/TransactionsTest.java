@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.HeapBudget;
+import dev.tidemark.env.Background;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.PartitionLog;
@@ -258,6 +259,26 @@ class TransactionsTest {
     broker.advanceMs(100);
 
     assertThat(stableOffset(producer)).isEqualTo(5L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theMarkerOfManyOffsetsIsAppliedInTheBackground(boolean version2) {
+    SimTransactor producer = producer(version2);
+    assertThat(client().partitions("a", 50)).isEqualTo(Errors.NONE);
+    for (int offset = 0; offset <= 20; offset++) {
+      assertThat(producer.sendOffsets("g", "a", 50, offset, offset == 0)).isEqualTo(Errors.NONE);
+    }
+
+    broker.hold(Background.GROUP_EVENTS);
+    assertThat(producer.end(true)).isEqualTo(Errors.NONE);
+    broker.advanceMs(100);
+    assertThat(producer.state()).isEqualTo("PrepareCommit");
+    broker.release();
+    broker.advanceMs(100);
+
+    assertThat(producer.state()).isEqualTo("CompleteCommit");
+    assertThat(stableOffset(producer)).isEqualTo(20L);
   }
 
   private static Object stableOffset(SimTransactor producer) {

@@ -143,7 +143,7 @@ class InjectedExceptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ConsumerReads", "ReplicaFetchSessions"})
+  @ValueSource(strings = {"ConsumerReads", "ReplicaFetchSession"})
   void aFetchResultThatDidNotReachItsShardReleasesItsFileSlices(String reader) throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 2);
     ClusterNode leader = cluster.broker(1);

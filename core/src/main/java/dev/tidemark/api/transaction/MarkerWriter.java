@@ -35,17 +35,14 @@ public final class MarkerWriter {
       return;
     }
     // The group coordinator appends it, since it also has to apply or drop the pending offsets.
-    var unused =
-        groups
-            .coordinator()
-            .completeTransaction(
-                marker.partition(),
-                marker.producerId(),
-                marker.producerEpoch(),
-                marker.coordinatorEpoch(),
-                TransactionResult.forId(marker.commit()),
-                (short) (marker.version2() ? 2 : 0))
-            .whenComplete((result, failure) -> done.accept(errorOf(failure)));
+    groups.completeTransaction(
+        marker.partition(),
+        marker.producerId(),
+        marker.producerEpoch(),
+        marker.coordinatorEpoch(),
+        TransactionResult.forId(marker.commit()),
+        marker.version2(),
+        failure -> done.accept(errorOf(failure)));
   }
 
   private static Errors errorOf(@Nullable Throwable failure) {
