@@ -95,7 +95,7 @@ final class Runner {
         : report;
   }
 
-  /** Splits the workloads into runs of neighbors that share a cluster. */
+  /** Splits the workloads into groups of consecutive workloads that share a cluster. */
   static List<List<Workload>> groups(List<Workload> workloads) {
     List<List<Workload>> groups = new ArrayList<>();
     ClusterSpec previous = null;
@@ -111,7 +111,8 @@ final class Runner {
 
   private Report runGroup(List<Workload> group, List<Side> sides, Rig rig, Report earlier)
       throws IOException, InterruptedException {
-    // Idle Tidemark clusters cost little and alike, so two builds stay warm between their turns.
+    // When both sides are Tidemark, their clusters stay up and warm between turns: an idle one
+    // costs little, and the same for both.
     boolean staysUp = sides.stream().allMatch(side -> side.product() instanceof Tidemark);
     Report report = earlier;
     List<Side> order = new ArrayList<>(sides);

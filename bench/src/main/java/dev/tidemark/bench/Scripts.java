@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** Translates the arguments of the released {@code bench/*.sh} commands into those of a run. */
 @Command(name = "script", hidden = true)
 final class Scripts {
-  /** The ids of {@code compare.sh -w}, with the nearest workload. */
+  /** Maps each id of {@code compare.sh -w} to the most similar workload. */
   private static final Map<String, String> IDS =
       ids(
           "throughput: warm ready a e",
@@ -138,7 +138,8 @@ final class Scripts {
     }
     for (String id : options.ids) {
       String name = lookUp(IDS, id, "-w");
-      // Workloads warm up by themselves, so these two ids only count if there is no other.
+      // Workloads warm up by themselves, so "warm" and "ready" are ignored unless one is the only
+      // id given.
       if (!Set.of("warm", "ready").contains(id) || options.ids.size() == 1) {
         names.add(ofMode.equals(ONE_NODE) && HAS_SINGLE.contains(name) ? name + "-single" : name);
       }

@@ -53,7 +53,7 @@ public class ValidationBenchmark {
         new BatchRules("bench-0", false, 1 << 20, false, Long.MAX_VALUE, 3_600_000, -1, -1, 9, 3);
   }
 
-  /** The floor: the batch's CRC alone, as the JDK computes it. */
+  /** The baseline: only the batch's CRC, as the JDK computes it. */
   @Benchmark
   public long crc() {
     CRC32C crc = new CRC32C();
@@ -61,7 +61,7 @@ public class ValidationBenchmark {
     return crc.getValue();
   }
 
-  /** Null: the batch is good. */
+  /** Validates the batch. Returns null, because the batch is valid. */
   @Benchmark
   public @Nullable BatchViolation check() {
     return rules == null ? null : validator.check(batch, rules, NOW_MS);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * The main class. {@code dev} and {@code server} with common options bypass picocli, which would
- * take a large part of the startup time.
+ * The main class. When {@code dev} or {@code server} is given only common options, it is run
+ * without picocli, which would take a large part of the startup time.
  */
 public final class Tidemark {
   private Tidemark() {}
@@ -39,7 +39,10 @@ public final class Tidemark {
     }
   }
 
-  /** Returns null if the arguments need picocli. */
+  /**
+   * Runs {@code dev} or {@code server} without picocli and returns the exit code; null if the
+   * arguments need picocli.
+   */
   private static @Nullable Integer runFast(List<String> args) throws CommandException {
     if (args.isEmpty()) {
       return null;

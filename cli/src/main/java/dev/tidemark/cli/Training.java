@@ -32,9 +32,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The training run for the JVM's class archive: starts brokers and clients once, so that their
- * classes are loaded. It runs at package time, and once for each other JDK. On Java 25 the archive
- * also stores method profiles (JEP 515). {@code --load} runs enough traffic to collect them, so
- * that later runs compile hot code early.
+ * classes are loaded. It runs when Tidemark is packaged, and once more for each different JDK that
+ * it is used with. On Java 25 the archive also stores method profiles (JEP 515). {@code --load}
+ * sends enough traffic to collect those profiles, so that later runs compile hot code early.
  */
 final class Training {
   private static final String TOPIC = "training";
@@ -100,7 +100,8 @@ final class Training {
     client.setProperty("auto.offset.reset", "earliest");
     client.setProperty("group.id", "training");
     client.setProperty("max.partition.fetch.bytes", "1");
-    // Each pass ends with a Fetch at the log end, which the next pass has to wait for.
+    // Keep the wait short: each pass ends with a Fetch at the log end, and the next pass has to
+    // wait for it.
     client.setProperty("fetch.max.wait.ms", "10");
     try (Admin admin = Admin.create(client)) {
       List<NewTopic> topics = List.of(new NewTopic(TOPIC, 1, replicationFactor));
@@ -114,7 +115,10 @@ final class Training {
     }
   }
 
-  /** Uses a plain socket, to keep the JDK's HTTP client out of the archive. */
+  /**
+   * Requests the dashboard's state once. Uses a plain socket, to keep the JDK's HTTP client out of
+   * the archive.
+   */
   private static void pollDashboard(int httpPort) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
       socket

@@ -15,13 +15,17 @@ final class ClientConfig {
     /** From the replica in {@code client.rack}, if the leader names one. */
     NEAREST,
     LEADER,
-    /** From the leader, one batch per fetch, which reveals the epoch even of a control batch. */
+    /**
+     * From the leader, one batch per fetch, so that the consumer reports each batch's leader epoch,
+     * even for a control batch.
+     */
     SINGLE_BATCH
   }
 
   /**
-   * For a client id with this suffix, a leader without a lease confirms its role before it returns
-   * an end offset, and a follower requests the high watermark when a fetch has to wait.
+   * The client id suffix that makes brokers serve read points. For such a client, a leader without
+   * a lease confirms its role before it returns an end offset, and a follower requests the leader's
+   * high watermark when a fetch has to wait.
    */
   private static final String READ_POINTS_SUFFIX = "-read-points";
 
@@ -111,14 +115,15 @@ final class ClientConfig {
   Map<String, Object> consumer(Route route) {
     Map<String, Object> configs = common("consumer");
     configs.putIfAbsent("request.timeout.ms", 5_000);
-    // Also the time after which the leader chooses the read replica again.
+    // This also sets how often the leader chooses the preferred read replica again.
     configs.putIfAbsent("metadata.max.age.ms", 30_000);
     configs.put("group.protocol", "classic");
     configs.put("enable.auto.commit", false);
     configs.put("auto.offset.reset", "none");
     configs.put("allow.auto.create.topics", false);
     configs.put("max.poll.records", Integer.MAX_VALUE);
-    // A prefetch that waits at the log end delays the fetch after the next seek.
+    // Keep the wait short, because a prefetch that waits at the log end delays the fetch after the
+    // next seek.
     configs.put("fetch.max.wait.ms", 1);
     if (route != Route.NEAREST) {
       configs.remove("client.rack");

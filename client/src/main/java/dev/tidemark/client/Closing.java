@@ -2,11 +2,14 @@ package dev.tidemark.client;
 
 import java.util.function.Consumer;
 
-/** Closes Kafka clients, which throw from {@code close} on an interrupted thread. */
+/**
+ * Closes several Kafka clients even if one fails, as their {@code close} does on an interrupted
+ * thread.
+ */
 final class Closing {
   private Closing() {}
 
-  /** Closes all, then throws the first failure. */
+  /** Closes all clients, then throws the first failure, if any. */
   static <T> void all(Iterable<T> clients, Consumer<T> close) {
     RuntimeException failure = null;
     for (T client : clients) {

@@ -25,7 +25,7 @@ public final class Consistency {
     return EVENTUAL;
   }
 
-  /** Everything that was committed {@code maxStaleness} before the read began. */
+  /** Everything that was committed at least {@code maxStaleness} before the read began. */
   public static Consistency bounded(Duration maxStaleness) {
     if (maxStaleness.isNegative()) {
       throw new IllegalArgumentException("maxStaleness must not be negative: " + maxStaleness);
@@ -56,7 +56,10 @@ public final class Consistency {
     return tokens;
   }
 
-  /** A token implies the earlier ones of its epoch, but not those that a failover may have lost. */
+  /**
+   * Keeps only the latest token of each leader epoch. A token proves the earlier tokens of its own
+   * epoch, but not those of older epochs, whose records a failover may have lost.
+   */
   static List<Token> latestPerEpoch(Collection<Token> tokens) {
     record Epoch(Uuid topicId, int partition, int leaderEpoch) {}
     Map<Epoch, Token> latest = new LinkedHashMap<>();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class Cursor implements AutoCloseable {
   /**
    * Identifies the reads that may share a cursor. After an election or a topic's recreation, a
-   * consumer's buffer and preferred read replica may belong to another history, so a new consumer
-   * is needed.
+   * consumer's buffered records and preferred read replica may be from a log that is no longer
+   * current, so a new consumer is needed.
    */
   record Key(TopicPartition partition, Uuid topicId, int leaderEpoch, Route route) {
     static Key of(TopicPartition partition, ReadPoint point, Route route) {
@@ -36,7 +36,10 @@ final class Cursor implements AutoCloseable {
   private static final int PAGE_BYTES = 1 << 20;
   private static final int RECORD_OVERHEAD_BYTES = 64;
 
-  /** The first response may be an old prefetch, or only name the preferred read replica. */
+  /**
+   * How many Fetch responses it takes to conclude that there are no records. The first response may
+   * belong to an old prefetch, or only name the preferred read replica.
+   */
   private static final int CONCLUSIVE_RESPONSES = 2;
 
   private final Key key;
@@ -48,7 +51,8 @@ final class Cursor implements AutoCloseable {
     this.key = key;
     this.consumer = consumer;
     consumer.assign(List.of(key.partition()));
-    // poll() does not distinguish an empty response from none.
+    // Count responses with this metric, because poll() does not distinguish an empty response from
+    // no response.
     fetchTotal =
         consumer.metrics().values().stream()
             .filter(metric -> metric.metricName().name().equals("fetch-total"))
@@ -100,7 +104,8 @@ final class Cursor implements AutoCloseable {
               last);
         }
       }
-      // A follower that trickles records must not extend the wait; the leader has no fallback.
+      // Progress extends the wait only at the leader, which has no fallback. A follower that
+      // trickles records must time out.
       if (wasConnecting || (!polled.isEmpty() && key.route() != Route.NEAREST)) {
         stall = Deadline.after(wait);
       }

@@ -48,9 +48,10 @@ public final class Fences {
 
   /**
    * Claims a fence for the group member that owns a partition, then proves the membership with a
-   * synchronous commit. In the other order, a member that pauses between the steps would outrank
-   * its successor. If the resource rejects the token while the partition is still assigned, call
-   * this again. Call it on the consumer's thread.
+   * synchronous commit. The order matters: if the commit came first, a member that paused between
+   * the two steps could get a higher token than its successor. If the resource rejects the token
+   * while the partition is still assigned, call this method again. Call it on the consumer's
+   * thread.
    *
    * @param resumeOffset the offset to commit: that of the first record not yet processed
    * @throws CommitFailedException if the member no longer owns the partition
@@ -83,8 +84,8 @@ public final class Fences {
     NewTopic topic =
         new NewTopic(FenceTopic.NAME, 1, replicas).configs(FenceTopic.configs(replicas));
     try {
-      // Map the result to true: await treats null as a timeout, and the topic id would need
-      // DescribeConfigs.
+      // Map the void result to true, because await treats null as a timeout. Awaiting the topic id
+      // instead would need the DescribeConfigs permission.
       deadline.await(
           admin.createTopics(List.of(topic)).all().thenApply(created -> true),
           "the creation of " + FenceTopic.NAME);

@@ -7,8 +7,9 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Repeats a slow admin request without abandoning it. The admin client sends the copy to a broker
- * with nothing in flight, so one frozen broker does not cost a request timeout.
+ * Sends a slow admin request again while still waiting for the earlier attempts. The admin client
+ * sends each copy to a broker with nothing in flight, so a call does not have to wait out the
+ * request timeout on one frozen broker.
  */
 final class HedgedRequest {
   private static final long FIRST_WAIT_MS = 100;
@@ -16,7 +17,10 @@ final class HedgedRequest {
 
   private HedgedRequest() {}
 
-  /** Returns the first response. {@code request} takes its timeout in milliseconds. */
+  /**
+   * Returns the first response. The argument of {@code request} is the attempt's timeout in
+   * milliseconds.
+   */
   static <T> T call(IntFunction<KafkaFuture<T>> request, Deadline deadline, String awaited) {
     CompletableFuture<T> first = new CompletableFuture<>();
     for (long waitMs = FIRST_WAIT_MS; ; waitMs = Math.min(2 * waitMs, MAX_WAIT_MS)) {

@@ -12,10 +12,10 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compacted topic as a map. The first {@link #get} of a partition loads it into memory, and later
- * calls fetch the records that their consistency level requires. Keys are partitioned as by the
- * Java producer, so the partition count must not change. A view is thread-safe and usable until its
- * client is closed.
+ * A compacted topic as a map. The first {@link #get} for a partition loads that partition into
+ * memory, and later calls fetch the records that their consistency level requires. Keys are
+ * partitioned as by the Java producer, so the partition count must not change. A view is
+ * thread-safe and usable until its client is closed.
  */
 public final class KeyValueView<K, V> {
   private final TidemarkClient client;
@@ -77,7 +77,8 @@ public final class KeyValueView<K, V> {
           tables
               .computeIfAbsent(partition, newTable)
               .get(serialize(key), consistency.tokens(), point, deadline);
-      // The read may have found the topic recreated with another partition count.
+      // Retry if the key's partition has changed, as when the read finds the topic recreated with
+      // another partition count.
       if (partition.equals(partitionOf(key))) {
         return new Lookup<>(
             found.value().map(bytes -> values.deserializer().deserialize(topic, bytes)),

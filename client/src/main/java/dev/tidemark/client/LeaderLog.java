@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The leader's committed log as of a new read point. Only the leader's log can reject a token,
  * because a follower may merely be behind.
  *
- * <p>Verdicts use batch headers, not OffsetForLeaderEpoch: on a replica that was copied from a
- * compacted log, epochs start too late, and a lost record would pass.
+ * <p>Tokens are verified against batch headers, not with OffsetForLeaderEpoch. On a replica that
+ * was copied from a compacted log, the epoch start offsets are too high, so the token of a lost
+ * record would be accepted.
  */
 final class LeaderLog {
   /** An election or a deletion has invalidated the read point. */
@@ -37,7 +38,10 @@ final class LeaderLog {
     this.point = points.request(partition, deadline);
   }
 
-  /** Repeats {@code query} until it runs within one leader epoch and finds nothing pending. */
+  /**
+   * Runs {@code query}, and repeats it if the leader epoch changed meanwhile or if it failed with
+   * POSITION_PENDING.
+   */
   static <T> T query(
       TopicPartition partition,
       ReadPoints points,
@@ -113,7 +117,8 @@ final class LeaderLog {
       return;
     }
     if (offset >= point.highWatermark()) {
-      // A read point is at or above the start of its epoch, so all earlier epochs end below it.
+      // A read point is at or above its epoch's start offset, so a record of an earlier epoch
+      // beyond the read point was lost.
       throw failure(
           token.leaderEpoch() < point.leaderEpoch()
               ? Reason.POSITION_LOST
@@ -141,7 +146,8 @@ final class LeaderLog {
     Token current =
         lastBatch == null ? Token.start(point.topicId(), partition.partition()) : lastBatch.last();
     requireSameEpoch();
-    // Until a later epoch commits something, a replica that has the record may still be elected.
+    // The loss is not final until a later epoch commits a record, because a replica that has the
+    // lost record may still be elected.
     boolean mayReturn =
         reason == Reason.POSITION_LOST
             && token != null

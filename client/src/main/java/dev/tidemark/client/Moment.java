@@ -3,7 +3,10 @@ package dev.tidemark.client;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A reading of both local clocks. The monotonic one alone stops while the machine is suspended. */
+/**
+ * A reading of the monotonic clock and the wall clock. Both are needed, because the monotonic clock
+ * stops while the machine is suspended.
+ */
 record Moment(long monotonicNs, long wallMs) {
   static Moment now() {
     return new Moment(System.nanoTime(), System.currentTimeMillis());

@@ -99,7 +99,10 @@ final class PartitionReader {
         });
   }
 
-  /** Reads without a new read point. Returns null on any doubt. */
+  /**
+   * Tries to serve a read without requesting a new read point. Returns null if the result cannot be
+   * verified.
+   */
   private @Nullable Served attempt(Read read, Route route) {
     TopicPartition partition = read.partition();
     Uuid topicId = topics.id(partition, read.deadline());
@@ -123,8 +126,8 @@ final class PartitionReader {
   }
 
   /**
-   * Verifies after reading: a consumer can move on to a newer history between fetches, but never
-   * back.
+   * Reads a page and then verifies the tokens. The order matters: between fetches a consumer can
+   * move on to the log of a newer leader, but never back to an older one.
    */
   private @Nullable Page readAndVerify(Cursor cursor, Read read) {
     Duration wait = read.requiredEnd() == 0 ? Cursor.RESPONSE_WAIT : config.followerWait();

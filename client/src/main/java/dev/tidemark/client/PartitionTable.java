@@ -19,9 +19,9 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest value of each key in one partition. Every update presents the token of the last
- * applied offset, so the table detects when the log has diverged from the one it was built from,
- * and reloads.
+ * The latest value of each key in one partition. Every read that updates the table requires the
+ * token of the last applied offset. So the table detects when the log has diverged from the one it
+ * was built from, and then reloads.
  */
 final class PartitionTable {
   private final TopicPartition partition;
@@ -33,13 +33,16 @@ final class PartitionTable {
   private @Nullable ReadPoint reached;
 
   /**
-   * The table may lack a key's value until it has read up to this offset, exclusive. A gap in a
-   * page may be a record that compaction replaced with a later one below that page's high
-   * watermark.
+   * The offset, exclusive, that the table must read up to before it has every key's value. A gap in
+   * a page may be a record that compaction removed because a later record has the same key, and
+   * that later record is below the page's high watermark.
    */
   private long completeAt;
 
-  /** Any tombstone that the table still needs was in the log at this time, or was written later. */
+  /**
+   * Every tombstone that the table has not applied yet was still in the log at this time, or was
+   * written later.
+   */
   private Moment tombstonesSince = Moment.now();
 
   PartitionTable(
@@ -85,8 +88,9 @@ final class PartitionTable {
   }
 
   /**
-   * Reads up to the high watermark of the first page, so that writers cannot prolong the loop, or
-   * to that of the last page with gaps.
+   * Reads pages until the table is up to date. The target is the first page's high watermark, so
+   * that writers cannot prolong the loop. A page with gaps raises the target to that page's high
+   * watermark.
    */
   private Optional<Duration> catchUp(
       List<Token> tokens, @Nullable ReadPoint point, Deadline deadline) {
@@ -121,12 +125,17 @@ final class PartitionTable {
     }
   }
 
-  /** Another replica, or a new leader, may never get the records that replace those in a gap. */
+  /**
+   * Whether the log ends below {@link #completeAt}. The table must then reload, because another
+   * replica or a new leader may never get the records that superseded those in a gap.
+   */
   private boolean endsTooEarly(ReadResult result) {
     return !result.hasMore() && result.nextOffset() < completeAt;
   }
 
-  /** Returns null if the log does not continue from the last applied token. */
+  /**
+   * Reads the next page, or returns null if the log does not continue from the last applied token.
+   */
   private PartitionReader.@Nullable Served nextPage(
       List<Token> tokens, @Nullable ReadPoint point, Deadline deadline) {
     List<Token> required = new ArrayList<>(tokens);

@@ -13,7 +13,10 @@ public final class PositionException extends KafkaException {
   public enum Reason {
     /** A failover removed the record. See {@link PositionException#isFinal}. */
     POSITION_LOST("was lost in a failover. 'tidemark lost-tail list' shows the truncated records."),
-    /** Retention or compaction removed the evidence. The record may well have been committed. */
+    /**
+     * Retention or compaction removed the record, so the token cannot be verified. The record may
+     * well have been committed.
+     */
     POSITION_EXPIRED("can no longer be verified, because it was deleted or compacted."),
     /** The record was not committed before the timeout. A retry may succeed. */
     POSITION_PENDING("is not committed yet. Retry, and check the ISR if this persists."),
@@ -30,7 +33,7 @@ public final class PositionException extends KafkaException {
 
   private final Reason reason;
   private final boolean isFinal;
-  // As text, so that the exception stays serializable.
+  // The tokens are stored as text, so that the exception stays serializable.
   private final @Nullable String token;
   private final String currentToken;
 

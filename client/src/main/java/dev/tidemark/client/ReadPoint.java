@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A leader's high watermark (exclusive). It covers everything committed before {@code requestedAt},
- * which is taken before the request is sent, so that a delayed response cannot look fresh.
+ * A leader's high watermark (exclusive). It covers everything committed before {@code requestedAt}.
+ * That time is taken before the request is sent, so that a delayed response cannot look fresh.
  */
 record ReadPoint(Uuid topicId, int leaderEpoch, long highWatermark, Moment requestedAt) {
   boolean sameEpoch(ReadPoint other) {

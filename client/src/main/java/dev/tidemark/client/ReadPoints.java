@@ -58,7 +58,7 @@ final class ReadPoints {
                                 + partition
                                 + " reports no leader epoch. Upgrade the broker."));
         ReadPoint point = new ReadPoint(topicId, epoch, latest.offset(), requestedAt);
-        // Otherwise a deposed leader has responded.
+        // If a newer epoch is already known, this response came from a deposed leader, so retry.
         if (newest.merge(partition, point, ReadPoints::newer).sameEpoch(point)) {
           return point;
         }

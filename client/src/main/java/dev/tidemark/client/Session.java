@@ -8,9 +8,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Remembers tokens per partition, so that reads include the session's writes and never go back.
- * After a {@link PositionException}, reads keep requiring the rejected token until {@link #adopt}.
- * A session is thread-safe and holds no connections.
+ * Remembers tokens per partition, so that reads include the session's writes and never see an older
+ * state than an earlier read. After a {@link PositionException}, reads keep requiring the rejected
+ * token until {@link #adopt} is called. A session is thread-safe and holds no connections.
  */
 public final class Session {
   private final TidemarkClient client;
@@ -52,7 +52,10 @@ public final class Session {
     return result;
   }
 
-  /** Makes later reads include a token from elsewhere, such as another service, and returns it. */
+  /**
+   * Adds a token from elsewhere, such as another service, so that later reads include its record.
+   * Returns the token.
+   */
   public Token observe(String topic, Token token) {
     replace(new TopicPartition(topic, token.partition()), List.of(), token);
     return token;

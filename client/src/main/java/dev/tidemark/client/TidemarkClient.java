@@ -139,14 +139,17 @@ public final class TidemarkClient implements AutoCloseable {
     return new Fences(this, admin, topics, writer);
   }
 
-  /** Returns the topic's partition count as of the last request for it. */
+  /**
+   * Returns the topic's partition count, as of the last time that the client fetched the topic's
+   * metadata.
+   */
   public int partitionCount(String topic) {
     return topics.partitionCount(topic, startCall());
   }
 
   /**
-   * Requests the leader's current epoch. All clients see the same epoch, so it cannot fence them
-   * from each other.
+   * Requests the partition's current leader epoch. All clients see the same epoch, so it cannot
+   * serve as a fencing token between them.
    */
   public int leaderEpoch(TopicPartition partition) {
     return points.request(partition, startCall()).leaderEpoch();

@@ -9,11 +9,12 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Identifies one record in the history of a partition. The offset alone does not, because a
- * failover can put another record there; a leader writes each offset at most once in its epoch.
+ * Identifies one record in the history of a partition. An offset alone is not enough, because a
+ * failover can put another record there. Offset and leader epoch together are, because a leader
+ * writes each offset at most once in its epoch.
  *
  * <p>The text form is unpadded URL-safe Base64 of a version byte, the four components in big-endian
- * order and a CRC-32C. It detects damage, but is not signed.
+ * order and a CRC-32C. The CRC detects damage, but the token is not signed.
  *
  * @param topicId the topic's id, which changes when a topic of that name is created again
  * @param partition the partition index
@@ -41,7 +42,10 @@ public record Token(Uuid topicId, int partition, long offset, int leaderEpoch)
     }
   }
 
-  /** Returns the token that precedes every record. It requires only that the topic id matches. */
+  /**
+   * Returns the token that precedes every record. A read with it checks only that the topic id
+   * matches.
+   */
   public static Token start(Uuid topicId, int partition) {
     return new Token(topicId, partition, -1, -1);
   }
@@ -59,7 +63,8 @@ public record Token(Uuid topicId, int partition, long offset, int leaderEpoch)
       throw invalid("it may contain only letters, digits, '-' and '_'");
     }
     ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
-    // The decoder ignores the last character's spare bits, so the checksum does not cover them.
+    // Also compare the re-encoded text, because the decoder ignores the last character's spare bits
+    // and the checksum does not cover them.
     if (bytes.getInt(PAYLOAD_BYTES) != checksum(bytes) || !encode(bytes).equals(text)) {
       throw invalid("its checksum does not match");
     }
@@ -88,8 +93,8 @@ public record Token(Uuid topicId, int partition, long offset, int leaderEpoch)
   }
 
   /**
-   * Orders by leader epoch, then offset. Later writes stay higher even if an unclean election
-   * reuses offsets, which fencing depends on. The text form does not sort in this order.
+   * Orders by leader epoch, then offset. A later write thus has a higher token even if an unclean
+   * election reuses offsets; fencing depends on that. The text form does not sort in this order.
    *
    * @throws IllegalArgumentException unless {@link #samePartition} holds
    */

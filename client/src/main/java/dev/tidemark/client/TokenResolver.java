@@ -20,17 +20,22 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns one partition's acknowledgments into tokens. A Produce response has no leader epoch. If the
- * read points from before the send and after the acknowledgment have the same epoch, that is the
- * batch's epoch. Otherwise the record is read back and recognized by its id header.
+ * Turns one partition's acknowledgments into tokens. A token needs the leader epoch, which a
+ * Produce response lacks. If the read points from before the send and after the acknowledgment have
+ * the same epoch, that is the batch's epoch. Otherwise the record is read back and recognized by
+ * its id header.
  *
- * <p>A leader without a lease acknowledges {@code acks=1} writes after it is deposed. So after an
- * election these writes are read back until one shows that the producer has reached the new leader.
+ * <p>A leader without a lease may still acknowledge {@code acks=1} writes after it is deposed. So
+ * after an election, such writes are read back until one of them shows that the producer has
+ * reached the new leader.
  */
 final class TokenResolver {
   static final String ID_HEADER = "tidemark.write.id";
 
-  /** A write that has to be read back waits for its commit until {@code deadline}. */
+  /**
+   * An acknowledged write that has no token yet. If it has to be read back, it waits until {@code
+   * deadline} to be committed.
+   */
   record Acknowledged(
       String id,
       long offset,
@@ -47,8 +52,8 @@ final class TokenResolver {
   private boolean running;
 
   /**
-   * A read point in the latest epoch whose leader the producer has reached. Only {@link #drain}
-   * uses it.
+   * A read point from the latest leader that the producer is known to have reached. Only {@link
+   * #drain} uses it.
    */
   private @Nullable ReadPoint reachedByProducer;
 
@@ -94,8 +99,8 @@ final class TokenResolver {
   }
 
   /**
-   * A write that waits for its commit does not block later writes, since a failover may have
-   * removed it.
+   * Resolves queued writes until none is left. A write that waits to be committed does not block
+   * later writes, since a failover may have removed it.
    */
   private void drain() {
     List<Acknowledged> uncertain = new ArrayList<>();
@@ -127,7 +132,10 @@ final class TokenResolver {
     writes.forEach(write -> write.token().completeExceptionally(failure));
   }
 
-  /** Returns the writes that have to be read back. */
+  /**
+   * Completes the writes whose epoch follows from the read points, and returns the others, which
+   * have to be read back.
+   */
   private List<Acknowledged> resolveByEpoch(List<Acknowledged> group, ReadPoint after) {
     List<Acknowledged> uncertain = new ArrayList<>();
     for (Acknowledged write : group) {

@@ -34,7 +34,7 @@ final class TokenWriter implements AutoCloseable {
   private final AtomicLong sequence = new AtomicLong();
   private boolean closed;
 
-  /** Runs at most one thread per partition with unresolved acknowledgments. */
+  /** Uses at most one thread for each partition that has acknowledged writes without tokens. */
   private final ExecutorService executor =
       Executors.newCachedThreadPool(
           task -> {
@@ -109,8 +109,8 @@ final class TokenWriter implements AutoCloseable {
   }
 
   /**
-   * Chooses the partition before the send, because the token needs an earlier read point of that
-   * partition.
+   * Chooses the partition instead of leaving that to the producer, because the token needs a read
+   * point of that partition from before the send.
    */
   private TopicPartition partitionOf(ProducerRecord<byte[], byte[]> record, Deadline deadline) {
     if (record.partition() != null) {

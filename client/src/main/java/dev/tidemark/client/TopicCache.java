@@ -19,7 +19,10 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** Topic ids and partition counts. Producers and consumers expose only the name of a topic. */
+/**
+ * Caches topic ids and partition counts from the admin client, because producers and consumers
+ * expose only topic names.
+ */
 final class TopicCache {
   /** How long a new topic may take to reach every broker's metadata. */
   private static final Duration PROPAGATION = Duration.ofSeconds(1);
@@ -41,8 +44,9 @@ final class TopicCache {
   }
 
   /**
-   * Returns whether the topic still has this id. Ids are never reused, so if it does, all requests
-   * by name since the id was cached have reached that topic.
+   * Returns whether the topic still has this id. Ids are never reused, so a match proves that all
+   * requests that named the topic since the id was cached went to this topic, not to a recreated
+   * one.
    */
   boolean isCurrent(String topic, Uuid id, Deadline deadline) {
     try {

@@ -44,7 +44,8 @@ final class AuditLog {
   }
 
   /**
-   * One request may be denied thousands of times, so a line is built only while under the limit.
+   * Logs a denial once per window. The line is built only while the window is under its limit,
+   * since one request may be denied thousands of times.
    */
   private void logOnce(Supplier<String> text) {
     long nowMs = clock.monotonicMs();
@@ -83,7 +84,10 @@ final class AuditLog {
         + request;
   }
 
-  /** Clients choose these names, and must not be able to forge a log line with them. */
+  /**
+   * Replaces control characters and truncates the name, so that a client cannot forge a log line
+   * with it.
+   */
   private static String printable(String name) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < Math.min(name.length(), MAX_NAME_LENGTH); i++) {

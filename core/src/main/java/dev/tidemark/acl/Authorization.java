@@ -78,15 +78,21 @@ public final class Authorization {
     return new Caller(principal, address, request);
   }
 
-  /** For the group coordinator, which resolves regular expressions to permitted topics. */
+  /**
+   * The authorizer for the group coordinator, which uses it to filter the topics that a regular
+   * expression matches.
+   */
   public Plugin<Authorizer> plugin() {
     return plugin;
   }
 
-  /** Applies changed ACLs. Every check calls this, but checks through {@link #plugin} do not. */
+  /**
+   * Applies changed ACLs. Checks through {@link Permissions} call this method themselves; checks
+   * through {@link #plugin} do not.
+   */
   @SuppressWarnings("ReferenceEquality") // an image without changes is the same object
   public void refresh() {
-    // Read in this order, since the metadata may advance on another thread in between.
+    // Read caughtUp before the ACLs, since the metadata may advance on another thread in between.
     boolean completesLoad = !loaded && caughtUp.getAsBoolean();
     AclsImage current = metadata.get().acls();
     if (current != applied) {
@@ -161,7 +167,7 @@ public final class Authorization {
 
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
-      // A missing name must not turn into the check for any resource.
+      // Reject a null name, which Check would treat as "any resource".
       return audited(new Check(principal, address, operation, type, requireNonNull(name)));
     }
 

@@ -23,8 +23,8 @@ record Check(
       Comparator.comparing(Check::name, Comparator.nullsFirst(Comparator.naturalOrder()));
 
   /**
-   * Lets a hash map handle names that a client chose to collide. It only breaks ties between equal
-   * hashes, so the other components are ignored.
+   * Orders checks by name, so that a hash map stays fast when a client chooses names with colliding
+   * hashes. The order only breaks ties between equal hashes, so it ignores the other components.
    */
   @Override
   public int compareTo(Check other) {

@@ -31,8 +31,9 @@ public interface Permissions {
   TopicsImage topics();
 
   /**
-   * Makes each later check repeat its first decision, at the cost of one lookup. A request with
-   * many checks can thus run them in advance, over several events.
+   * Remembers each decision from now on, so that repeating a check returns the same result for the
+   * cost of one lookup. A request with many checks can thus run them in advance, over several
+   * events.
    */
   void rememberDecisions();
 

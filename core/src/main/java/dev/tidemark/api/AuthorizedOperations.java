@@ -11,7 +11,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * operation that applies to the resource type is allowed.
  */
 public final class AuthorizedOperations {
-  /** The value in a response whose request did not include the flag. */
+  /** The value returned when the request did not ask for the authorized operations. */
   public static final int OMITTED = Integer.MIN_VALUE;
 
   private static final int TOPIC =

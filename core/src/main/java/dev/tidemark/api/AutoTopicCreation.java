@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates topics on first use. The caller waits for them, whereas Kafka makes the client retry, so
- * a client's first record is written sooner. Owned by the data shard.
+ * Creates topics on first use. Kafka makes the client retry, whereas here the request waits for the
+ * creation, so a client's first record is written sooner. Owned by the data shard.
  */
 public final class AutoTopicCreation {
   private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
@@ -52,8 +52,8 @@ public final class AutoTopicCreation {
   }
 
   /**
-   * Creates the missing topics with the default configs, and then runs {@code done}. It also runs
-   * after a failure, so the caller must check the metadata.
+   * Creates the missing topics with the default configs, and then runs {@code done}. The callback
+   * also runs after a failure, so the caller must check the metadata.
    */
   public void create(Collection<String> names, Runnable done) {
     create(names, this::defaultTopic, done);
@@ -86,7 +86,7 @@ public final class AutoTopicCreation {
   }
 
   private CreatableTopic defaultTopic(String name) {
-    // This broker's explicit values override the controller's defaults, which -1 selects.
+    // Configs set on this broker take precedence; -1 selects the controller's default.
     CreatableTopic topic =
         new CreatableTopic()
             .setName(name)

@@ -40,7 +40,7 @@ public record ClusterNodes(
     return view.image();
   }
 
-  /** All brokers that have the listener, by id. */
+  /** All brokers that have the listener, sorted by id. */
   public List<BrokerNode> all(ListenerName listener, boolean withFenced) {
     List<BrokerNode> nodes = new ArrayList<>();
     for (BrokerRegistration broker : new TreeMap<>(image().cluster().brokers()).values()) {

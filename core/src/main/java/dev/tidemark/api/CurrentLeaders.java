@@ -34,7 +34,8 @@ public final class CurrentLeaders {
   private final int nodeId;
 
   /**
-   * {@code nodeId} is this node, which is never reported because it has just rejected the request.
+   * {@code nodeId} is this node, which is never reported as the leader because it has just rejected
+   * the request.
    */
   public CurrentLeaders(MetadataView view, int nodeId) {
     this.view = view;
@@ -74,7 +75,10 @@ public final class CurrentLeaders {
     }
   }
 
-  /** Adds the current leaders to a Fetch response. These versions identify topics by id. */
+  /**
+   * Adds the current leaders to a Fetch response. The versions that support this identify topics by
+   * id.
+   */
   public void addTo(Request request, FetchResponseData response) {
     if (request.version() < FIRST_FETCH_VERSION) {
       return;
@@ -130,7 +134,10 @@ public final class CurrentLeaders {
     }
   }
 
-  /** Returns null if there is no leader, it is this node, or it lacks the listener. */
+  /**
+   * Returns the partition's leader, or null if there is none, if this node leads, or if the leader
+   * lacks the listener.
+   */
   private @Nullable Leader find(String name, Uuid id, int index, ListenerName listener) {
     MetadataImage image = view.image();
     TopicImage named = Uuid.ZERO_UUID.equals(id) ? image.topics().getTopic(name) : null;

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the online log directories for free space in parallel. One with enough space suffices. */
+/**
+ * Checks the online log directories for free space in parallel. The check passes if any directory
+ * has enough space.
+ */
 public final class FreeSpaceCheck implements SpaceForPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceCheck.class);
 
@@ -20,8 +23,8 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
   private final Runnable whenFailed;
 
   /**
-   * {@code whenFailed} runs if all checks fail and any of them not for lack of space, since the
-   * directories may be offline.
+   * {@code whenFailed} runs if every directory fails the check and at least one failure is not a
+   * lack of space, since that directory may be offline.
    */
   public FreeSpaceCheck(int nodeId, Supplier<List<LogDirStatus>> dirs, Runnable whenFailed) {
     this.nodeId = nodeId;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 /**
  * Registers the handlers that only a leader or a coordinator may run, behind the lease check.
  *
- * <p>A request that arrives while the lease is expired waits briefly for a renewal. Without one,
+ * <p>A request that arrives while the lease is expired waits briefly for a renewal. If none comes,
  * another node leads by then, and the client gets an error that makes it look for that node. A
  * response that reports local state is sent only if the lease is still held at that moment, because
  * the process may have paused for longer than the lease since the request arrived. A response that
@@ -40,7 +40,10 @@ public final class LeasedRegistry {
     this.lease = lease;
   }
 
-  /** Returns a registry whose requests first wait until {@code whenReady} runs their action. */
+  /**
+   * Returns a registry that holds each request back until {@code whenReady} runs the action passed
+   * to it.
+   */
   public LeasedRegistry after(Consumer<Runnable> whenReady) {
     return new LeasedRegistry(
         registry,
@@ -58,7 +61,7 @@ public final class LeasedRegistry {
     return add(api, rule, handler, request -> true, handler::handle);
   }
 
-  /** Registers an API whose change a leader commits on its replicas before it responds. */
+  /** Registers a write API whose leader responds only after the change is committed. */
   public LeasedRegistry leaderWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> false, handler::handle);
   }
@@ -68,12 +71,14 @@ public final class LeasedRegistry {
     return add(api, rule, handler, request -> true, LeasedRegistry::rejectAsNotCoordinator);
   }
 
-  /** Registers an API whose change a coordinator commits to its log before it responds. */
+  /**
+   * Registers a write API whose coordinator responds only after the change is committed to its log.
+   */
   public LeasedRegistry coordinatorWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> false, LeasedRegistry::rejectAsNotCoordinator);
   }
 
-  /** Registers Produce. Unless acks is all, the response depends on the lease. */
+  /** Registers Produce. Unless acks is all, the response is sent only while the lease is held. */
   public LeasedRegistry produce(AccessRule rule, RequestHandler handler) {
     return add(
         ApiKeys.PRODUCE,
@@ -84,8 +89,8 @@ public final class LeasedRegistry {
   }
 
   /**
-   * Registers Fetch. Followers need no lease, because they check the leader epoch. For a consumer,
-   * the handler decides whether the response needs the lease.
+   * Registers Fetch. Replica fetches need no lease, because followers check the leader epoch. For a
+   * consumer's fetch, the handler decides whether the response needs the lease.
    */
   public LeasedRegistry fetch(AccessRule rule, RequestHandler handler) {
     Consumer<Request> withoutLease = handler::handle;
@@ -119,7 +124,8 @@ public final class LeasedRegistry {
   }
 
   private static void rejectAsNotCoordinator(Request request) {
-    // A listing has no other coordinator to look for, so clients do not retry NOT_COORDINATOR.
+    // Clients do not retry a list request after NOT_COORDINATOR, since it has no other coordinator
+    // to go to.
     Errors error =
         request.api() == ApiKeys.LIST_GROUPS || request.api() == ApiKeys.LIST_TRANSACTIONS
             ? Errors.COORDINATOR_NOT_AVAILABLE

@@ -9,7 +9,7 @@ public final class PendingResults {
   private final Join join;
 
   public PendingResults(Runnable whenComplete) {
-    this.join = Join.of(1, whenComplete); // the one arrival is allRequested
+    this.join = Join.of(1, whenComplete); // allRequested() supplies this arrival
   }
 
   /** Reserves the next position in {@code results} and returns the callback that fills it. */

@@ -16,18 +16,24 @@ final class RegexCost {
       Pattern.compile("x(?:\\{0*+(\\p{XDigit}{0,6})}|(\\p{XDigit}{2}))");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]+:]");
 
-  /** RE2/J's case folding never terminates for these variants of Cyrillic letters. */
+  /**
+   * RE2/J's case folding never terminates for U+1C80 to U+1C88, which are variants of Cyrillic
+   * letters.
+   */
   private static final int FIRST_UNFOLDABLE = 0x1c80;
 
   private static final int LAST_UNFOLDABLE = 0x1c88;
 
-  /** Stack frames, in units of one branch of the matcher. */
+  /** The stack depth that a group adds, in units of the stack that one matcher branch uses. */
   private static final int GROUP_FRAMES = 8;
 
   private static final int OPTIONAL_FRAMES = 4;
   private static final int UNICODE_CLASS_SIZE = 100;
 
-  /** RE2/J copies a literal for each character that it adds to it. */
+  /**
+   * RE2/J copies a literal whenever it appends a character; copying this many characters costs one
+   * step.
+   */
   private static final int COPIED_PER_STEP = 256;
 
   /** The cost of a subexpression, as doubles because nested repetitions overflow any integer. */
@@ -43,7 +49,7 @@ final class RegexCost {
     }
   }
 
-  /** An open group: its finished alternatives, the current one, and that one's last item. */
+  /** An open group: its finished alternatives, its current alternative, and the last item read. */
   private static final class Group {
     final Part finished = new Part(0, 0, 0);
     Part current = new Part(0, 0, 0);
@@ -94,7 +100,8 @@ final class RegexCost {
   }
 
   /**
-   * Instructions, once the repetitions are expanded; matching takes as many steps per character.
+   * The number of instructions once repetitions are expanded. Matching takes that many steps per
+   * character.
    */
   double size() {
     return whole.size;
@@ -206,13 +213,16 @@ final class RegexCost {
     return skip("\\") ? readEscape() : next();
   }
 
-  /** RE2/J folds each character of a range; returns the size that this work counts as. */
+  /** Returns the cost of case-folding a range, which RE2/J does one character at a time. */
   private double fold(int low, int high) {
     foldsEndlessly |= ignoresCase && low <= LAST_UNFOLDABLE && high >= FIRST_UNFOLDABLE;
     return ignoresCase ? Math.max(0, high - low) / (double) COPIED_PER_STEP : 0;
   }
 
-  /** Other escapes stand for characters far below those that matter here. */
+  /**
+   * Reads an escaped character. Only hex escapes are decoded, since the others have code points too
+   * low to affect the cost.
+   */
   private int readEscape() {
     Matcher hex = take(HEX);
     if (hex == null) {

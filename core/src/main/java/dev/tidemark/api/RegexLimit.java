@@ -53,7 +53,8 @@ public final class RegexLimit {
   }
 
   /**
-   * The group coordinator matches all topics in one task, for which other groups' patterns wait.
+   * Checks the cost of matching all topic names. The group coordinator matches them in one task,
+   * which delays the patterns of other groups.
    */
   public void checkTopics(Collection<String> names) {
     require(

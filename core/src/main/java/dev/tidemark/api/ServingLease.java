@@ -48,7 +48,7 @@ public final class ServingLease implements MetadataListener {
     return lease.isHeld(clock.monotonicMs());
   }
 
-  /** The number of requests that wait for a renewal. */
+  /** The number of requests waiting for a renewal. */
   int waiting() {
     return waiting.size();
   }

@@ -4,11 +4,14 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 
 /**
  * Marks a topic in a Produce request whose id was unknown when the ACLs were checked. The handler
- * must reject the topic even if it has been created since, but must still see its batches, so that
- * later ones cannot overtake them (decision 0018).
+ * must reject the topic even if it has been created since. The topic stays in the request because
+ * the handler must see the rejected batches to keep later batches from overtaking them (decision
+ * 0018).
  */
 public final class UnknownTopicId {
-  /** Versions with topic ids do not use the name, and no topic can have this one. */
+  /**
+   * The marker: an illegal topic name. Produce versions with topic ids do not use the name field.
+   */
   private static final String NAME = "?";
 
   private UnknownTopicId() {}

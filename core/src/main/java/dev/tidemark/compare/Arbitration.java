@@ -11,8 +11,8 @@ import java.util.function.IntFunction;
 
 /**
  * Resolves a difference between a leader and a follower by comparing both with the other replicas.
- * A side needs more than half of all replicas to win; replicas that are down or behind count for
- * neither. Runs once, on the leader's shard.
+ * A side needs more than half of all replicas to win; replicas that are down or behind support
+ * neither side. Runs once, on the leader's shard.
  */
 final class Arbitration {
   enum Loser {
@@ -107,8 +107,8 @@ final class Arbitration {
   }
 
   /**
-   * The same file may be missing on several brokers, so an inconsistent log never wins against a
-   * consistent one.
+   * The side that a majority contradicts. A log that contradicts itself never wins against a
+   * consistent one, even with a majority, since the same file may be missing on several brokers.
    */
   private Loser loser() {
     boolean isLeaderWrong = difference.own().isInconsistent();

@@ -47,7 +47,8 @@ public final class CompareHandler implements RequestHandler {
   }
 
   private void serve(Request request, CompareField.Calls calls) {
-    request.suspend(); // one request per connection, however many it pipelines
+    // Limits a connection to one such request at a time, even if it pipelines more.
+    request.suspend();
     PeerCall.Result[] replies = new PeerCall.Result[calls.calls().size()];
     Join join =
         Join.of(

@@ -13,17 +13,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a range of a leader's log with one follower's, newest window first, and finds the first
- * difference. It compares batch headers until it reaches a window in which compaction has made them
- * differ, and compares live records from there down. Runs once, on the leader's shard.
+ * Compares a range of a leader's log with one follower's, in windows from the newest offsets to the
+ * oldest, and finds the first difference. It compares batch headers until it reaches a window in
+ * which compaction has made them differ. For that window and all older offsets it compares live
+ * records instead. Runs once, on the leader's shard.
  */
 final class Comparison {
   private static final int MAX_ATTEMPTS = 6;
   private static final long INITIAL_BACKOFF_MS = 10;
 
   /**
-   * The maximum number of key slices per comparison. If there are more, each comparison picks
-   * different ones.
+   * The maximum number of key slices that one comparison checks. If the keys are split into more,
+   * the starting slice varies between comparisons.
    */
   private static final int MAX_SLICES = 16;
 
@@ -127,7 +128,8 @@ final class Comparison {
       finishWindows();
       return;
     }
-    // No cleaner has read above what was committed in this or an earlier epoch.
+    // The horizon must be above every record that a cleaner may have read. Cleaners read only
+    // records that were committed in this or an earlier epoch.
     long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
     Kind kind =
         leader.log().config().compact() || wasCleaned
@@ -202,7 +204,9 @@ final class Comparison {
             fail(Status.UNAVAILABLE, -1, -1);
           } else if (!LocalDigests.isValid(leader, query)) {
             retry(
-                requery); // the follower may have fetched records compacted after the leader's scan
+                // The follower may have fetched records that were compacted after the leader's
+                // scan.
+                requery);
           } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
             attempts = 0;
             wasCleaned |= own.isRewritten() || theirs.isRewritten();

@@ -76,7 +76,10 @@ final class Differences {
     }
   }
 
-  /** The replica was read without damage from {@code startOffset} on, or has deleted the damage. */
+  /**
+   * Clears a replica's UNREADABLE entry if a comparison from {@code startOffset} on has read the
+   * damaged offset without error, or that offset has been deleted.
+   */
   void onRead(LogId id, int brokerId, long startOffset, long logStartOffset) {
     ReplicaDifference before = listed.isEmpty() ? null : listed.get(new Key(id, brokerId));
     if (before != null

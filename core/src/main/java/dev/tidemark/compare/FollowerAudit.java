@@ -86,7 +86,8 @@ final class FollowerAudit {
         };
     long followerEnd = leader.followerEndOffset(follower.brokerId());
     long endOffset = purpose == Purpose.JOIN ? followerEnd : leader.highWatermark();
-    // Below the high watermark, the range may lack the markers that made an offset stable.
+    // No offset is reported as stable if the range ends below the high watermark, since the range
+    // may then lack the transaction markers on which the last stable offset depends.
     long stableOffset = endOffset < leader.highWatermark() ? 0 : leader.lastStableOffset();
     new Comparison(
             leader,
@@ -170,8 +171,9 @@ final class FollowerAudit {
   }
 
   /**
-   * The follower must not rejoin while a Discard may still reach it. A reply proves that all sent
-   * copies are obsolete.
+   * Tells the follower to truncate, and retries until it replies. The follower must not rejoin the
+   * ISR while a Discard may still reach it; a reply proves that any copies still in flight will be
+   * ignored.
    */
   private void discard(PeerCall.Discard request) {
     follower.setAwaitsDiscard(true);
@@ -185,8 +187,8 @@ final class FollowerAudit {
   }
 
   /**
-   * A replica of the majority must succeed this leader, so one is admitted to the ISR if none is in
-   * it.
+   * Withdraws this leader, which a majority has contradicted. Its successor must belong to that
+   * majority, so if no such replica is in the ISR, the audited follower is admitted first.
    */
   private void stepDown(long offset, Arbitration.Verdict verdict) {
     leader.marks().onDifference(offset);
@@ -203,7 +205,10 @@ final class FollowerAudit {
     retry(this::start);
   }
 
-  /** The followers that match the leader must first lower their verified offsets. */
+  /**
+   * Withdraws this leader together with the followers that match it. Those followers are first told
+   * of the difference, one at a time, so that they lower their verified offsets.
+   */
   private void withdrawWith(List<FollowerProof> outvoted, int next, long offset) {
     if (next < outvoted.size()) {
       call(
@@ -218,7 +223,10 @@ final class FollowerAudit {
     }
   }
 
-  /** The ELR is known only from metadata, which may lag behind the leader's own ISR changes. */
+  /**
+   * Whether the replica may be in the ISR or ELR. Assumes that it is while the metadata lags behind
+   * the leader's own ISR changes, since the ELR is known only from the metadata.
+   */
   private boolean mayBeElectable(FollowerProof replica) {
     PartitionRegistration state = owner.state(id);
     int brokerId = replica.brokerId();

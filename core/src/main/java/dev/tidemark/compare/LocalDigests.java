@@ -42,7 +42,8 @@ final class LocalDigests {
     if (!running.containsKey(key)) {
       step(key, new DigestScan(replica.log(), replica.marks().expectedStartOffset(), query));
     }
-    // Only now: if the scan did not start, later requests for the range must not wait for it.
+    // Registered only after the scan has started. If starting it throws, later requests for the
+    // range must not wait for it.
     running.computeIfAbsent(key, any -> new ArrayList<>(2)).add(callback);
   }
 

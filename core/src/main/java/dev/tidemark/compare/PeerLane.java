@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  * in size, so a long log does not starve the others. Owned by the data shard.
  */
 final class PeerLane {
-  /** The log bytes that one request covers, unless its first call covers more. */
+  /**
+   * Calls are added to a request until they cover at least this many log bytes, so the last call
+   * may exceed it.
+   */
   static final long MAX_BYTES = 32 << 20;
 
   private static final long TIMEOUT_MS = 10_000;
 
-  /** The timeout allows for a disk that reads this slowly. */
+  /** The slowest disk read rate that the request timeout allows for. */
   private static final long MIN_BYTES_PER_MS = 10_000;
 
   /** Computes the delay before the next request. */

@@ -37,7 +37,8 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   private static final long FIRST_PASS_MS = 600_000;
 
   /**
-   * The minimum size charged for a call of a full pass, so that many small logs are throttled too.
+   * The minimum number of bytes that the throttle charges for each call of a full pass, so that
+   * comparing many small logs is throttled too.
    */
   private static final long MIN_CALL_BYTES = 32 << 10;
 
@@ -201,7 +202,8 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     int shards = partitions.share().placement().count();
     return switch (purpose) {
       case JOIN -> (elapsedMs, bytesRead, count) -> 0;
-      // Keeps up with any write rate, and uses at most about half of a cold disk's time.
+      // Pauses for as long as the last request took. That keeps up with any write rate, and keeps
+      // the disk busy for at most about half of the time.
       case RECENT -> (elapsedMs, bytesRead, count) -> Math.min(elapsedMs, intervalMs);
       case FULL ->
           (elapsedMs, bytesRead, count) ->

@@ -75,7 +75,10 @@ public final class AuthorizerConfigs {
     }
   }
 
-  /** A broker listener may be listed, but cannot serve anything until the metadata is loaded. */
+  /**
+   * Checks early.start.listeners. It may list a broker listener, although that listener serves
+   * nothing until the metadata is loaded.
+   */
   private static void checkEarlyStart(String text, ListenerConfig listeners) {
     List<String> early = EARLY_START_LISTENERS.parse(text.toUpperCase(Locale.ROOT));
     List<String> required = listeners.controllers().stream().map(ListenerAddress::name).toList();
@@ -89,7 +92,10 @@ public final class AuthorizerConfigs {
     }
   }
 
-  /** A comma between principals would silently merge them into one. */
+  /**
+   * Whether the text is a list of principals separated by semicolons. Rejects a comma as the
+   * separator, which would silently merge two principals into one.
+   */
   private static boolean arePrincipals(String text) {
     return Arrays.stream(text.split(";", -1))
         .map(String::trim)

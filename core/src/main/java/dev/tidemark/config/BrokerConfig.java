@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * milliseconds unless a name says otherwise. Ranges and defaults are in {@link SupportedConfigs}.
  */
 public final class BrokerConfig implements ConfigValues {
-  /** Without followers, a checkpoint only shortens recovery after a crash. */
+  /**
+   * A long interval suffices without followers, where a checkpoint only shortens recovery after a
+   * crash.
+   */
   private static final long STANDALONE_CHECKPOINT_INTERVAL_MS = 60_000;
 
   private final Map<String, Object> values;
@@ -57,7 +60,10 @@ public final class BrokerConfig implements ConfigValues {
     return heap;
   }
 
-  /** One line for each unknown key (with the nearest known one) and each key that has no effect. */
+  /**
+   * One line for each unknown key, suggesting the nearest known key, and for each key that has no
+   * effect.
+   */
   public List<String> warnings() {
     return warnings;
   }

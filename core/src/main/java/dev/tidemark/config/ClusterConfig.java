@@ -49,7 +49,10 @@ public final class ClusterConfig {
     return config.allListeners().interBrokerName();
   }
 
-  /** The addresses through which to discover the quorum; may be empty on its only voter. */
+  /**
+   * The addresses through which to discover the quorum; may be empty if this node is the only
+   * voter.
+   */
   public List<QuorumAddress> bootstrapServers() {
     if (config.get(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).isEmpty()) {
       return staticVoters().stream().map(voter -> requireNonNull(voter.address())).toList();
@@ -115,8 +118,8 @@ public final class ClusterConfig {
 
   /**
    * broker.session.timeout.ms if it is set, otherwise Kafka's default. Tidemark's shorter default
-   * detects missing heartbeats; a broker that responds but needs time, as in a handover, gets this
-   * long.
+   * is meant for detecting missing heartbeats; this longer timeout applies to a broker that
+   * responds but needs time, for example during a leadership handover.
    */
   public int maxSessionTimeoutMs() {
     return config.texts().containsKey(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name())

@@ -124,7 +124,10 @@ public record ConfigDefinition<T>(
         "must be one of " + String.join(", ", choices));
   }
 
-  /** A comma-separated list. Unless {@code allowed} is empty, it must contain every element. */
+  /**
+   * A comma-separated list. If {@code allowed} is not empty, every element must be one of those
+   * values.
+   */
   static ConfigDefinition<List<String>> ofList(
       String name, @Nullable List<String> defaultValue, String... allowed) {
     List<String> choices = List.of(allowed);

@@ -28,7 +28,10 @@ public final class ConfigParser {
 
   private ConfigParser() {}
 
-  /** Throws {@link InvalidConfigException}. */
+  /**
+   * Parses and validates the properties; throws {@link InvalidConfigException} for the first
+   * invalid value.
+   */
   public static ConfigParser parse(Map<String, String> properties) {
     ConfigParser parser = new ConfigParser();
     new TreeMap<>(properties).forEach(parser::parseOne);
@@ -191,7 +194,8 @@ public final class ConfigParser {
   }
 
   /**
-   * A file that raises only the heartbeat interval was written for Kafka's default session timeout.
+   * Uses Kafka's longer default session timeout if the file raises the heartbeat interval without
+   * setting a session timeout, since such a file was written for Kafka's defaults.
    */
   private void fitSessionToHeartbeats() {
     ConfigDefinition<Integer> interval = SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS;

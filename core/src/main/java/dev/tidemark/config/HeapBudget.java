@@ -20,7 +20,7 @@ public record HeapBudget(long maxBytes) {
     return maxBytes / 8;
   }
 
-  /** Counts a producer once for each partition that it wrote to. */
+  /** The limit on producer states. A producer counts once for each partition that it wrote to. */
   public long maxProducers() {
     return maxBytes / 4 / PRODUCER_BYTES;
   }

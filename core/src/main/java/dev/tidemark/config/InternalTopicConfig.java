@@ -6,7 +6,8 @@ import java.util.TreeMap;
 import org.apache.kafka.image.MetadataImage;
 
 /**
- * How {@code __consumer_offsets} or {@code __transaction_state} is created.
+ * The layout and configs with which {@code __consumer_offsets} or {@code __transaction_state} is
+ * created.
  *
  * @param explicitReplicationFactor -1 if server.properties sets none
  * @param configs the topic's own configs

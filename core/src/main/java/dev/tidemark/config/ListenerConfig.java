@@ -57,7 +57,7 @@ public record ListenerConfig(
         });
   }
 
-  /** Throws {@link InvalidConfigException}. */
+  /** Parses and cross-checks the listener configs; throws {@link InvalidConfigException}. */
   static ListenerConfig parse(Values values) {
     List<String> roles = orEmpty(values.value(SupportedConfigs.PROCESS_ROLES));
     List<String> controllerNames =

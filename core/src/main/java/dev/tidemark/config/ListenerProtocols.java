@@ -40,8 +40,8 @@ public record ListenerProtocols(Map<String, String> byListener) {
   }
 
   /**
-   * As in Kafka, a controller listener that the map omits is PLAINTEXT, unless the node has a
-   * secured listener. In that case the omission would accidentally leave the cluster open.
+   * Maps the controller listeners that have no entry to PLAINTEXT, as Kafka does. A node with a
+   * secured listener gets no such default, since a forgotten entry would leave the cluster open.
    */
   ListenerProtocols withControllers(List<String> controllerNames, List<String> listeners) {
     boolean secured =

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 record Protection(String key, Kind kind, Predicate<String> enabledBy, List<String> aliases) {
   enum Kind {
-    /** Applies to the whole node. */
+    /** The key applies to the whole node. */
     NODE,
-    /** Applies to the node or, with a prefix, to one listener. */
+    /** The key applies to the node or, with a prefix, to one listener. */
     LISTENER,
     REQUIRES_TLS,
     REQUIRES_SASL,
-    /** Has no effect on a node without TLS. */
+    /** The key only restricts TLS, so it is harmless on a node without TLS. */
     RESTRICTS_TLS,
     RESTRICTS_SASL;
 
@@ -101,9 +101,10 @@ record Protection(String key, Kind kind, Predicate<String> enabledBy, List<Strin
   }
 
   /**
-   * Returns the protection that an unknown key probably means, or null. Case, separators and
-   * prefixes that refer to this node are ignored. Other prefixes, such as {@code zookeeper.},
-   * configure the clients of other components.
+   * Returns the protection that an unknown key was probably meant to be, or null. The comparison
+   * ignores case, separators, and prefixes that refer to this node, such as {@code kafka.}. It
+   * keeps other prefixes, such as {@code zookeeper.}, because those keys configure the clients of
+   * other components.
    */
   static @Nullable Protection resembling(String unknownKey) {
     String dotted =
@@ -137,9 +138,10 @@ record Protection(String key, Kind kind, Predicate<String> enabledBy, List<Strin
   }
 
   /**
-   * Returns the protections whose lines have become part of another key's value, after a trailing
-   * backslash or a word such as {@code export}. Those that only restrict are excluded, because a
-   * JAAS config has options with the same names.
+   * Returns the protections whose lines have accidentally become part of another key's value,
+   * because the previous line ends in a backslash or the line starts with a word such as {@code
+   * export}. Keys that only restrict TLS or SASL are excluded, because a JAAS config has options
+   * with the same names.
    */
   static List<Protection> swallowedBy(String value) {
     if (value.indexOf('=') < 0) {

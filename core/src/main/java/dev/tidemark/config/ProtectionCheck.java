@@ -22,7 +22,10 @@ final class ProtectionCheck {
   /** The protocols of the listeners that this node has or connects to. */
   private final Map<String, String> own = new TreeMap<>();
 
-  /** Also has the brokers' listeners, for a controller that shares its config file with them. */
+  /**
+   * The protocols in {@link #own} and, on a controller-only node, those of the brokers' listeners,
+   * since it may share its config file with the brokers.
+   */
   private final Map<String, String> known = new TreeMap<>();
 
   /** The protocol map as written, which may include the listeners of other nodes. */
@@ -30,7 +33,10 @@ final class ProtectionCheck {
 
   private final List<ListenerAddress> clients;
 
-  /** The protocol of the HTTP listener, which always supports a login; null without one. */
+  /**
+   * The protocol of the HTTP listener, or null if there is no such listener. It counts as SASL,
+   * since it always supports a login.
+   */
   private final @Nullable String http;
 
   ProtectionCheck(
@@ -56,7 +62,10 @@ final class ProtectionCheck {
             : https ? "SASL_SSL" : "SASL_PLAINTEXT";
   }
 
-  /** Throws {@link InvalidConfigException}. */
+  /**
+   * Throws {@link InvalidConfigException} if the key enables a protection that would not be
+   * applied.
+   */
   void check(String key, String value) {
     checkSwallowedLines(key, value);
     String plain = SecurityConfigs.withoutListener(key);
@@ -65,7 +74,8 @@ final class ProtectionCheck {
         listener == null
             ? plain
             : plain.replaceFirst("^(plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.", "");
-    // sasl.mechanism is a client key. A file shared with clients may have it if the node uses SASL.
+    // sasl.mechanism is a client key. It is tolerated if the node uses SASL, since the file may be
+    // shared with clients.
     Protection exact =
         Protection.named(bare.equals("sasl.mechanism") ? "sasl.enabled.mechanisms" : bare);
     if (exact != null) {
@@ -94,8 +104,8 @@ final class ProtectionCheck {
   }
 
   /**
-   * Whether all client listeners are protected anyway, so that a key for another node's listener is
-   * harmless even if it was meant for this node.
+   * Whether the protection already covers all client listeners. If so, a key that names another
+   * node's listener is harmless, even if it was meant for this node.
    */
   private boolean coversAllClients(Protection protection) {
     return clients.stream().allMatch(listener -> covers(protection, listener));
@@ -166,8 +176,8 @@ final class ProtectionCheck {
   }
 
   /**
-   * Only warns, because Kafka behaves the same (KIP-684) and such a listener still requires a
-   * login.
+   * Warns that ssl.client.auth does not apply to SASL_SSL listeners. This is not an error, because
+   * Kafka behaves the same (KIP-684) and such a listener still requires a login.
    */
   private void warnOfSaslListeners() {
     own.forEach(

@@ -124,7 +124,10 @@ public final class SecurityConfigs {
         || plain.endsWith(".connections.max.reauth.ms");
   }
 
-  /** Returns why a key that {@link #isDetail} has no effect on this node, or null if it has one. */
+  /**
+   * For a key that {@link #isDetail} accepts, returns why it has no effect on this node, or null if
+   * it has an effect.
+   */
   static @Nullable String ignoreReason(String key, ListenerConfig listeners) {
     String plain = withoutListener(key);
     List<String> protocols =
@@ -146,7 +149,10 @@ public final class SecurityConfigs {
     return "Tidemark does not support it";
   }
 
-  /** Kafka ignores an upper-case prefix, which can leave a listener without its protection. */
+  /**
+   * Converts a key's listener prefix to lower case. Kafka ignores a key with an upper-case prefix,
+   * which can leave a listener without its protection.
+   */
   static String withLowerCaseListener(String key) {
     String plain = withoutListener(key);
     return key.substring(0, key.length() - plain.length()).toLowerCase(Locale.ROOT) + plain;

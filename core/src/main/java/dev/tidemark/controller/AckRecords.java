@@ -42,7 +42,9 @@ final class AckRecords {
     timer = timers.schedule(delayMs, this::append);
   }
 
-  /** The shortest delay that keeps these records {@link ClusterControl#ACK_TICK_MS} apart. */
+  /**
+   * The shortest delay that keeps consecutive NoOpRecords {@link ClusterControl#ACK_TICK_MS} apart.
+   */
   long minDelayMs() {
     long nowMs = clock.monotonicMs();
     return Math.max(nowMs, nextTickMs) - nowMs;

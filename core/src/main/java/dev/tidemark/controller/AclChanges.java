@@ -38,7 +38,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 
 /** Decides CreateAcls and DeleteAcls. The changes of one request commit together. */
 final class AclChanges {
-  /** Per request, as in Kafka. */
+  /** The most ACLs that one request may create or delete, as in Kafka. */
   static final int MAX_CHANGES = 10_000;
 
   /**
@@ -47,10 +47,16 @@ final class AclChanges {
    */
   private static final int MAX_CHARACTERS = 2_000_000;
 
-  /** Every filter lists its matches, so overlapping filters could produce a huge response. */
+  /**
+   * The most matches in a DeleteAcls response. Every filter lists its matches, so overlapping
+   * filters could make the response huge.
+   */
   private static final int MAX_MATCHES = 10 * MAX_CHANGES;
 
-  /** Of a filter with an ACL. One filter may always visit every ACL. */
+  /**
+   * The most filter-to-ACL comparisons per request. The limit is never lower than the number of
+   * ACLs, so a single filter always passes.
+   */
   private static final int MAX_COMPARISONS = 250_000;
 
   private AclChanges() {}
@@ -160,7 +166,10 @@ final class AclChanges {
         response);
   }
 
-  /** For each filter, the ACLs of its resource name or of its principal, whichever are fewer. */
+  /**
+   * For each filter, the ACLs that it could match: those with its resource name or those with its
+   * principal, whichever are fewer.
+   */
   private static List<List<Stored>> candidates(
       MetadataImage image, List<AclBindingFilter> filters) {
     List<Stored> all = new ArrayList<>();

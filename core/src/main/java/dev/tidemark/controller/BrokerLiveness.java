@@ -21,7 +21,10 @@ final class BrokerLiveness {
   private static final long UNKNOWN = -1;
   private static final long NEVER = Long.MIN_VALUE;
 
-  /** A heartbeat is urgent if it arrives within this fraction of a session after a response. */
+  /**
+   * A heartbeat is urgent if it arrives within a ninth of a session after the broker's previous
+   * response.
+   */
   private static final int URGENT_DIVISOR = 9;
 
   private final long minSessionMs;
@@ -38,7 +41,8 @@ final class BrokerLiveness {
   }
 
   /**
-   * The broker's session timeout. A broker that registered a longer one may send fewer heartbeats.
+   * The broker's session timeout. A broker that registered a longer timeout than this controller's
+   * gets it, up to the maximum, because it may send heartbeats less often.
    */
   long sessionMs(BrokerRegistration broker) {
     return Math.max(minSessionMs, Math.min(maxSessionMs, RegisteredSession.timeoutMs(broker)));
@@ -81,7 +85,8 @@ final class BrokerLiveness {
   }
 
   /**
-   * Extends the lease, before the response to the heartbeat from {@code arrivedMs} can grant it.
+   * Extends the lease for the heartbeat that arrived at {@code arrivedMs}. Must be called before
+   * the response grants that lease.
    */
   void onGrant(BrokerRegistration broker, long arrivedMs) {
     Contact contact = contacts.get(broker.id());
@@ -99,7 +104,10 @@ final class BrokerLiveness {
     }
   }
 
-  /** Records that the response to the heartbeat from {@code arrivedMs} has granted a lease. */
+  /**
+   * Records that a lease was granted in response to the heartbeat that arrived at {@code
+   * arrivedMs}.
+   */
   void onResponseSent(int brokerId, long arrivedMs, long nowMs) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
@@ -129,7 +137,10 @@ final class BrokerLiveness {
         && nowMs - contact.grantedMs < BrokerControlConfig.leaseMs(contact.sessionMs) / 2;
   }
 
-  /** Records that the broker has registered after a power loss, with topics that it synced. */
+  /**
+   * Records that the broker has registered after a power loss and has reported topics that lost no
+   * records.
+   */
   void onRecovering(int brokerId, long nowMs) {
     recoveringUntilMs.put(brokerId, nowMs + maxSessionMs);
   }
@@ -159,7 +170,10 @@ final class BrokerLiveness {
     return contact == null || (!contact.isLocal && nowMs >= sessionEndMs(contact));
   }
 
-  /** A lease from an earlier controller may outlast this one's session timeout. */
+  /**
+   * When the session ends. It never ends before the lease, since a lease from an earlier controller
+   * may outlast this controller's session timeout.
+   */
   private long sessionEndMs(Contact contact) {
     return Math.max(contact.lastHeartbeatMs + contact.sessionMs, contact.leaseEndMs);
   }
@@ -234,8 +248,9 @@ final class BrokerLiveness {
   }
 
   /**
-   * Tracks the progress of a broker whose heartbeat arrived at {@code arrivedMs}. True if it is
-   * unfenced and still lacks metadata that it lacked a whole session ago.
+   * Tracks the progress of a broker whose heartbeat arrived at {@code arrivedMs}. Returns true if
+   * the broker is unfenced and has still not applied metadata that was committed at least the
+   * maximum session timeout ago.
    */
   boolean checkStalled(BrokerRegistration broker, long committedOffset, long arrivedMs) {
     Contact contact = contacts.get(broker.id());
@@ -264,7 +279,9 @@ final class BrokerLiveness {
     return isLeaseExpired(brokerId, nowMs) && (broker == null || broker.fenced());
   }
 
-  /** Whether an incarnation with this id, other than that of {@code epoch}, may hold a lease. */
+  /**
+   * Whether an incarnation of this broker with an epoch other than {@code epoch} may hold a lease.
+   */
   boolean isLeasedToAnother(int brokerId, long epoch, long nowMs) {
     Contact contact = contacts.get(brokerId);
     return contact != null && contact.epoch != epoch && nowMs < contact.leaseEndMs;
@@ -276,8 +293,8 @@ final class BrokerLiveness {
   }
 
   /**
-   * Records the offset at which a broker in controlled shutdown has no leaderships left. Only the
-   * first call counts.
+   * Records the offset at which a broker in controlled shutdown has no leaderships left. Later
+   * calls are ignored.
    */
   void onLeadershipsMoved(int brokerId, long offset) {
     Contact contact = contacts.get(brokerId);

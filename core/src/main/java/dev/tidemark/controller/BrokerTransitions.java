@@ -97,8 +97,8 @@ final class BrokerTransitions {
   }
 
   /**
-   * Clears the broker as last known leader: its log directories may be an old copy, so having led
-   * last says nothing about its logs.
+   * Removes the broker as the last known leader of its partitions. Its log directories may have
+   * been restored from an old copy, so having led last says nothing about its logs.
    */
   static boolean forgetLastLeader(MetadataDraft draft, int brokerId) {
     for (PartitionKey key : draft.index().of(brokerId)) {

@@ -37,11 +37,15 @@ final class ClusterControl {
   static final long ACK_TICK_MS = 20;
 
   /**
-   * The longest such wait of a heartbeat that is not urgent. Brokers send at about the same time.
+   * The longest that a non-urgent heartbeat waits to share a record. Brokers send their heartbeats
+   * at about the same time.
    */
   static final long MAX_ACK_DELAY_MS = 100;
 
-  /** The longer wait is at most this fraction of the margin between lease and session timeout. */
+  /**
+   * A non-urgent heartbeat waits at most a quarter of the margin between the lease and the session
+   * timeout.
+   */
   private static final int ACK_DELAY_DIVISOR = 4;
 
   /** The backoff after an election whose record could not be written. */
@@ -118,7 +122,7 @@ final class ClusterControl {
     acks.onResigned();
   }
 
-  /** The reply is the broker epoch. */
+  /** Registers a broker; the reply is its broker epoch. */
   void register(BrokerRegistrationRequestData request, Reply<Long> reply) {
     long nowMs = clock.monotonicMs();
     if (config.standalone()) {
@@ -182,7 +186,7 @@ final class ClusterControl {
         new OnStopped());
   }
 
-  /** The result is {@code brokerIds}. */
+  /** Fences the brokers; the decision's result is {@code brokerIds}. */
   private Decision<List<Integer>> fence(MetadataImage image, List<Integer> brokerIds) {
     MetadataDraft draft = context.draft(image);
     for (int id : brokerIds) {
@@ -285,7 +289,8 @@ final class ClusterControl {
     PartitionDeltas.forEach(
         delta,
         (key, before, after) -> {
-          // The decision may fail between two batches, before the broker's fencing.
+          // Record lost leaderships too: a decision with several batches may fail before the batch
+          // that fences the broker.
           if (before != null
               && after != null
               && after.hasLeader()
@@ -334,8 +339,8 @@ final class ClusterControl {
             && !broker.inControlledShutdown()
             && !request.wantFence()
             && !request.wantShutDown()
-            // A lagging broker gets no long delay: its next heartbeat may release a handover, and
-            // cannot be sent before this response.
+            // A lagging broker gets no long delay: a handover may be waiting for its next
+            // heartbeat, which it sends only after this response.
             && request.currentMetadataOffset() >= image.provenance().lastContainedOffset()
             && context.liveness().canDelayResponse(request.brokerId(), nowMs);
     return canWait ? Math.max(ACK_TICK_MS, maxAckDelayMs()) : ACK_TICK_MS;
@@ -387,7 +392,8 @@ final class ClusterControl {
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       boolean isCurrent = broker != null && broker.epoch() == request.brokerEpoch();
-      // An older request may be a late copy from before the broker was unfenced.
+      // A request with an older metadata offset may be a delayed copy from before the broker was
+      // unfenced.
       boolean knowsFencing = HeartbeatDecision.knowsSuccessors(context, request);
       if (isCurrent && wasFenced && broker.fenced() && request.wantFence() && knowsFencing) {
         // A fenced broker that asks to stay fenced has stopped leading.
@@ -480,7 +486,10 @@ final class ClusterControl {
     }
   }
 
-  /** Until this reply, the sessions still count as expired and need no further decision. */
+  /**
+   * Completes the fencing of expired sessions. Until then, the periodic check starts no second
+   * decision for them.
+   */
   private final class OnSilentFenced extends OnStopped {
     @Override
     public void succeed(List<Integer> brokerIds) {

@@ -40,8 +40,8 @@ final class CommitConfigRules {
   }
 
   /**
-   * Checks a change and rewrites {@code proposed}: turning quorum commit off only starts the
-   * draining.
+   * Checks a change and rewrites {@code proposed}. Turning quorum commit off keeps the slack and
+   * marks the topic as draining; the switch completes later.
    */
   void onAlter(
       TopicImage topic, Map<String, String> current, Map<String, @Nullable String> proposed) {
@@ -73,8 +73,8 @@ final class CommitConfigRules {
   }
 
   /**
-   * A quorum topic gets its own min ISR, so that no change of the cluster's default can break its
-   * rule.
+   * The cluster's min ISR. It is copied into a quorum commit topic's own configs, so that a later
+   * change of the default cannot break the topic's rule.
    */
   private String defaultMinIsr() {
     return String.valueOf(policy.minInsyncReplicas(image, ""));
@@ -152,7 +152,10 @@ final class CommitConfigRules {
             });
   }
 
-  /** The config and the new leader epochs must fit into one metadata batch. */
+  /**
+   * Limits the partitions whose rule one request switches, because the configs and the new leader
+   * epochs must fit into one metadata batch.
+   */
   private void countSwitch(TopicImage topic) {
     if (switchedPartitions + topic.partitions().size() > MetadataDraft.MAX_CHANGES) {
       throw new RejectedException(

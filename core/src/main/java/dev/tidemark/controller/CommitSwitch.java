@@ -17,7 +17,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  *
  * <p>Every change of the rule starts new leader epochs in the same metadata batch. A leader
  * therefore has one rule per epoch, and a leader with stale metadata can neither change the ISR nor
- * report for the new rule.
+ * send a replica report that counts under the new rule.
  */
 final class CommitSwitch {
   private static final List<String> KEYS = List.of(CommitConfig.SLACK, CommitConfig.DRAINING);
@@ -54,8 +54,8 @@ final class CommitSwitch {
   }
 
   /**
-   * The records that return one drained topic in the broker's reports to the ISR rule; empty if
-   * there is none.
+   * Finds a topic in the broker's reports that has finished draining, and returns the records that
+   * switch it to the ISR rule; empty if there is no such topic.
    */
   static List<ApiMessageAndVersion> finishDraining(
       MetadataImage image, ElectionContext context, int brokerId) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * of a resource.
  */
 final class ConfigAlteration {
-  /** Kafka's limit on the records of one request; each resource is validated as a whole. */
+  /** The most resources per request, matching Kafka's limit on the records of one request. */
   private static final int MAX_RESOURCES = 10_000;
 
   private final ConfigRules rules;

@@ -50,7 +50,7 @@ final class ConfigEffects {
         review(draft, minIsrTopics, context.index().withEligible())
             && review(draft, uncleanTopics, context.index().leaderless());
     if (!done) {
-      // These records are safe before the config change too: they only shrink ELRs or elect leaders
+      // These records may commit ahead of the config change: they only shrink ELRs or elect leaders
       // that the new config allows.
       return Decision.first(draft.records(), redo);
     }

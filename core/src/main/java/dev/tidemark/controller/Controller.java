@@ -186,8 +186,8 @@ public final class Controller {
    * Handles a BrokerHeartbeat (KIP-631). The response is sent once a record appended after this
    * call has committed. It grants a lease only if it has no error and says that the broker is
    * unfenced. Fails with Kafka's exceptions for BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH and
-   * NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may be unaware of a leader that
-   * has replaced it.
+   * NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may not know that it has lost a
+   * leadership.
    *
    * <p>The controller relies on three promises of the broker: it leads no partition while it sends
    * {@code wantFence}, it has applied all metadata up to the reported offset, and it serves nothing

@@ -133,7 +133,10 @@ final class DecisionLoop {
     }
   }
 
-  /** The ids of the topics deleted in the startup replay. The set does not change after it. */
+  /**
+   * The ids of the topics deleted in the startup replay. The set does not change once the replay
+   * has ended.
+   */
   Set<Uuid> replayedDeletions() {
     return replayedDeletions;
   }
@@ -214,7 +217,10 @@ final class DecisionLoop {
     }
   }
 
-  /** Not reentrant, so that batches that commit synchronously do not nest. */
+  /**
+   * Runs the queued operations until one appends a batch. Not reentrant, so that batches that
+   * commit synchronously do not nest.
+   */
   private void runWaiting() {
     if (isRunningWaiting) {
       return;
@@ -231,7 +237,8 @@ final class DecisionLoop {
 
   /** Takes a snapshot only with no batch in flight, when the image matches the log end. */
   private void takeSnapshotIfDue() {
-    // A controller that starts from the snapshot could not wait for an unregistered broker's lease.
+    // Also wait while an unregistered broker may hold a lease: a controller that starts from the
+    // snapshot would not know of that lease.
     if (inFlight || !log.isSnapshotDue() || !removals.unregisteredBrokers().isEmpty()) {
       return;
     }

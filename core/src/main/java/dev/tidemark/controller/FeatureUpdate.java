@@ -155,8 +155,8 @@ final class FeatureUpdate {
   }
 
   /**
-   * A node at the lower level cannot fetch from several shards, and ignores Tidemark's topic
-   * configs.
+   * Rejects a downgrade while the higher level is in use. A node at the lower level cannot fetch
+   * from a leader with several shards, and ignores Tidemark's topic configs.
    */
   private static void checkUnused(MetadataImage image, FeatureUpdateKey update) {
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {

@@ -28,7 +28,10 @@ final class FencingProbes {
   private final Map<Integer, Run> running = new HashMap<>();
   private long runs;
 
-  /** The two attempts on one incarnation. The number distinguishes them from canceled ones. */
+  /**
+   * A probe of one incarnation, which makes up to two attempts. {@code number} distinguishes it
+   * from canceled probes.
+   */
   private record Run(BrokerRegistration broker, long number) {}
 
   /** Notified of brokers that are proven dead. */
@@ -78,7 +81,10 @@ final class FencingProbes {
     }
   }
 
-  /** Ignores the outcome of a canceled probe. */
+  /**
+   * Returns true if the probe is still running and the connection was refused. Any other outcome
+   * ends the probe.
+   */
   private boolean isRefused(Run run, BrokerProbe.Outcome outcome) {
     BrokerRegistration broker = run.broker();
     if (!run.equals(running.get(broker.id()))) {

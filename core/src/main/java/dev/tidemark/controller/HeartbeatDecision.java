@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides a BrokerHeartbeat (KIP-631). A broker is unfenced once it has applied its own
- * registration and the leader changes of its last fencing. It is fenced if it requests that or
+ * registration and the leader changes caused by its last fencing. It is fenced if it asks to be, or
  * stops applying metadata. In a controlled shutdown it first leaves all ISRs and its leaderships
  * move; it may stop once all other brokers know the new leaders.
  */
@@ -53,7 +53,10 @@ final class HeartbeatDecision {
     return broker;
   }
 
-  /** Like {@link #registration}, for APIs whose only such error is STALE_BROKER_EPOCH. */
+  /**
+   * Like {@link #registration}, but also reports an unregistered broker as STALE_BROKER_EPOCH, for
+   * APIs that have no other error for it.
+   */
   static BrokerRegistration checkBrokerEpoch(MetadataImage image, int brokerId, long brokerEpoch) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null || broker.epoch() != brokerEpoch) {
@@ -68,7 +71,7 @@ final class HeartbeatDecision {
     return broker;
   }
 
-  /** The result is whether the decision has records. */
+  /** Decides the heartbeat. The decision's result is true if it has records. */
   Decision<Boolean> decide(MetadataImage image) {
     BrokerRegistration broker = registration(image, request.brokerId(), request.brokerEpoch());
     MetadataDraft draft = context.draft(image);
@@ -103,7 +106,10 @@ final class HeartbeatDecision {
     return broker.fenced() || hasReports ? electRemaining(draft) : decisionOf(draft);
   }
 
-  /** The condition for a lease: the broker has applied every election that has replaced it. */
+  /**
+   * Whether the broker has applied every election that moved a leadership away from it. Only then
+   * may it get a lease.
+   */
   static boolean knowsSuccessors(ElectionContext context, BrokerHeartbeatRequestData request) {
     return request.currentMetadataOffset() >= context.liveness().neededOffset(request.brokerId());
   }
@@ -146,7 +152,8 @@ final class HeartbeatDecision {
   private boolean maybeFenceOrShutDown(MetadataDraft draft, BrokerRegistration broker) {
     if (request.wantFence() && !request.wantShutDown()) {
       LOG.info("Fencing broker {} at its own request", broker.id());
-      // The request may date from before the broker was unfenced, so elections wait for its lease.
+      // The request may be a delayed one from before the broker was unfenced, so elections wait for
+      // its lease to expire.
       return BrokerTransitions.fenceUnproven(draft, broker);
     }
     if (!request.wantShutDown()) {

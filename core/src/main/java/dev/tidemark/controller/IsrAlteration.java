@@ -100,7 +100,8 @@ final class IsrAlteration {
       checkEligible(key, proposed);
     } catch (RejectedException e) {
       if (!isr(state).containsAll(isr)) {
-        // The leader stops waiting for the new member, so a late copy of the request must fail.
+        // After a rejection the leader stops waiting for the proposed member, so bump the epoch to
+        // make a delayed copy of this request fail too.
         draft.change(key).bumpPartitionEpoch();
       }
       throw e;
@@ -140,7 +141,8 @@ final class IsrAlteration {
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "No other replica of %s may lead.".formatted(key));
     }
     if (requested.leaderEpoch() == state.leaderEpoch) {
-      // The replica has fetched in this epoch, so the leader must discard its recorded offset.
+      // The replica may have fetched in this epoch, so a new epoch makes the leader discard the
+      // offset that it recorded for the replica.
       change.renewEpoch();
     }
     return outcome(key, state, change);
@@ -198,7 +200,10 @@ final class IsrAlteration {
     return state;
   }
 
-  /** The older request version has only broker ids. */
+  /**
+   * Returns the proposed ISR with broker epochs. The older request version has only broker ids,
+   * which get {@link #ANY_EPOCH}.
+   */
   private static List<BrokerState> proposed(AlterPartitionRequestData.PartitionData requested) {
     List<BrokerState> states = new ArrayList<>(requested.newIsrWithEpochs());
     if (states.isEmpty()) {
@@ -218,7 +223,10 @@ final class IsrAlteration {
     }
   }
 
-  /** An epoch newer than this controller's means that a later controller has taken over. */
+  /**
+   * Checks the request's epochs and that its sender leads. An epoch newer than this controller's
+   * means that a later controller has taken over.
+   */
   private void checkEpochs(
       PartitionKey key,
       PartitionRegistration state,
@@ -282,7 +290,10 @@ final class IsrAlteration {
     }
   }
 
-  /** See {@link MinIsrChanges}. A rejected leader keeps its current ISR and may retry. */
+  /**
+   * Rejects a leader that has not applied the last change of the min ISR (see {@link
+   * MinIsrChanges}). The leader keeps its current ISR and may retry.
+   */
   private void checkMinIsrApplied(PartitionKey key) {
     if (!isMinIsrApplied(key)) {
       throw new RejectedException(

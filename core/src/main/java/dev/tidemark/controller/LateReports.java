@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Bounds how long a quorum election that could be decided waits for the reports of other active
- * replicas. Owned by the control shard.
+ * Bounds how long an election under quorum commit waits for the reports of other active replicas
+ * once it already has a qualified candidate. Owned by the control shard.
  */
 final class LateReports {
   static final long WAIT_MS = 50;
@@ -27,7 +27,10 @@ final class LateReports {
     this.elect = elect;
   }
 
-  /** True for {@link #WAIT_MS} from the first call in an election. */
+  /**
+   * Whether the partition's election should keep waiting. True for {@link #WAIT_MS} after the first
+   * call in that election.
+   */
   boolean awaits(PartitionKey key) {
     return !waits.computeIfAbsent(key, this::start).expired;
   }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically moves leadership back to the preferred replicas (auto.leader.rebalance.enable). Sets
- * a timer only while some partition has another leader.
+ * a timer only while some partition is not led by its preferred replica.
  */
 final class LeaderBalance {
   /** The most partitions moved per interval. */

@@ -130,7 +130,7 @@ final class LeaderElection {
         elect(draft, next.result.topic(), result);
       } catch (RejectedException e) {
         if (e.error() == Errors.ELECTION_NOT_NEEDED && !next.isNamed) {
-          continue; // no longer, after an earlier batch of this request
+          continue; // an earlier batch of this request made the election unnecessary
         }
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }

@@ -24,9 +24,9 @@ import org.apache.kafka.metadata.Replicas;
  * stopped. So a partition never has two serving leaders.
  *
  * <p>Every partition that loses its leader is added automatically; callers with proof that a broker
- * has stopped call {@link #onStopped}. A new active controller waits for the last known leader. If
- * the metadata names none, it waits for all brokers, since the old leader may have been reassigned
- * away.
+ * has stopped call {@link #onStopped}. A new active controller makes each leaderless partition wait
+ * for its last known leader. If the metadata names none, the partition waits for all brokers, since
+ * the old leader may no longer be one of its replicas.
  */
 final class LeadershipHandovers {
   private final Map<PartitionKey, Set<Integer>> waits = new HashMap<>();
@@ -64,7 +64,7 @@ final class LeadershipHandovers {
     return ready;
   }
 
-  /** Requests an unclean election for the end of the partition's current wait. */
+  /** Requests that an unclean election be held once the partition's current wait ends. */
   void requestUnclean(PartitionKey key) {
     if (waits.containsKey(key)) {
       uncleanRequests.add(key);
@@ -103,7 +103,10 @@ final class LeadershipHandovers {
     }
   }
 
-  /** {@code needsNoWait} tests for brokers that apply metadata synchronously. */
+  /**
+   * Starts or ends waits for the partitions that the delta changes. {@code needsNoWait} tests for
+   * brokers that apply metadata synchronously.
+   */
   void onMetadataUpdate(MetadataDelta delta, MetadataImage image, IntPredicate needsNoWait) {
     long offset = image.provenance().lastContainedOffset();
     PartitionDeltas.forEach(

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Compares the reported logs of a partition that has no in-sync or eligible replica to elect.
  *
  * <p>Usually each log is a prefix of the longest. If two logs diverge, the higher epoch alone does
- * not decide: a leader can commit records of an older epoch without appending any of its own. A
- * branch wins only if there is evidence that it was the live branch, and none for the other. See
- * docs/decisions/0021-elections-compare-logs.md.
+ * not decide: a leader can commit records of an older epoch without appending any of its own. One
+ * branch wins only if there is evidence that it was the live branch, the one that the last leader
+ * had, and no such evidence for the other. See docs/decisions/0021-elections-compare-logs.md.
  */
 final class LogComparison {
   private final List<Integer> replicas;
@@ -73,7 +73,7 @@ final class LogComparison {
     return report != null && !report.isOnline();
   }
 
-  /** The replicas that may have a better log than all that were reported. */
+  /** The replicas whose logs are unknown, and so may be better than all reported logs. */
   List<Integer> missing() {
     return replicas.stream().filter(this::isMissing).toList();
   }
@@ -114,7 +114,8 @@ final class LogComparison {
 
   private boolean isLiveBranch(int replica, ReplicaReport rival, long divergingOffset) {
     ReplicaReport report = report(replica);
-    // The last leader may have been restored from a backup.
+    // Having led last is not enough if the rival is provably live with a later epoch: the last
+    // leader may have been restored from a backup.
     boolean isSuperseded =
         rival.lastEpoch() > report.lastEpoch() && provesLive(rival, divergingOffset);
     return provesLive(report, divergingOffset) || (lastLeader.contains(replica) && !isSuperseded);

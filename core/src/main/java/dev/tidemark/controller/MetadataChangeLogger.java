@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs each committed metadata change that an operator may look for. */
 final class MetadataChangeLogger {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG =
       LoggerFactory.getLogger("dev.tidemark.controller.MetadataLines");
 
@@ -81,7 +81,8 @@ final class MetadataChangeLogger {
   }
 
   /**
-   * A single replica is the only candidate, and log recovery reports what it lost at a power loss.
+   * Whether the partition has one replica. Its election needs no warning: there is no other
+   * candidate, and log recovery reports what a power loss destroyed.
    */
   private static boolean isSingleReplica(PartitionChangeRecord change, MetadataImage before) {
     TopicImage topic = before.topics().getTopic(change.topicId());

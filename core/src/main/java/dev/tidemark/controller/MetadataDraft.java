@@ -184,7 +184,7 @@ final class MetadataDraft {
         });
   }
 
-  /** Supplies a partition's change with the state of this draft. */
+  /** Gives a {@link PartitionChange} access to the state of this draft. */
   private final class Facts implements PartitionChange.Facts {
     private final PartitionKey key;
 
@@ -203,7 +203,8 @@ final class MetadataDraft {
 
     @Override
     public boolean mayServe(int brokerId) {
-      // A failed log directory proves nothing: a replica that moves there serves from its old one.
+      // Ignores failed log directories: a replica that is moving to one still serves from its old
+      // directory.
       BrokerRegistration committed = image.cluster().broker(brokerId);
       return committed != null
           && !committed.fenced()
@@ -211,7 +212,10 @@ final class MetadataDraft {
           && !context.liveness().isLocal(brokerId);
     }
 
-    /** A standalone node handles its own log directory failures. */
+    /**
+     * A standalone node's directories always count as online, since the node handles their failures
+     * itself.
+     */
     private boolean isOnline(BrokerRegistration broker, Uuid directory) {
       return context.liveness().isLocal(broker.id()) || broker.hasOnlineDir(directory);
     }

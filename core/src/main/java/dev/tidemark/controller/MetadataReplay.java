@@ -14,9 +14,10 @@ import org.apache.kafka.metadata.ScramCredentialData;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * Replays records into a delta, working around two bugs of Kafka's deltas. A delta that spans many
- * batches keeps the configs of a topic that was both configured and removed within it, so a new
- * topic of the same name would inherit them. This class removes the configs before the topic.
+ * Replays records into a delta, working around two bugs in Kafka's deltas. First, a delta that
+ * spans many batches keeps the configs of a topic that was both configured and removed within it,
+ * so a new topic of the same name would inherit them; this class removes the configs before the
+ * topic. For the second bug, see {@link #orderScramChanges}.
  */
 final class MetadataReplay {
   private MetadataReplay() {}

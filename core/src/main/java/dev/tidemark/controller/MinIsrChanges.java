@@ -57,7 +57,10 @@ final class MinIsrChanges {
     }
   }
 
-  /** A new topic does not count: its leader receives the topic and its configs together. */
+  /**
+   * Whether the delta changes the resource's min ISR. False for a new topic, whose leader receives
+   * the topic and its configs together.
+   */
   private static boolean changesMinIsr(
       MetadataDelta delta, MetadataImage image, ConfigResource resource) {
     boolean isNew =

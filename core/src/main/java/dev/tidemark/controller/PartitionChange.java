@@ -135,7 +135,10 @@ final class PartitionChange {
         && isr.size() >= effectiveMinIsr();
   }
 
-  /** Whether only this replica's leadership would keep the reassignment from completing. */
+  /**
+   * Whether the reassignment is ready to complete but removes this replica, so that electing the
+   * replica would block it.
+   */
   boolean blocksReassignment(int replica) {
     return removing.contains(replica) && isr.containsAll(without(replicas, removing));
   }
@@ -180,7 +183,7 @@ final class PartitionChange {
 
   /**
    * Removes a replica that cannot serve or has lost records. Returns false and changes nothing if
-   * it would be elected again at once.
+   * the same replica would be elected again at once.
    */
   boolean withdraw(int replica) {
     List<Integer> successors = new ArrayList<>(isr);
@@ -205,7 +208,10 @@ final class PartitionChange {
     return true;
   }
 
-  /** Under quorum commit, whether too few other members are active to elect a successor. */
+  /**
+   * Whether, under quorum commit, too few other ISR and ELR members are active to elect a successor
+   * without the leader's log.
+   */
   boolean needsLeadersVote() {
     return commitSlack() > 0
         && !facts.allowsUncleanElection()
@@ -375,10 +381,13 @@ final class PartitionChange {
 
   private void elect() {
     if (isr.isEmpty() && intersect(lastKnown, elr).stream().anyMatch(facts::isRecovering)) {
-      return; // it may have synced acks=1 records that no other replica has
+      // Wait for the recovering last leader: it may have synced acks=1 records that no other
+      // replica has.
+      return;
     }
     if (awaitsReports()) {
-      // Logs are final only in an epoch without a leader, so that epoch must commit first.
+      // Replica logs stop changing only in an epoch without a leader, so that epoch must commit
+      // before the election.
       applyChoice(base.hasLeader() ? LeaderChoice.NONE : new QuorumElection(this, facts).choose());
       return;
     }
@@ -406,7 +415,7 @@ final class PartitionChange {
     lastKnown = List.of();
     if (choice.isUnclean()) {
       isr = List.of(leader);
-      elr = List.of(); // their logs diverge from the new leader's
+      elr = List.of(); // the former members' logs may diverge from the new leader's
       recovery = LeaderRecoveryState.RECOVERING;
       unclean = true;
     } else if (!isr.contains(leader)) {
@@ -450,7 +459,8 @@ final class PartitionChange {
     int minIsrBefore = effectiveMinIsr();
     replicas = targets;
     adding = List.of();
-    // An AlterPartition response carries no assignment: make the leader wait for the metadata.
+    // An AlterPartition response cannot carry the new assignment, so a new epoch makes the leader
+    // wait for the metadata.
     newEpoch |= !removing.isEmpty() || effectiveMinIsr() != minIsrBefore;
     removing = List.of();
     elr = intersect(elr, targets);

@@ -19,10 +19,10 @@ import org.apache.kafka.metadata.Replicas;
 
 /**
  * Decides AlterPartitionReassignments (KIP-455). A partition keeps its old replicas until all
- * target replicas are in sync; a leader that is being removed steps down first. A new target or a
- * cancellation is relative to the replicas from before the first reassignment. An adding replica
- * that is not in the new target is dropped at once or, if it leads, after stepping down. Throttles
- * are topic configs, and are not changed here.
+ * target replicas are in sync; a leader that is being removed steps down first. A request that
+ * changes or cancels an ongoing reassignment starts from the original replicas. A replica that was
+ * being added and is not in the new target is dropped at once or, if it leads, after stepping down.
+ * Throttles are topic configs, and are not changed here.
  */
 final class PartitionReassignment {
   private final MetadataDraft draft;
@@ -138,7 +138,10 @@ final class PartitionReassignment {
     }
   }
 
-  /** A replica that was being added may hold committed records that too few others have. */
+  /**
+   * Rejects a change that would leave too few complete copies. A replica that was being added may
+   * hold committed records that too few other replicas have.
+   */
   private static void checkCopiesRemain(
       String name, PartitionChange partition, List<Integer> remaining) {
     List<Integer> complete = new ArrayList<>(partition.isr());

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
  * Chooses the leader of a partition under quorum commit, from the logs that its replicas reported
  * after they had stopped following.
  *
- * <p>At most {@code slack} members of ISR and ELR lack a committed record. So a member whose log
- * covers those of {@code slack} other members has them all. See
+ * <p>At most {@code slack} members of ISR and ELR lack any given committed record. So a member
+ * whose log covers the logs of {@code slack} other members has all committed records. See
  * docs/decisions/0029-quorum-commit.md.
  */
 final class QuorumElection {
@@ -101,7 +101,8 @@ final class QuorumElection {
     if (own.highWatermark() >= other.logEndOffset()) {
       return true;
     }
-    // A log whose records were all deleted has no epoch, but may be ahead of any that has one.
+    // A log whose records were all deleted has no epoch, yet may be ahead of any other log, so it
+    // cannot be compared by position.
     return !other.epochs().isEmpty() && POSITION.compare(own, other) >= 0;
   }
 
@@ -131,8 +132,9 @@ final class QuorumElection {
   }
 
   /**
-   * An active replica whose log is as good as the highest of {@code replicas}. A power loss can
-   * remove the marker that committed a log's records, so a higher epoch alone does not decide.
+   * Chooses an active replica whose log is as good as the best log among {@code replicas}. A higher
+   * epoch alone does not decide, because a power loss can remove the epoch marker that committed a
+   * log's records.
    */
   private LeaderChoice highest(List<Integer> replicas, long minEndOffset) {
     LogComparison comparison = partition.logs();

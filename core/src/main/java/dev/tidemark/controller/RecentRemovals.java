@@ -31,8 +31,9 @@ final class RecentRemovals {
   static final int MAX_TOPICS = 10_000;
 
   /**
-   * A broker that does not apply a deletion is fenced within three sessions, and its lease ends
-   * within a fourth. The rest is a margin for controllers with another session timeout.
+   * How many session timeouts a deletion is remembered. A broker that does not apply it is fenced
+   * within three sessions, and its lease ends within a fourth. The rest is a margin for controllers
+   * with another session timeout.
    */
   private static final int RETAINED_SESSIONS = 10;
 
@@ -57,7 +58,10 @@ final class RecentRemovals {
     this.sessionMs = config.standalone() ? 0 : config.maxSessionTimeoutMs();
   }
 
-  /** {@code delta} has the records before the batch, but not the batch itself. */
+  /**
+   * Records the removals in a batch. {@code delta} has the records before the batch, but not the
+   * batch itself.
+   */
   void onBatch(MetadataBatch batch, MetadataDelta delta) {
     for (ApiMessageAndVersion record : batch.records()) {
       if (record.message() instanceof RemoveTopicRecord removal) {
@@ -93,7 +97,10 @@ final class RecentRemovals {
     }
   }
 
-  /** A snapshot does not say which topics were deleted before it. */
+  /**
+   * Assumes that any topic may have been deleted at the snapshot's offset, since a snapshot does
+   * not list deletions.
+   */
   void onSnapshot(long offset) {
     unnamed = deletion(offset);
   }

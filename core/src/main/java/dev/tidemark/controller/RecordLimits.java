@@ -18,7 +18,7 @@ final class RecordLimits {
 
   private RecordLimits() {}
 
-  /** Throws {@link RejectedException}. */
+  /** Throws {@link RejectedException} if the records cannot be stored in one batch. */
   static void check(List<ApiMessageAndVersion> records) {
     long bytes = BATCH_OVERHEAD_BYTES;
     for (ApiMessageAndVersion record : records) {

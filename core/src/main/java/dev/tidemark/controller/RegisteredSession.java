@@ -29,7 +29,10 @@ public final class RegisteredSession {
                 .setMaxSupportedVersion((short) seconds));
   }
 
-  /** A 0.1.0 broker registers none, and is assumed to have that release's default. */
+  /**
+   * The broker's registered timeout. A 0.1.0 broker registers none, and is assumed to have that
+   * release's default.
+   */
   static long timeoutMs(BrokerRegistration broker) {
     VersionRange range = broker.supportedFeatures().get(FEATURE);
     return range == null ? BrokerControlConfig.KAFKA_SESSION_TIMEOUT_MS : range.max() * MS_PER_S;

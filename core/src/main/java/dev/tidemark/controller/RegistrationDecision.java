@@ -22,8 +22,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
  * <p>A new incarnation is rejected while the previous one may be alive, unless they share a log
  * directory: only one process can lock a directory, so the previous one is dead. If the last
  * registered incarnation did not shut down cleanly, unsynced records may be lost. The broker is
- * then removed from the ISR and ELR (KIP-966), except for the topics that it synced before
- * acknowledging.
+ * then removed from the ISR and ELR (KIP-966), except in topics whose records it synced before
+ * acknowledging them.
  */
 final class RegistrationDecision {
   /**
@@ -96,8 +96,9 @@ final class RegistrationDecision {
   }
 
   /**
-   * Only an incarnation that has seen the last registration is known to have locked the log
-   * directory after it.
+   * Rejects a request whose sender has not seen the current registration. It may be a delayed
+   * request from an earlier incarnation, so sharing a log directory does not prove that the
+   * registered incarnation is dead.
    */
   private static void checkIsLater(
       BrokerRegistration existing, BrokerRegistrationRequestData request) {

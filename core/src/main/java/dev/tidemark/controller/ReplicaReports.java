@@ -27,7 +27,7 @@ final class ReplicaReports {
 
   /**
    * The report of this incarnation in this leader epoch, or null. An offline report from another
-   * epoch counts as unavailable.
+   * leader epoch is returned as unavailable.
    */
   @Nullable ReplicaReport of(BrokerRegistration broker, PartitionKey key, int leaderEpoch) {
     Reported reported = byBroker.get(broker.id());
@@ -38,8 +38,8 @@ final class ReplicaReports {
     if (report == null || report.leaderEpoch() == leaderEpoch) {
       return report;
     }
-    // The log may have been repaired since, so it does not count as lost; but it is a poor
-    // candidate.
+    // An offline log may have been repaired since, so it is not treated as lost, but it is still a
+    // poor candidate.
     return report.isOnline() ? null : report.asUnavailable();
   }
 

@@ -26,8 +26,8 @@ final class TopicHashes {
   }
 
   /**
-   * Throws {@link RejectedException}. Internal topics are exempt, so that no client can block their
-   * creation.
+   * Throws {@link RejectedException} if too many topics have the name's hash. Internal topics are
+   * exempt, so that no client can block their creation.
    */
   void check(String name) {
     if (counts.getOrDefault(name.hashCode(), 0) >= MAX_EQUAL && !Topic.isInternal(name)) {

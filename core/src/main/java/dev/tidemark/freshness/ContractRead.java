@@ -3,9 +3,10 @@ package dev.tidemark.freshness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of one partition with its freshness requirements. Without a bound and a token it is {@code
- * eventual}; a token makes it {@code session}; a bound makes it {@code bounded}, or {@code
- * linearizable} if the bound is 0. The topic's configs apply where they are stricter.
+ * A read of one partition with its freshness requirements. With neither a staleness bound nor a
+ * token, its consistency level is {@code eventual}; a token makes it {@code session}; a bound makes
+ * it {@code bounded}, or {@code linearizable} if the bound is 0. The topic's configs apply where
+ * they are stricter.
  *
  * @param offset where to start, or {@link #EARLIEST} or {@link #LATEST}
  * @param maxBytes only the first batch may exceed it

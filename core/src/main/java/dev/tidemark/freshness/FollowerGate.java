@@ -3,9 +3,15 @@ package dev.tidemark.freshness;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.PartitionFollower;
 
-/** A follower's read gate. It gets read points from the leader, and reaches them by replicating. */
+/**
+ * A follower's read gate. It gets read points from the leader, and has reached a point once its own
+ * high watermark has caught up with it.
+ */
 final class FollowerGate extends ReadGate {
-  /** The first Fetch request may be rejected just because no point was requested before it. */
+  /**
+   * How many consecutive Fetch requests may be rejected as too stale before the leader is told. The
+   * first may be rejected just because no read point had been requested yet.
+   */
   private static final int TOLERATED_MISSES = 1;
 
   private final PartitionFollower follower;
@@ -30,7 +36,7 @@ final class FollowerGate extends ReadGate {
   void update() {
     if (generation != follower.marks().generation() || follower.marks().differs()) {
       generation = follower.marks().generation();
-      forgetPoints(); // the log may no longer hold what it had reached
+      forgetPoints(); // the log may no longer have the records of the points that it had reached
     }
     // After an unclean election, the high watermark here may cover records that the leader lacks.
     if (follower.matchesLeader()) {
@@ -54,7 +60,8 @@ final class FollowerGate extends ReadGate {
       if (matchesLeader()) {
         wakeReads();
       } else {
-        points(round).onRequestFailed(); // the next request solicits a Fetch response again
+        // The next request then again asks the leader for a Fetch response.
+        points(round).onRequestFailed();
       }
     }
   }
@@ -68,8 +75,8 @@ final class FollowerGate extends ReadGate {
   }
 
   /**
-   * Whether the leader should stop sending consumers here, where they would make no progress.
-   * Resets the count if so.
+   * Whether this follower keeps missing the staleness bound, so that the leader should stop sending
+   * consumers here. Resets the count of misses if so.
    */
   boolean takeMissesBound() {
     boolean misses = missesInARow > TOLERATED_MISSES;

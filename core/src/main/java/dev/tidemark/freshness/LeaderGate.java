@@ -8,11 +8,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
- * A leader's read gate. Its own high watermark is a read point while it can prove that it has no
- * successor.
+ * A leader's read gate. The leader's own high watermark is a read point as long as it can prove
+ * that no other broker has become leader.
  */
 final class LeaderGate extends ReadGate {
-  /** How long no consumer is sent to a follower that keeps missing the topic's bound. */
+  /**
+   * How long consumers are not redirected to a follower that keeps missing the topic's staleness
+   * bound.
+   */
   private static final long AVOID_FOLLOWER_MS = 10_000;
 
   private final PartitionLeader leader;
@@ -60,7 +63,10 @@ final class LeaderGate extends ReadGate {
         });
   }
 
-  /** The role is no proof: it outlasts its epoch during a planned handover. */
+  /**
+   * Whether the metadata still has this leader epoch. Having the leader role does not prove that,
+   * since the role outlasts its epoch during a planned handover.
+   */
   private boolean leadsInMetadata() {
     LogId id = leader.log().id();
     PartitionRegistration state = gates.view.partition(id.topicId(), id.partition());

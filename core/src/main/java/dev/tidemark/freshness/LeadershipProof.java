@@ -13,9 +13,9 @@ public interface LeadershipProof {
   boolean needsRound(boolean requested);
 
   /**
-   * Calls back with true once the broker has applied all metadata committed before this call, or
-   * with false if the round failed. Replaces a callback of {@code owner} whose round has not
-   * started.
+   * Starts a confirmation round. Calls back with true once the broker has applied all metadata
+   * committed before this call, or with false if the round failed. If {@code owner} is already
+   * waiting for a round that has not started, its earlier callback is replaced.
    */
   void startRound(Object owner, Consumer<Boolean> done);
 }

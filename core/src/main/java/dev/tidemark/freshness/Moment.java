@@ -9,9 +9,9 @@ public record Moment(long sequence, long monotonicNs, long wallMs) {
   private static final long NS_PER_MS = 1_000_000;
 
   /**
-   * An upper bound of the time from this instant to {@code other}; 0 only if this one is not
-   * earlier. It allows for a monotonic clock that runs one ninth too slow, as the lease does, or
-   * that stopped while the machine was suspended.
+   * An upper bound of the time from this instant to {@code other}; 0 only if this instant is not
+   * earlier. The bound holds even if the monotonic clock runs one ninth too slow (the same
+   * tolerance as the lease), or stopped while the machine was suspended.
    */
   long ageMsAt(Moment other) {
     if (sequence >= other.sequence) {

@@ -13,9 +13,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and verifies positions in a replica's log. Only batch headers can verify a position: if a
- * log was copied after an earlier release compacted it, its epoch cache has start offsets that are
- * too high.
+ * Finds and verifies positions in a replica's log. A position is verified against batch headers and
+ * not the leader epoch cache, whose start offsets may be too high in a log that was copied after an
+ * earlier release had compacted it.
  */
 public final class Positions {
   private Positions() {}
@@ -33,7 +33,8 @@ public final class Positions {
     long highWatermark = replica.highWatermark();
     BatchHeader batch = firstBatch(log, token.offset(), highWatermark);
     if (batch != null && batch.leaderEpoch() == epoch) {
-      // The leader that wrote this batch had written the token's record before.
+      // The same leader wrote this batch and, at or before it, the token's record, so that record
+      // is committed too.
       return TokenVerdict.VERIFIED;
     }
     if (epoch > replica.leaderEpoch()) {

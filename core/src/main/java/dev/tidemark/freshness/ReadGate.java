@@ -6,8 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Decides whether a replica is fresh enough for a read, and obtains the read points for that. It
- * lasts for one role in one leader epoch, so points of an earlier epoch never count.
+ * Decides whether a replica is fresh enough for a read, and obtains the read points needed to prove
+ * it. A gate lasts for one role in one leader epoch, so read points from an earlier epoch are never
+ * used.
  */
 public abstract sealed class ReadGate implements HighWatermarkListener
     permits LeaderGate, FollowerGate {
@@ -46,8 +47,8 @@ public abstract sealed class ReadGate implements HighWatermarkListener
 
   /**
    * Whether the high watermark covers everything that was committed {@code maxStalenessMs} before
-   * {@code arrival}. Requests a new point once the last is half that old, so that a steady reader
-   * never waits.
+   * {@code arrival}. Also requests a new read point once the last request is older than half of
+   * {@code maxStalenessMs}, so that a steady reader never waits.
    */
   public final boolean admits(Moment arrival, long maxStalenessMs, boolean round) {
     long stalenessMs = stalenessMs(arrival, round);

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.apache.kafka.image.MetadataImage;
 
-/** The read gates of one shard's replicas. A replica gets one with its first read that needs it. */
+/**
+ * The read gates of one shard's replicas. A replica's gate is created by the first read that needs
+ * it.
+ */
 public final class ReadGates {
   /** How long a Fetch or ListOffsets request waits for a confirmation round. */
   public static final long ROUND_TIMEOUT_MS = 1_000;
@@ -25,7 +28,10 @@ public final class ReadGates {
    */
   public record Config(int nodeId, long followerWaitMs, long replicaFetchWaitMs) {}
 
-  /** Rounds have a connection of their own, so that they do not delay points by lease. */
+  /**
+   * Identifies a connection for read points. Points that need a confirmation round use a separate
+   * connection, so that they do not delay points that rely on the lease.
+   */
   private record Route(int leaderId, boolean round) {}
 
   final Shard shard;
@@ -89,7 +95,10 @@ public final class ReadGates {
     return wait;
   }
 
-  /** Makes a follower request its leader's high watermark, instead of waiting out the linger. */
+  /**
+   * Makes a follower request its leader's high watermark now, instead of waiting for a Fetch
+   * response that the leader delays by {@code tidemark.replica.hw.linger.ms}.
+   */
   public void refreshHighWatermark(PartitionReplica replica) {
     if (replica instanceof PartitionFollower
         && replica.highWatermark() < replica.log().logEndOffset()) {
@@ -97,7 +106,10 @@ public final class ReadGates {
     }
   }
 
-  /** A follower has reported that it keeps rejecting consumers as too stale. */
+  /**
+   * Stops redirecting consumers to a follower for a while, because it has reported that it keeps
+   * being too stale to serve them.
+   */
   public void avoid(PartitionLeader leader, int followerId) {
     ((LeaderGate) of(leader)).avoid(followerId, shard.clock().monotonicMs());
   }

@@ -60,7 +60,8 @@ final class ReadPointFetcher {
           .partitions()
           .add(query(gate));
     }
-    // A broker id would get the log end offset.
+    // Sent with the consumer replica id to get the high watermark. With a broker id, the leader
+    // would return its log end offset.
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)

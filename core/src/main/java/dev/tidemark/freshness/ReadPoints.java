@@ -3,15 +3,16 @@ package dev.tidemark.freshness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read points of one replica in one leader epoch, either all by lease or all by round. A read
- * point is a high watermark of the leader. It covers everything that was committed before it was
- * <i>requested</i>, however late it arrives.
+ * The read points of one replica in one leader epoch, either all proven by the lease or all by
+ * confirmation rounds. A read point is a high watermark of the leader. It covers everything that
+ * was committed before it was <i>requested</i>, however late it arrives.
  */
 final class ReadPoints {
   private record Point(Moment requested, long highWatermark) {}
 
   private @Nullable Moment reached;
-  // With only the newest point, a follower that is always one fetch behind would never reach any.
+  // The oldest and the newest point that the replica has not reached yet. If only the newest were
+  // kept, a follower that is always one fetch behind would never reach any point.
   private @Nullable Point oldestAhead;
   private @Nullable Point newestAhead;
   private @Nullable Moment lastRequest;

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a read's attempt until it completes. High watermarks and read points wake it immediately.
- * A backoff timer covers the rare events: a new role, a renewed lease or a failed request for a
- * point.
+ * Repeats a read's attempt until it completes. A new high watermark or read point triggers an
+ * attempt immediately. A backoff timer covers the rare events: a new role, a renewed lease or a
+ * failed request for a read point.
  */
 public final class ReadWait {
   private static final long MIN_BACKOFF_MS = 5;

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of a {@link ContractRead}, or of a write that returns its position. */
 public sealed interface RecordResult {
   /**
-   * A read that met its requirements. They hold for the log up to {@code highWatermark}, so a
-   * reader has seen every guaranteed record once {@code nextOffset} reaches the same response's
-   * high watermark.
+   * A read that met its freshness requirements. The requirements apply to the log up to {@code
+   * highWatermark}, so a reader has seen every guaranteed record once {@code nextOffset} reaches
+   * the high watermark of the same response.
    *
    * @param batches whole batches, including control batches; the first may start below {@code
    *     startOffset}
-   * @param position the session's next token; null if there was none and the log is empty
+   * @param position the session's next token; null if the read had no token and the log is empty
    * @param stalenessMs everything that was committed this long before the request arrived is below
    *     the high watermark; -1 if unknown
    */

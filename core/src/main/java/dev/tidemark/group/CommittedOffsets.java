@@ -25,7 +25,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
  * shard.
  */
 public final class CommittedOffsets {
-  // Clients choose how many groups exist; these limits bound a scrape.
+  // Clients decide how many groups exist, so these limits bound the size of a metrics scrape.
   private static final int MAX_GROUPS = 1_000;
   private static final int MAX_OFFSETS = 10_000;
 
@@ -43,7 +43,8 @@ public final class CommittedOffsets {
   }
 
   /**
-   * Calls back on the shard with the groups sorted by id, or with none while the coordinator loads.
+   * Calls back on the shard with the groups sorted by id, or with an empty list while the
+   * coordinator is loading.
    */
   public static void list(
       GroupCoordination coordination, Shard shard, Consumer<List<GroupStatus>> callback) {

@@ -4,19 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets coordinator events run in the background although their ports belong to the shard. Whatever
- * such an event does to the shard's state is recorded, and the shard applies it afterwards, in
- * order.
+ * Lets a coordinator event run on a background thread (a "detour"), although the ports that it
+ * calls belong to the shard. Each change that the event would make to the shard's state is recorded
+ * as an effect, and the shard applies the effects afterwards, in order.
  */
 public final class Detour {
-  /** Kafka's coordinator calls its ports and completes its futures without passing a context. */
+  /**
+   * The effects of the current detour. Thread-local, because Kafka's coordinator calls its ports
+   * and completes its futures without passing a context.
+   */
   private static final ThreadLocal<List<Runnable>> EFFECTS = new ThreadLocal<>();
 
   private Detour() {}
 
   /**
-   * Runs {@code effect} now, or on the shard after the detour if called within one. Every callback
-   * of a coordinator's future that touches the shard's state must go through this.
+   * Runs {@code effect} at once or, if called within a detour, on the shard after the detour ends.
+   * Any callback of a coordinator future must use this method to touch the shard's state.
    */
   public static void onShard(Runnable effect) {
     List<Runnable> effects = EFFECTS.get();
@@ -31,7 +34,7 @@ public final class Detour {
     return EFFECTS.get() != null;
   }
 
-  /** Runs {@code work}, and returns the effects that it has left to the shard. */
+  /** Runs {@code work} as a detour, and returns the effects that the shard must apply. */
   static List<Runnable> record(Runnable work) {
     List<Runnable> effects = new ArrayList<>();
     EFFECTS.set(effects);

@@ -57,8 +57,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs Kafka's group coordinator on the data shard. The coordinator is created in the background on
- * first use, because loading its classes takes much of a second and a large share of an idle
- * broker's memory. From then on it coordinates the groups of each offsets partition that this
+ * first use, because loading its classes takes the better part of a second and a large share of an
+ * idle broker's memory. From then on it coordinates the groups of each offsets partition that this
  * broker leads.
  */
 public final class GroupCoordination implements MetadataListener {
@@ -89,8 +89,8 @@ public final class GroupCoordination implements MetadataListener {
    *
    * @param properties the validated values of server.properties
    * @param maxMessageBytes returns a topic's max.message.bytes
-   * @param maxHeapBytes new groups are rejected once the existing ones take this much
-   * @param authorizer limits a subscription by regular expression to the topics that its member may
+   * @param maxHeapBytes new groups are rejected once the existing groups use this much heap
+   * @param authorizer restricts a regular-expression subscription to the topics that the member may
    *     describe
    */
   public GroupCoordination(
@@ -114,7 +114,10 @@ public final class GroupCoordination implements MetadataListener {
     this.maxMessageBytes = maxMessageBytes;
   }
 
-  /** Runs {@code action} once the coordinator exists, at once if it does. Keeps the order. */
+  /**
+   * Runs {@code action} once the coordinator exists, or immediately if it already does. Actions run
+   * in the order of the calls.
+   */
   public void whenStarted(Runnable action) {
     if (coordinator != null || stopped) {
       action.run();
@@ -128,7 +131,10 @@ public final class GroupCoordination implements MetadataListener {
     awaitingStart.add(action);
   }
 
-  /** After a failure, the waiting actions try again on the shard, and so each gets the error. */
+  /**
+   * Starts the coordinator and runs the waiting actions. If the creation failed, each action
+   * retries it on the shard, and so receives the error itself.
+   */
   private void onCreated(@Nullable ShardGroupCoordinator created) {
     List<Runnable> actions = List.copyOf(awaitingStart);
     awaitingStart.clear();
@@ -138,7 +144,10 @@ public final class GroupCoordination implements MetadataListener {
     actions.forEach(Runnable::run);
   }
 
-  /** Returns the coordinator. Call within {@link #whenStarted}, or the shard has to create it. */
+  /**
+   * Returns the coordinator. Call from an action passed to {@link #whenStarted}; otherwise the
+   * shard may block while it creates the coordinator.
+   */
   public GroupCoordinator coordinator() {
     return started().coordinator();
   }
@@ -171,11 +180,12 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /**
-   * Bounds the total size of a group's offset keys. Each key repeats the group id, and the
+   * Limits the total size of a group's offset keys. Each key repeats the group id, and the
    * coordinator builds all records before it checks their size, both for a commit and for a group's
    * deletion.
    *
-   * @param spend adds to the request's byte count, and returns that of its earlier slices
+   * @param spend adds bytes to the request's running total, and returns the total of the request's
+   *     earlier slices
    * @throws InvalidCommitOffsetSizeException if the records would take too much memory
    */
   public <T> void checkOffsets(
@@ -200,8 +210,8 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /**
-   * Handles the ConsumerGroupHeartbeat of a joining member. The join runs inside an event that
-   * first checks the group, so that the group cannot change in between.
+   * Handles the ConsumerGroupHeartbeat of a joining member. The check of the group and the join run
+   * in the same event, so that the group cannot change between them.
    */
   public CompletableFuture<ConsumerGroupHeartbeatResponseData> joinConsumerGroup(
       RequestContext context, ConsumerGroupHeartbeatRequestData request) {
@@ -213,7 +223,7 @@ public final class GroupCoordination implements MetadataListener {
                 request.groupId(), () -> ShardEvents.run(join), join::complete));
   }
 
-  /** Deletes those of the groups that are empty, with their offsets. */
+  /** Deletes the given groups and their offsets. A group that is not empty is not deleted. */
   public CompletableFuture<DeletableGroupResultCollection> deleteGroups(
       RequestContext context, List<String> groupIds) {
     return new GroupDeletion(started(), heapUsage, shard, context, groupIds).start();
@@ -257,8 +267,8 @@ public final class GroupCoordination implements MetadataListener {
       applyMetadata(coordinator, delta, image);
     }
     if (topics != null && !topics.deletedTopicIds().isEmpty() && mayHaveGroups()) {
-      // This starts the coordinator: offsets without a topic id cannot be recognized as stale
-      // later.
+      // Start the coordinator if necessary, because offsets stored without a topic id could not be
+      // recognized as stale later.
       whenStarted(() -> deleteOffsets(started(), topics));
     }
   }
@@ -274,7 +284,8 @@ public final class GroupCoordination implements MetadataListener {
       current.onMetadataUpdate(delta, image);
     } else {
       applyLeadership(instance, image);
-      // Each offsets partition visits every changed topic and the groups that subscribe to it.
+      // This can be slow: each offsets partition visits every changed topic and the groups that
+      // subscribe to it.
       events.withDetours(() -> current.onMetadataUpdate(delta, image));
     }
   }
@@ -332,7 +343,9 @@ public final class GroupCoordination implements MetadataListener {
         });
   }
 
-  /** Touches none of the shard's state. */
+  /**
+   * Creates the coordinator. Touches none of the shard's state, so it can run in the background.
+   */
   private ShardGroupCoordinator create() {
     Time time = new ShardTime(shard.clock());
     GroupConfigs configs = GroupConfigs.of(properties);
@@ -358,7 +371,7 @@ public final class GroupCoordination implements MetadataListener {
     return ShardGroupCoordinator.create(nodeId, config, groupConfigs, environment, ports);
   }
 
-  /** Only share groups need the latest offsets of partitions. */
+  /** A stub, since only share groups need the latest offsets of partitions. */
   private static PartitionMetadataClient noPartitionMetadata() {
     return new PartitionMetadataClient() {
       @Override
@@ -443,7 +456,10 @@ public final class GroupCoordination implements MetadataListener {
                 }));
   }
 
-  /** Resigns first, since the runtime otherwise reloads a partition only in a higher epoch. */
+  /**
+   * Retries a failed load. Resigns first, because Kafka's coordinator runtime otherwise reloads a
+   * partition only for a higher leader epoch.
+   */
   private void reload(int partition, OffsetsLeadership failed) {
     OffsetsLeadership next = new OffsetsLeadership();
     next.updateEpoch(failed.leaderEpoch());

@@ -61,7 +61,11 @@ final class GroupDeletion {
     return delete(step, stepsBefore).thenComposeAsync(unused -> deleteRemaining(), shard::execute);
   }
 
-  /** The steps are counted in advance, so that concurrent commits cannot prolong the deletion. */
+  /**
+   * Deletes the groups, after {@code stepsBefore} steps that each delete some offsets of one large
+   * group. The number of steps is fixed in advance, so that concurrent commits cannot prolong the
+   * deletion.
+   */
   private CompletableFuture<Void> delete(List<String> groupIds, int stepsBefore) {
     if (stepsBefore == 0) {
       return coordinator

@@ -38,7 +38,8 @@ final class GroupHeapUsage {
   private long nextWarningMs = Long.MIN_VALUE;
 
   /**
-   * The offsets of one group in one topic. Each is counted with the longest metadata among them.
+   * The offsets of one group in one topic. The estimate assumes that every offset's metadata is as
+   * long as the longest.
    */
   private static final class TopicOffsets {
     private final BitSet partitions = new BitSet();
@@ -74,7 +75,10 @@ final class GroupHeapUsage {
     };
   }
 
-  /** The error is retriable, because the group may exist in a partition that is still loading. */
+  /**
+   * Rejects a new group if the limit is reached. The error is retriable, because the group may
+   * already exist in a partition that is still loading.
+   */
   void checkCapacityFor(String groupId) {
     if (usedBytes < maxBytes || groups.containsKey(groupId)) {
       return;
@@ -111,7 +115,10 @@ final class GroupHeapUsage {
     }
   }
 
-  /** A group that changes its protocol gets a tombstone too, but keeps its offsets. */
+  /**
+   * Counts a group's record or tombstone. A group that still has offsets stays counted, because a
+   * change of group protocol also writes a tombstone.
+   */
   private void countGroup(String groupId, boolean exists) {
     Map<String, TopicOffsets> topics = add(groupId);
     if (!exists && topics.isEmpty()) {

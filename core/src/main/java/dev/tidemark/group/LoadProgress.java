@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs one summary for all offsets partitions that load concurrently. */
 final class LoadProgress {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.group.LoadCount");
 
   private final Clock clock;

@@ -5,7 +5,8 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.Coordinato
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 
 /**
- * Discards the coordinator's runtime metrics, which describe threads that it does not have here.
+ * Discards the coordinator's runtime metrics. They describe Kafka's coordinator threads, which
+ * Tidemark does not use.
  */
 final class NoRuntimeMetrics implements CoordinatorRuntimeMetrics {
   @Override

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 
-/** One uninterrupted leadership of an offsets partition, which may span several leader epochs. */
+/**
+ * One uninterrupted period in which this broker leads an offsets partition. It may span several
+ * leader epochs.
+ */
 final class OffsetsLeadership {
   private final List<DeletedTopic> deletedWhileLoading = new ArrayList<>();
   private int leaderEpoch = -1;
@@ -14,7 +17,7 @@ final class OffsetsLeadership {
     return leaderEpoch;
   }
 
-  /** Returns whether the epoch is a new one. */
+  /** Sets the leader epoch, and returns whether it changed. */
   boolean updateEpoch(int epoch) {
     boolean changed = epoch != leaderEpoch;
     leaderEpoch = epoch;

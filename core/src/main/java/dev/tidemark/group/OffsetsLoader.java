@@ -51,7 +51,10 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     /** Identifies the current leadership of a partition; null if this broker does not lead it. */
     @Nullable OffsetsLeadership leadership(int partition);
 
-    /** Operations scheduled from here run before any request sees the partition. */
+    /**
+     * Called when a partition has loaded. Operations that this method schedules run before any
+     * request reaches the partition.
+     */
     void onLoaded(TopicPartition partition, long endOffset, List<CoordinatorRecord> tombstones);
 
     void onFailed(int partition);

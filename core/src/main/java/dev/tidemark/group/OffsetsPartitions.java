@@ -25,7 +25,10 @@ public interface OffsetsPartitions {
       @Nullable TransactionGuard guard,
       short transactionVersion);
 
-  /** Why an {@link #append} without a transaction would be rejected now, or {@code NONE}. */
+  /**
+   * The error with which a non-transactional {@link #append} would be rejected now, or {@code
+   * NONE}.
+   */
   Errors appendError(TopicPartition partition);
 
   /** An upper bound on the pending offsets that a marker would end; 0 if it would be rejected. */
@@ -37,8 +40,9 @@ public interface OffsetsPartitions {
       boolean isVersion2);
 
   /**
-   * Verifies or adds the partition at the transaction coordinator before a transactional append.
-   * {@code done} receives the guard for that append, which may be null, and the error.
+   * Before a transactional append, asks the transaction coordinator to verify that the partition is
+   * in the transaction, or to add it. {@code done} receives the guard for the append, which may be
+   * null, and the error.
    */
   void verifyTransaction(
       TopicPartition partition,
@@ -49,14 +53,17 @@ public interface OffsetsPartitions {
       BiConsumer<@Nullable TransactionGuard, Errors> done);
 
   /**
-   * Copies complete batches from {@code startOffset} into a buffer that the caller owns. Only a
-   * single batch may exceed {@code maxBytes}. The result is empty at the log end offset, and null
-   * if this broker is not the leader.
+   * Copies complete batches from {@code startOffset} into a buffer that the caller owns. The result
+   * exceeds {@code maxBytes} only if it is a single batch. It is empty at the log end offset, and
+   * null if this broker is not the leader.
    */
   @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes)
       throws IOException;
 
-  /** Runs {@code action} once the same {@link #read} would not block on the disk, often at once. */
+  /**
+   * Runs {@code action} once a {@link #read} with the same arguments would not block on the disk,
+   * which is often immediately.
+   */
   void prefetch(TopicPartition partition, long startOffset, int maxBytes, Runnable action);
 
   /** The log start offset, or -1 if this broker is not the leader. */

@@ -20,11 +20,15 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
  * Adapts {@link OffsetsPartitions} to the writer through which Kafka's coordinator appends. Within
- * a {@link Detour}, an append returns the offset that the coordinator expects and happens
- * afterwards. No response depends on it until the high watermark has passed that offset.
+ * a {@link Detour}, an append only returns the offset that the coordinator expects; the shard
+ * writes the records after the detour. This is safe because the coordinator sends no response for
+ * those records until the high watermark has passed that offset.
  */
 final class OffsetsWriter implements PartitionWriter {
-  /** A commit that fails after its verification never appends, so old guards are dropped. */
+  /**
+   * An offset commit that fails after its verification never uses its guard, so the oldest guards
+   * are dropped beyond this limit.
+   */
   private static final int MAX_GUARDS = 10_000;
 
   private final OffsetsPartitions partitions;
@@ -36,8 +40,9 @@ final class OffsetsWriter implements PartitionWriter {
 
   /** A loaded partition. */
   private static final class Writable {
-    private long endOffset; // as the coordinator sees it; a detour owns this field
-    private long appendedOffset; // without the appends that a detour has left to the shard
+    // As the coordinator sees it; during a detour, only the detour may use this field.
+    private long endOffset;
+    private long appendedOffset; // excludes the appends that a detour has deferred to the shard
     private Errors errorBeforeDetour = Errors.NONE;
   }
 
@@ -55,7 +60,10 @@ final class OffsetsWriter implements PartitionWriter {
     writable.put(partition, opened);
   }
 
-  /** Rejects appends until the next load, also those of events that are queued or on a detour. */
+  /**
+   * Rejects appends until the partition is loaded again, including appends by events that are
+   * already queued or on a detour.
+   */
   void fence(TopicPartition partition) {
     writable.remove(partition);
   }
@@ -64,7 +72,10 @@ final class OffsetsWriter implements PartitionWriter {
     writable.clear();
   }
 
-  /** Reads what a detour may need of the shard's state. */
+  /**
+   * Caches the shard state that a detour may need, since the detour cannot read it from the
+   * background.
+   */
   void beforeDetour(TopicPartition partition) {
     refreshConfig(partition);
     Writable loaded = writable.get(partition);
@@ -79,7 +90,9 @@ final class OffsetsWriter implements PartitionWriter {
     if (loaded == null) {
       return; // the partition is about to be unloaded
     }
-    // A leader's epoch marker must not acknowledge the append that expects to get its offset.
+    // Cap the high watermark at the end of the coordinator's last real append. Otherwise a leader's
+    // epoch marker could get the offset that a deferred append expects, and that append would seem
+    // committed.
     HighWatermarkListener adapter =
         (same, offset) ->
             listener.onHighWatermarkUpdated(same, Math.min(offset, loaded.appendedOffset));

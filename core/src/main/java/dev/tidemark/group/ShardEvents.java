@@ -21,14 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the coordinator's events, in order for each offsets partition. An event whose time grows
- * with a group or with the number of groups takes a {@link Detour} through the background, because
- * Kafka's coordinator cannot split it. Only the later events of its partition wait meanwhile.
+ * Runs the coordinator's events, in order for each offsets partition. An event whose duration grows
+ * with the size of a group or the number of groups runs in the background as a {@link Detour},
+ * because Kafka's coordinator cannot split it. Meanwhile, only later events of the same partition
+ * wait.
  */
 final class ShardEvents implements CoordinatorEventProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(ShardEvents.class);
 
-  /** The most events per turn, so that a burst does not starve the shard's other work. */
+  /**
+   * The most coordinator events to run in one shard event, so that a burst does not starve the
+   * shard's other work.
+   */
   private static final int MAX_PER_TURN = 64;
 
   private static final int EFFECTS_PER_TURN = 5_000;
@@ -37,8 +41,9 @@ final class ShardEvents implements CoordinatorEventProcessor {
   private static final long MAX_TURN_NS = 5_000_000;
 
   /**
-   * The reads and writes that stay on the shard, since they are frequent or take steps of their
-   * own. The runtime shows an event's name only in its string form.
+   * The reads and writes that never take a detour, because they are frequent or already run in
+   * small steps. They are matched against {@code toString()}, the only place where Kafka's runtime
+   * exposes an event's name.
    */
   private static final List<String> ON_SHARD =
       Stream.of(
@@ -57,7 +62,10 @@ final class ShardEvents implements CoordinatorEventProcessor {
   interface Listener {
     void beforeDetour(TopicPartition partition);
 
-    /** The partition's state in memory may now be ahead of its log. */
+    /**
+     * Called when a detour has failed, so that the partition's state in memory may be ahead of its
+     * log.
+     */
     void onDetourFailed(TopicPartition partition, Throwable cause);
   }
 
@@ -83,7 +91,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
   private final Listener listener;
   private final Deque<Queued> events = new ArrayDeque<>();
 
-  /** The partitions that are on a detour, with the events that wait for its end. */
+  /** For each partition that is on a detour, the events that wait for the detour to end. */
   private final Map<Integer, Deque<Queued>> parked = new TreeMap<>();
 
   private @Nullable Consumer<CoordinatorEvent> diversion;
@@ -117,8 +125,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
   }
 
   /**
-   * Calls the coordinator, and passes the event that it enqueues, if any, to {@code receiver},
-   * which must run or complete it.
+   * Runs {@code call}. If it enqueues a coordinator event, that event goes to {@code receiver}
+   * instead of the queue, and the receiver must run or complete it.
    */
   <T> T divert(Supplier<T> call, Consumer<CoordinatorEvent> receiver) {
     diversion = receiver;
@@ -129,7 +137,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
-  /** Calls the coordinator. All events that it enqueues take a detour. */
+  /** Runs {@code call}, and makes every coordinator event that it enqueues take a detour. */
   void withDetours(Runnable call) {
     forcesDetour = true;
     try {
@@ -171,7 +179,10 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
-  /** The other kinds are transaction markers and the runtime's own events, such as a flush. */
+  /**
+   * Whether the event is a read or write that needs a detour. Transaction markers and the runtime's
+   * own events, such as a flush, never do.
+   */
   private static boolean mayBeSlow(String event) {
     return (event.startsWith("CoordinatorWriteEvent") || event.startsWith("CoordinatorReadEvent"))
         && ON_SHARD.stream().noneMatch(event::endsWith);
@@ -222,7 +233,10 @@ final class ShardEvents implements CoordinatorEventProcessor {
     return shard.clock().monotonicNs() - turnStartNs < MAX_TURN_NS;
   }
 
-  /** Takes along the directly following events that need the same detour. */
+  /**
+   * Starts a detour for {@code first}, together with the events directly behind it that need a
+   * detour for the same partition.
+   */
   private void startDetour(CoordinatorEvent first) {
     TopicPartition partition = first.key();
     List<CoordinatorEvent> batch = new ArrayList<>(List.of(first));

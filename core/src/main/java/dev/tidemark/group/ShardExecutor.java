@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the coordinator's tasks in the background. They match regular expressions against all
+ * Runs the coordinator's tasks in the background. The tasks match regular expressions against all
  * topics, which can take seconds, and Kafka designed them to run on another thread.
  */
 final class ShardExecutor extends AbstractExecutorService {

@@ -32,7 +32,8 @@ final class ShardTimer implements Timer {
 
   @Override
   public void add(TimerTask task) {
-    // A task can be canceled only once it has its entry.
+    // Create the entry now, even within a detour, because a task can be canceled only once it has
+    // an entry.
     TimerTaskEntry entry =
         new TimerTaskEntry(task, shard.clock().monotonicMs() + Math.max(0, task.delayMs));
     Detour.onShard(() -> schedule(entry));

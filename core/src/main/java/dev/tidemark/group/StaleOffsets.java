@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds, during one load, the offsets of topics that were deleted while no coordinator was active.
  *
- * <p>A topic that is missing from the metadata image cannot be newer than the image: the previous
- * coordinator would have seen its own resignation before that topic's creation.
+ * <p>If an offset's topic is missing from the metadata image, the topic was deleted. It cannot have
+ * been created after the image: the previous coordinator would then have resigned before it saw the
+ * topic, and so could not have stored the offset.
  */
 final class StaleOffsets {
   private final Set<OffsetCommitKey> stale = new LinkedHashSet<>();
@@ -34,12 +35,15 @@ final class StaleOffsets {
     return record;
   }
 
-  /** Tidemark 0.1.0 stored no topic id for commits by name. */
+  /**
+   * Whether the topic was deleted, and possibly recreated. A zero id matches any topic of that
+   * name, because Tidemark 0.1.0 stored no topic id for commits by name.
+   */
   private static boolean isDeleted(@Nullable TopicImage topic, Uuid id) {
     return topic == null || !(id.equals(Uuid.ZERO_UUID) || id.equals(topic.id()));
   }
 
-  /** The tombstones that the log lacks. */
+  /** The tombstones to append to the log for the stale offsets. */
   List<CoordinatorRecord> tombstones() {
     return stale.stream().map(CoordinatorRecord::tombstone).toList();
   }

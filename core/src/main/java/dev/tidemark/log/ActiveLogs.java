@@ -13,12 +13,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The recently used logs of one shard. Periodic tasks visit only these, so an idle log costs no
- * time. A log becomes active when it is used or a deadline passes, and becomes inactive when it has
- * no open file, no change to checkpoint and no flush due.
+ * time. A log becomes active when it is used or its deadline passes, and becomes inactive when it
+ * has no open file, no change to checkpoint and no flush due.
  *
- * <p>The number of logs with open files is bounded: when one more opens files, the least recently
- * used closes its own. The order is approximated by the second-chance algorithm, so a use only sets
- * a flag.
+ * <p>The number of logs with open files is bounded: at the limit, the least recently used log
+ * closes its files before another log opens any. The order is approximated by the second-chance
+ * algorithm, so using a log only sets a flag.
  */
 public final class ActiveLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ActiveLogs.class);
@@ -166,7 +166,7 @@ public final class ActiveLogs {
     }
     Deadline queued = log.activity().due();
     if (queued != null && queued.dueMs <= dueMs) {
-      return; // the earlier deadline triggers a new calculation
+      return; // the deadline is recomputed after the earlier one has passed
     }
     if (queued != null) {
       due.remove(queued);

@@ -63,7 +63,10 @@ final class BatchReader {
     buffer.flip();
   }
 
-  /** The CRC does not cover the base offset, so offsets are checked against the segment's range. */
+  /**
+   * Returns the total size of the complete batches in the buffer, after validating them. The CRC
+   * does not cover the base offset, so offsets are checked against the segment's range.
+   */
   private int validBytes(LogFile file, int position, CleaningPlan.Source source)
       throws CorruptLogException {
     int at = 0;

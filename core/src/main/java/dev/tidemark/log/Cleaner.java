@@ -81,8 +81,8 @@ public final class Cleaner {
     if (current == null) {
       List<CleaningPlan.Source> next = groups.poll();
       if (next == null) {
-        // Makes the swaps durable. Old segments that reappeared below the cleaner offset would
-        // outlive their tombstones.
+        // Makes the swaps durable. Otherwise a crash could bring back old segments below the
+        // cleaner offset, and their records would outlive the tombstones that delete them.
         plan.dir().sync();
         return Progress.DONE;
       }

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param sources the segments up to the end of the dirty section
  * @param aborted the aborted transactions of the whole log, sorted by first offset
  * @param lastBatches each producer's last batch, by producer id
- * @param truncations the log's truncation count, since a truncated segment may grow back to the
- *     same size
- * @param rules validates batch headers; null if no other replica could repair them
+ * @param truncations how often the log has been truncated. Segment sizes alone do not reveal a
+ *     truncation, since a segment may grow back to the same size
+ * @param rules validates batch headers; null if there is no other replica from which to repair a
+ *     damaged header
  */
 record CleaningPlan(
     LogId id,

@@ -21,7 +21,10 @@ public final class ClientBatch {
   /** The largest uncompressed size of a batch that is rebuilt on the shard. */
   private static final long MAX_REBUILD_ON_SHARD_BYTES = 64 << 10;
 
-  /** Rebuilding puts whole records on the heap, and any client can send an irregular batch. */
+  /**
+   * The largest decompressed size of an irregular batch, which is one that must be rebuilt before
+   * it is stored. Rebuilding puts whole records on the heap, and any client can send such a batch.
+   */
   private static final long MAX_IRREGULAR_DECOMPRESSED_BYTES = 16 << 20;
 
   private final BatchRules rules;

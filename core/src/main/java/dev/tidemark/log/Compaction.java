@@ -46,8 +46,9 @@ public final class Compaction {
    * Starts a pass, whose steps run in the background. The log must be synced up to {@link
    * DirtySection#mustBeSyncedTo}.
    *
-   * @param isReplicated if true, a damaged offset or leader epoch fails the pass, because the
-   *     scrubber can only patch a batch that has not moved
+   * @param isReplicated if true, a batch with a damaged offset or leader epoch fails the pass.
+   *     Compaction would move the batch, and the scrubber can repair it only at its original
+   *     position
    */
   public Cleaner clean(
       DirtySection section, CleanerBounds bounds, Purge purge, boolean isReplicated)
@@ -124,8 +125,9 @@ public final class Compaction {
   }
 
   /**
-   * Includes only whole segments below {@code boundExclusive}, the last stable offset, and below
-   * the recovery point, so that only synced data is compacted.
+   * Computes the dirty section. It includes only whole segments that are below {@code
+   * boundExclusive} (the last stable offset) and also below the recovery point, so that only synced
+   * data is compacted.
    */
   private @Nullable DirtySection dirtySectionBelow(long firstDirty, long boundExclusive)
       throws IOException {
@@ -267,7 +269,10 @@ public final class Compaction {
     return first;
   }
 
-  /** An old producer snapshot may show a transaction as open whose marker has been removed. */
+  /**
+   * Deletes the producer snapshots below the offset, except the newest snapshot. An old snapshot
+   * may list a transaction as open although compaction has removed the marker that ends it.
+   */
   private void dropSnapshots(long belowOffset) throws IOException {
     long[] all = state.snapshots.offsets();
     for (long offset : all) {

@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The source log of one attempt to copy it to another log directory while it keeps changing.
- * Detects when the attempt must start over, and gives the copy the state that its batches do not
- * carry. Methods that take the copy block, and run on the thread that owns the copy.
+ * The source side of one attempt to copy a log to another log directory while the log keeps
+ * changing. Detects when the attempt must start over, and gives the copy the state that cannot be
+ * rebuilt from the batches. Methods with a {@code copy} parameter do blocking I/O, and run on the
+ * thread that owns the copy.
  */
 public final class CopySource {
   private final PartitionLog log;
@@ -62,7 +63,7 @@ public final class CopySource {
     return frozen;
   }
 
-  /** Call on the shard after {@link #start}. False if the files that it read have changed since. */
+  /** Whether the files that {@link #start} read are still unchanged. Call on the shard. */
   public boolean isStartCurrent() {
     return view.isCurrent();
   }
@@ -80,8 +81,9 @@ public final class CopySource {
   }
 
   /**
-   * Like any reader, a copy that takes longer than {@code delete.retention.ms} may get a record and
-   * miss the tombstone or abort marker that cancels it.
+   * Whether compaction may have removed a tombstone or abort marker that the copy needs. Like any
+   * reader, a copy that takes longer than {@code delete.retention.ms} may get a record and miss the
+   * tombstone or marker that cancels it.
    */
   private boolean mayHaveLostTombstones() {
     long retentionMs = Math.min(deleteRetentionMs, state.config.deleteRetentionMs());
@@ -101,7 +103,8 @@ public final class CopySource {
   }
 
   /**
-   * Gives a complete copy the leader epochs, including those that end below the log start offset.
+   * Gives the finished copy all of the source's leader epochs, including those that end below the
+   * log start offset.
    */
   public void finish(PartitionLog copy) {
     copy.state().epochs = LeaderEpochs.of(state.epochs.startsBelow(state.logEndOffset));
@@ -127,7 +130,10 @@ public final class CopySource {
       return read.isEmpty() || read.nextOffset() >= read.logEndOffset();
     }
 
-    /** Rejects damaged batches, since the scrubber would patch only the source. */
+    /**
+     * Appends the batches to the copy. Rejects damaged batches, since the scrubber would repair
+     * only the source and the damage would remain in the copy.
+     */
     public void appendTo(PartitionLog copy) throws IOException {
       ByteBuffer batches = read.copyAndRelease(Integer.MAX_VALUE);
       String fault = rules.violationIn(batches, copy.logEndOffset(), read.nextOffset());

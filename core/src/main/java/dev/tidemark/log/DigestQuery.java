@@ -21,7 +21,7 @@ public record DigestQuery(
   public static final int MAX_PARTS = 64;
   public static final int MAX_KEY_BITS = 24;
 
-  /** The input of the sums. The order is part of the wire format. */
+  /** What the sums are computed from. The order of the constants is part of the wire format. */
   public enum Kind {
     /**
      * Each batch's offset, leader epoch and stored CRC, and whether it is aborted. Reads only
@@ -30,11 +30,14 @@ public record DigestQuery(
     BATCHES,
     /** Like {@code BATCHES}, but a CRC mismatch counts as damage. */
     CHECKED_BATCHES,
-    /** The records that compaction must keep, which do not depend on its progress. */
+    /**
+     * The records that compaction must keep. They are the same on every replica, however far its
+     * compaction has progressed.
+     */
     LIVE_RECORDS,
     /**
-     * Also includes records without a key. Used for gaps that compaction does not seem to have
-     * caused.
+     * Like {@code LIVE_RECORDS}, but also includes records without a key. Used when a log has
+     * offset gaps that compaction does not seem to have caused.
      */
     LIVE_AND_KEYLESS_RECORDS;
 

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class DigestScan {
   private static final int STEP_BYTES = 4 << 20;
 
-  /** From this batch size on, one read per header costs less than reading everything. */
+  /**
+   * For batches of at least this size, reading each header separately is cheaper than reading the
+   * whole segment.
+   */
   private static final int SKIP_BYTES = 4 << 10;
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -43,7 +46,10 @@ public final class DigestScan {
   private boolean isRewritten;
   private boolean isIndexWrong;
 
-  /** The producer whose next marker verifies the transaction index; -1 for none. */
+  /**
+   * The producer whose next transaction marker is to be checked against the transaction index; -1
+   * for none.
+   */
   private long awaitedProducerId = -1;
 
   private boolean isAwaitedAborted;
@@ -110,7 +116,8 @@ public final class DigestScan {
       if (position < segment.size()) {
         scan(log, segment, segmentEnd, maxBytesRead);
       } else {
-        // The cleaner keeps a segment's last header, and a follower rolls at its log end offset.
+        // A segment that ends early has a hole, because the cleaner keeps the header of each
+        // segment's last batch, and a follower starts each new segment at its log end offset.
         hasHole |= nextOffset < Math.min(segmentEnd, query.endOffset());
         nextOffset = Math.max(nextOffset, segmentEnd);
         segmentIndex++;
@@ -119,7 +126,10 @@ public final class DigestScan {
     }
   }
 
-  /** Returns early when another buffer size suits the batches better. */
+  /**
+   * Scans the batches of one segment. Returns early if the batch size changes so that the caller
+   * should continue with a different buffer size.
+   */
   private void scan(LogState log, Segment segment, long segmentEnd, long maxBytesRead)
       throws IOException {
     boolean checksCrc = query.kind() != DigestQuery.Kind.BATCHES;
@@ -195,8 +205,9 @@ public final class DigestScan {
   }
 
   /**
-   * The digest includes this flag and not the index entries, which differ between healthy replicas
-   * if one started inside a transaction.
+   * Whether the batch belongs to an aborted transaction. The digest includes this flag rather than
+   * the transaction index entries, because those differ between healthy replicas if one replica's
+   * log starts inside a transaction.
    */
   private boolean isAborted(LogState log, BatchHeader batch) throws IOException {
     if (transactions == null) {
@@ -224,7 +235,10 @@ public final class DigestScan {
         bytesRead);
   }
 
-  /** Part of the wire format: all releases must compute the same sums. */
+  /**
+   * Mixes a value into a hash. This function is part of the wire format: all releases must compute
+   * the same sums.
+   */
   static long mix(long hash, long value) {
     long mixed = (hash + 1) * GOLDEN;
     mixed = ((mixed ^ (mixed >>> 29)) + value) * GOLDEN;

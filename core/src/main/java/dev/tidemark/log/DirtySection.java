@@ -8,9 +8,9 @@ package dev.tidemark.log;
  * @param cleanBytes the size of the segments below the section
  * @param dirtyBytes the size of the section's segments
  * @param overdue whether the section has a record older than max.compaction.lag.ms
- * @param mustBeSyncedTo the log end offset when the section was computed. A marker below it may
- *     decide a transaction, and a power loss must not reopen that transaction after compaction has
- *     removed the records that it superseded
+ * @param mustBeSyncedTo the log end offset when the section was computed. Compaction relies on the
+ *     transaction markers below this offset. If a power loss removed such a marker, its transaction
+ *     would be open again, but the records that it superseded would already be gone
  */
 public record DirtySection(
     long firstDirtyOffset,

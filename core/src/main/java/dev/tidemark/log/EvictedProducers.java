@@ -21,8 +21,8 @@ final class EvictedProducers {
   }
 
   /**
-   * Returns the offset, or -1. The stored leader epoch shows whether that record was truncated
-   * since.
+   * Returns the stored offset, or -1 if it is missing or no longer valid. The leader epoch that is
+   * stored with the offset reveals whether the record at that offset has since been truncated.
    */
   static long read(LogState state, long endOffset) throws IOException {
     if (!state.dir.exists(FILE)) {

@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A marker file in a partition directory with the log end offset that the cluster may expect of
- * this replica. Recovery removes the evidence of lost records, so the marker preserves it across
- * crashes until the replica has left the ISR and ELR. It also shows the next startup that the log
- * had failed. All methods block.
+ * A marker file in a partition directory with the log end offset that the cluster may expect this
+ * replica to have. After recovery, the log itself no longer shows that records were lost, so the
+ * marker preserves that fact across crashes until the replica has left the ISR and ELR. It also
+ * tells the next startup that the log had failed. All methods block.
  */
 public final class ExpectedEndMarker {
   static final String FILE = FileNames.TIDEMARK_PREFIX + "expected-end";
 
-  /** An unknown number of records is missing. */
+  /** The expected log end offset when the number of missing records is unknown. */
   static final long UNKNOWN = Long.MAX_VALUE;
 
   private ExpectedEndMarker() {}
@@ -38,7 +38,8 @@ public final class ExpectedEndMarker {
   }
 
   /**
-   * Not synced: a marker that reappears only costs an unnecessary withdrawal from the ISR and ELR.
+   * Deletes the marker without a sync. If it reappears after a crash, the only cost is that the
+   * replica leaves the ISR and ELR unnecessarily.
    */
   public static void delete(Directory partition) throws IOException {
     partition.delete(FILE);

@@ -25,7 +25,8 @@ final class FileNames {
   static final String LOST_TAILS = "lost-tails";
 
   /**
-   * The suffixes of a segment's files. The log file is last, because it makes the segment visible.
+   * The suffixes of a segment's files. The log file comes last, because a segment becomes visible
+   * once that file exists.
    */
   static final List<String> SEGMENT_SUFFIXES = List.of(OFFSET_INDEX, TIME_INDEX, TXN_INDEX, LOG);
 

@@ -134,8 +134,9 @@ final class Flushes {
   }
 
   /**
-   * The active segment's indexes are not synced. If it rolled at this offset, a recovery from its
-   * end would trust them, so the recovery point stays inside the segment.
+   * The recovery point that a flush prepared now will establish. It stays inside the active
+   * segment, whose indexes are not synced: if that segment rolled at the log end offset, a recovery
+   * starting there would skip it and trust its indexes.
    */
   private long nextRecoveryPoint() {
     boolean withinActive = state.segments.active().size() > 0;

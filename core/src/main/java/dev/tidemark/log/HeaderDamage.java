@@ -18,7 +18,10 @@ final class HeaderDamage {
   private final LogOpenOptions options;
   private int lastEpoch = LeaderEpochs.NONE;
 
-  /** The index of the last segment with a gap that the following batch has confirmed. */
+  /**
+   * The index of the last segment with a real offset gap, as confirmed by the base offset of the
+   * batch that follows.
+   */
   private int lastWithGap = -1;
 
   HeaderDamage(LogState state, LogOpenOptions options) {
@@ -55,9 +58,9 @@ final class HeaderDamage {
         return true;
       }
     }
-    // No batch confirms this gap. An earlier release may have replicated it without writing a
-    // marker, so the batch is dropped only if nothing suggests a real gap and another replica can
-    // supply it.
+    // No later batch confirms that this gap is real. An earlier release may have replicated a real
+    // gap without marking the segment as sparse, so the batch is dropped only if nothing suggests a
+    // real gap and another replica can supply the batch.
     return isActive
         && options.isReplicated()
         && lastOffset > options.recoveryPoint()
@@ -98,13 +101,13 @@ final class HeaderDamage {
   }
 
   /**
-   * Call with each valid batch, in offset order. Returns why its leader epoch or an earlier one is
-   * damaged, or null.
+   * Checks the batch's leader epoch. Returns a description of the damage if this epoch or that of
+   * an earlier batch must be wrong, otherwise null. Call with each valid batch, in offset order.
    */
   @Nullable String checkEpoch(BatchHeader batch) {
     int epoch = batch.leaderEpoch();
-    // Restored metadata may be older than a healthy log, whose epoch file then has the higher
-    // epoch.
+    // Metadata restored from a backup may be older than a healthy log, so a higher epoch is
+    // accepted if the log's leader epoch checkpoint also has it.
     if (epoch > options.maxLeaderEpoch() && epoch > state.epochs.latest()) {
       return "has a batch of leader epoch %d, though the last leader had epoch %d"
           .formatted(epoch, options.maxLeaderEpoch());

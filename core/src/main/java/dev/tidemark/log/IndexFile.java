@@ -114,7 +114,10 @@ final class IndexFile {
     long of(ByteBuffer entries, int index);
   }
 
-  /** Whether {@link #floor} finds its entry among those that are not written yet. */
+  /**
+   * Whether {@link #floor} would find its result among the buffered entries, without reading the
+   * file.
+   */
   boolean isInMemory(Key key, long target) {
     return tail != null && tail.position() > 0 && key.of(tail, 0) <= target;
   }

@@ -92,7 +92,8 @@ final class KeyScan {
   }
 
   /**
-   * The section may start inside a batch, and the map is sized only for the section's own records.
+   * Adds the key to the map, and returns false if the map is full. Skips records below the section,
+   * which may start inside a batch, because the map is sized only for the section's own records.
    */
   private boolean addKey(long offset, @Nullable ByteBuffer key) {
     return key == null || offset < plan.section().firstDirtyOffset() || map.put(key, offset);

@@ -18,7 +18,7 @@ final class LeaderEpochs {
   private static final int VERSION = 0;
   static final int NONE = -1;
 
-  /** The number of epochs to keep that end at or below the log start offset. */
+  /** How many of the epochs that end at or below the log start offset are kept. */
   static final int MAX_ENDED = 16;
 
   private final List<EpochStart> starts = new ArrayList<>(1);
@@ -145,7 +145,10 @@ final class LeaderEpochs {
     changed = wasChanged;
   }
 
-  /** After an append, the epoch from {@link #assignAtEnd} must be written to the file. */
+  /**
+   * Marks the file for rewriting if this is the first append since {@link #assignAtEnd} added an
+   * epoch.
+   */
   void onAppend() {
     if (awaitsRecord) {
       awaitsRecord = false;

@@ -15,9 +15,9 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums the records of a range that compaction must keep: each key's last record below the horizon,
- * unless it is a tombstone or aborted, and the start of each transaction that is open at the
- * horizon. Replicas compute the same sums however far each is compacted.
+ * Sums the hashes of the records in a range that compaction must keep: each key's last record below
+ * the horizon, unless it is a tombstone or aborted, and the start of each transaction that is open
+ * at the horizon. All replicas compute the same sums, however far their compaction has progressed.
  */
 final class LiveRecords {
   private static final int MIN_SLOTS = 64;
@@ -26,7 +26,8 @@ final class LiveRecords {
   private static final int MAX_SLOTS = 1 << 19;
 
   /**
-   * A slot holds the key's hash (never 0), the record's offset, and its hash (0 if it is not live).
+   * The number of longs in a slot: the key's hash (never 0), the record's offset, and the record's
+   * hash (0 if the record is not live).
    */
   private static final int SLOT = 3;
 

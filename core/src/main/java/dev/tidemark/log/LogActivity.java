@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * closed. Owned by the log's shard.
  */
 final class LogActivity {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.LogUse");
 
   private final PartitionLog log;
@@ -126,9 +126,10 @@ final class LogActivity {
   }
 
   /**
-   * The wall-clock time at which retention or producer expiration is next due. {@code MAX_VALUE}
-   * means never; {@code MIN_VALUE} means now, or that a file must be read and {@code mayReadFiles}
-   * is false. Leaves no files open in a log that had none open.
+   * The wall-clock time at which retention or producer expiration is next due, or {@code MAX_VALUE}
+   * for never. Returns {@code MIN_VALUE} if it is due now, or if finding out would require reading
+   * a file and {@code mayReadFiles} is false. If the log had no open files before the call, it has
+   * none afterwards.
    */
   long nextDueMs(boolean mayReadFiles) throws IOException {
     if (!status.allows(retention)) {

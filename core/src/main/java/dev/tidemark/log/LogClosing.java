@@ -46,7 +46,7 @@ final class LogClosing {
       state.snapshots.take(state.logEndOffset, state.producers);
     }
     state.writeEpochs();
-    state.closeFiles(); // thousands of logs may wait for the same sync
+    state.closeFiles(); // close now, since thousands of logs may be waiting for the same sync
     return true;
   }
 

@@ -66,9 +66,10 @@ final class LogFlush {
   }
 
   /**
-   * Runs on any thread. A concurrent caller, such as a close, waits for the first and gets its
-   * result: the kernel reports a failed sync only once, and a second sync would succeed although
-   * the pages are lost. Appends and reads never take this monitor.
+   * Syncs the files, on any thread. A second caller, such as a close, waits for the first caller
+   * and gets the same result instead of syncing again: the kernel reports a failed sync only once,
+   * so a second sync would succeed although the pages are lost. Appends and reads never acquire
+   * this lock.
    */
   synchronized void syncFiles() throws IOException {
     if (failure != null) {

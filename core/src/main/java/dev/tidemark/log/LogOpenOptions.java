@@ -12,8 +12,10 @@ package dev.tidemark.log;
  * @param afterFailure whether a sync may have failed, in this process or at the end of the previous
  *     one. The kernel may then treat unwritten pages as clean, so recovery rewrites everything from
  *     the recovery point on
- * @param marking which truncations first write an {@link ExpectedEndMarker}
- * @param writesSurvived whether unsynced writes cannot be missing, as after a process kill
+ * @param marking in which cases recovery writes an {@link ExpectedEndMarker} before it truncates
+ *     the log
+ * @param writesSurvived whether all unsynced writes are known to have survived, as they do when
+ *     only the process is killed
  * @param maxLeaderEpoch the last epoch in which the partition can have had a leader; {@link
  *     #ANY_EPOCH} if it is unknown or the log has no other replica
  */
@@ -28,13 +30,19 @@ public record LogOpenOptions(
     int maxLeaderEpoch) {
   public static final int ANY_EPOCH = Integer.MAX_VALUE;
 
-  /** Which truncations during recovery may remove records that other replicas rely on. */
+  /**
+   * Which truncations during recovery must write an {@link ExpectedEndMarker}, because they may
+   * remove records that other replicas rely on.
+   */
   public enum Marking {
-    /** The log has no other replica. */
+    /** No truncation, because the log has no other replica. */
     NONE,
-    /** After a power loss a partial batch is expected, but a complete and invalid one is not. */
+    /**
+     * Only the truncation of a complete but invalid batch. A partial batch is expected after a
+     * power loss.
+     */
     INVALID_BATCH,
-    /** The page cache has survived, so nothing should be missing. */
+    /** Every truncation, because the page cache has survived and so nothing should be missing. */
     ALL
   }
 
@@ -69,7 +77,9 @@ public record LogOpenOptions(
         maxLeaderEpoch);
   }
 
-  /** A copy for a log that other replicas may have to follow. */
+  /**
+   * A copy for a replicated log, whose recovery records lost data in an {@link ExpectedEndMarker}.
+   */
   public LogOpenOptions withMarking(boolean pageCacheSurvived) {
     return new LogOpenOptions(
         cleanShutdown,

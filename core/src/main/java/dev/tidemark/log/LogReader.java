@@ -59,7 +59,8 @@ final class LogReader {
       }
     }
     if (index < state.segments.count() - 1) {
-      segment.requireFileSize(segment.file().size()); // the slice is sent without being read
+      // The slice is sent unread, so nothing else would detect a short file.
+      segment.requireFileSize(segment.file().size());
     }
     int length = limit - position;
     return new LogRead(
@@ -84,7 +85,10 @@ final class LogReader {
     return cached >= 0 ? cached : segment.checkedPositionOf(offset);
   }
 
-  /** A lookup checks a base offset against its neighbours, but a cached position skips that. */
+  /**
+   * Checks the base offset of the batch at a cached position. An index lookup compares a batch's
+   * base offset with those of its neighbors, but a hit in the position cache skips that check.
+   */
   void checkBaseOffset(long offset) throws IOException {
     if (offset < state.logStartOffset || offset >= state.logEndOffset) {
       return;
@@ -149,7 +153,8 @@ final class LogReader {
 
   @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
     TimestampedOffset found = maxTimestamp(endOffsetExclusive, true);
-    // A segment's max timestamp may come from a batch that compaction has emptied.
+    // Retries with a scan, since a segment's max timestamp may come from a batch that compaction
+    // has emptied.
     return found != null ? found : maxTimestamp(endOffsetExclusive, false);
   }
 
@@ -189,7 +194,10 @@ final class LogReader {
     return maxTimestampMs;
   }
 
-  /** Uses a binary search, so that a batch of any size is read at most 64 times. */
+  /**
+   * The max timestamp among the batch's records at or above the log start offset. Uses a binary
+   * search, so that a batch of any size is read at most 64 times.
+   */
   private long maxTimestampFromLogStart(BatchScanner scanner) throws IOException {
     long low = TimeIndex.NO_TIMESTAMP;
     long high = scanner.header().maxTimestampMs();

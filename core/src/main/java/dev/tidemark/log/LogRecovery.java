@@ -80,7 +80,10 @@ final class LogRecovery {
     }
   }
 
-  /** No write was in progress at a clean shutdown, so no batch may be torn. */
+  /**
+   * Throws if the log is shorter than it was at its clean shutdown. No write was in progress then,
+   * so a torn batch cannot explain the difference.
+   */
   private static void requireEndOffset(Directory dir, long endOffset, long endOffsetAtShutdown)
       throws CorruptLogException {
     if (endOffset < endOffsetAtShutdown) {
@@ -143,8 +146,8 @@ final class LogRecovery {
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookValid();
     long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
-    // A clean shutdown leaves the recovery point at the log end offset, and no CRC covers a base
-    // offset.
+    // After a clean shutdown the recovery point equals the log end offset. A higher end suggests a
+    // damaged base offset, a field that the CRC does not cover.
     boolean isRaised =
         end > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();
     if (end >= 0 && !isRaised) {
@@ -194,8 +197,8 @@ final class LogRecovery {
   }
 
   /**
-   * A gap before a segment means lost records, unless it is below the recovery point or has a gap
-   * marker.
+   * Whether the segment continues the log recovered so far. A gap before the segment means that
+   * records were lost, unless the gap starts below the recovery point or has a gap marker.
    */
   private boolean followsPrevious(Segment segment) throws IOException {
     long baseOffset = segment.baseOffset();
@@ -304,8 +307,8 @@ final class LogRecovery {
   }
 
   /**
-   * An interrupted write cannot cause an epoch out of order, and either of the two batches may be
-   * the damaged one.
+   * Throws if a leader epoch is out of order. Truncating would be wrong: an interrupted write
+   * cannot cause this, and the damaged batch may be either this one or an earlier one.
    */
   private void requireEpochInOrder(Segment segment, BatchScanner scanner)
       throws CorruptLogException {
@@ -389,8 +392,9 @@ final class LogRecovery {
   }
 
   /**
-   * After a kill, the log start offset may fall back to its checkpointed value while the epoch file
-   * reflects a later one. The file then lacks the epochs of the records in between.
+   * Whether the epoch file lacks the epochs of the log's first records. After a kill, the log start
+   * offset may fall back to its checkpointed value although the file was already trimmed to a later
+   * log start offset.
    */
   private boolean epochsStartTooLate() throws IOException {
     long first =

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 final class LogState {
   private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
 
-  /** Opening a log can replay this much of a segment cheaply, without a producer snapshot. */
+  /**
+   * Up to this size, the active segment is cheap to replay when the log is opened, and so needs no
+   * producer snapshot.
+   */
   private static final int MAX_REPLAY_BYTES = 1 << 20;
 
   final LogId id;
@@ -102,7 +105,8 @@ final class LogState {
       }
       active.txnIndex().append(aborted);
     } catch (IOException | RuntimeException e) {
-      // The marker is in the log and may be committed, and a failed log still serves reads.
+      // A failed log still serves reads, and the abort marker may become committed. Without its
+      // index entry consumers would see the aborted records, so hold back the last stable offset.
       producers.keepUnstable(aborted);
       throw e;
     }

@@ -40,7 +40,7 @@ final class LogStatus {
     return condemned;
   }
 
-  /** Fails the log for damage that reopening it would not find. */
+  /** Fails the log because of damage that recovery would not detect when the log is reopened. */
   void condemn(String reason) {
     if (!isClosedOrFailed()) {
       damaged = true;
@@ -53,7 +53,10 @@ final class LogStatus {
     return closed || failure != null;
   }
 
-  /** Retention continues on a full disk, because it frees space. */
+  /**
+   * Whether retention may run. It may also run on a log that failed because the disk is full, since
+   * it frees space.
+   */
   boolean allows(Retention retention) {
     return !closed
         && (failure == null
@@ -68,7 +71,10 @@ final class LogStatus {
     }
   }
 
-  /** After a change that stopped halfway, the segment list may not match the files. */
+  /**
+   * Throws if a change to the log stopped halfway, since the segment list may then not match the
+   * files.
+   */
   void requireConsistent() throws IOException {
     if (inconsistent) {
       throw new IOException(
@@ -108,13 +114,18 @@ final class LogStatus {
     return cause;
   }
 
-  /** Like {@link #failed}, for when the segment list may no longer match the files. */
+  /**
+   * Like {@link #failed}, for a failure after which the segment list may no longer match the files.
+   */
   IOException failedHalfway(String operation, IOException cause) {
     inconsistent = true;
     return failed(operation, cause);
   }
 
-  /** The recorded reason omits the exception's message, which may quote users' data. */
+  /**
+   * Fails the log because of a bug, and returns {@code cause}. The recorded reason omits the
+   * exception's message, which may quote user data.
+   */
   RuntimeException failedUnexpectedly(String operation, RuntimeException cause) {
     inconsistent = true;
     failedByBug |= !isClosedOrFailed();
@@ -136,7 +147,10 @@ final class LogStatus {
     }
   }
 
-  /** Reports a failed read and returns {@code cause}. Only a lost file fails the log. */
+  /**
+   * Reports a failed read and returns {@code cause}. The log itself fails only if a segment file is
+   * missing or too short.
+   */
   IOException readFailed(IOException cause) {
     if (CorruptLogException.isLoss(cause)) {
       return failed("read", cause);

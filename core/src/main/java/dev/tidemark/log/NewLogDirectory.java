@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of a new log, which can serve requests before the directory exists. A background
- * thread calls {@link #create}. If a write comes first, it creates the directory on the shard, or
- * waits for the thread that is creating it. Thread-safe.
+ * The partition directory of a new log. It is created lazily, so that the log can serve requests
+ * before the directory exists. Normally a background thread calls {@link #create}. A write that
+ * arrives earlier creates the directory on the shard, or waits for the thread that is creating it.
+ * Thread-safe.
  */
 public final class NewLogDirectory implements Directory {
   private static final String FIRST_SEGMENT = FileNames.of(0, FileNames.LOG);
@@ -66,8 +67,8 @@ public final class NewLogDirectory implements Directory {
   }
 
   /**
-   * Reports the first files before they are created, or a truncation would leave the first segment
-   * behind.
+   * Reports the initial files as existing even before they are created. Otherwise a truncation
+   * would not delete the first segment's file.
    */
   @Override
   public boolean exists(String name) throws IOException {

@@ -12,9 +12,12 @@ final class OffsetSearch {
   private final boolean checksOrder;
 
   /**
+   * Prepares a search.
+   *
    * @param checksOrder whether to throw {@link CorruptLogException} if a base offset contradicts
-   *     the neighboring batches, or a gap follows a damaged batch. A reader would otherwise skip
-   *     records or get the wrong ones. A repair does not check, since it must get past the damage.
+   *     the neighboring batches, or a gap follows a damaged batch. Without the check, a reader
+   *     would skip records or get the wrong ones. A repair passes false, since it must search past
+   *     the damage.
    */
   OffsetSearch(Segment segment, long offset, boolean checksOrder) {
     this.segment = segment;
@@ -23,8 +26,8 @@ final class OffsetSearch {
   }
 
   /**
-   * The offset that a checked search looks up in the index, since it also needs the preceding
-   * batch.
+   * The offset to look up in the index when the order is checked. It is one lower, since the check
+   * also needs the preceding batch.
    */
   static long checkedLookupOffset(long offset) {
     return offset - 1;
@@ -34,13 +37,13 @@ final class OffsetSearch {
   int run(OffsetIndex index) throws IOException {
     int indexed = index.positionBefore(checksOrder ? checkedLookupOffset(offset) : offset);
     int found = indexed > 0 && indexed < segment.size() ? scanFrom(indexed) : NOT_FOUND;
-    // A corrupt index must only cost time.
+    // Falls back to a full scan, so that a corrupt index makes the search slower but not wrong.
     return found == NOT_FOUND ? scanFrom(0) : found;
   }
 
   /**
-   * Returns {@link #NOT_FOUND} if an indexed {@code start} is past the batch or is not a batch
-   * boundary.
+   * Scans from the position {@code start}. Returns {@link #NOT_FOUND} if that position came from
+   * the index and is past the wanted batch or not at a batch boundary.
    */
   private int scanFrom(int start) throws IOException {
     BatchScanner scanner = segment.shortScan(start);
@@ -70,8 +73,9 @@ final class OffsetSearch {
   }
 
   /**
-   * Returns {@code position} unless the gap before it is damage to the previous batch. A raised
-   * length can cover whole batches, and a lowered last offset hides records; the CRC shows both.
+   * Returns {@code position}, after checking that damage to the previous batch has not caused the
+   * offset gap before it. A length field that is too large can hide whole batches, and a last
+   * offset that is too low hides records. The CRC check detects both.
    */
   private int afterGap(int previous, int position) throws IOException {
     if (checksOrder && previous != NOT_FOUND) {

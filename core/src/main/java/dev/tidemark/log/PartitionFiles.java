@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * @param snapshots the offsets of producer snapshots, ascending
  */
 record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.LogFolder");
   private static final List<String> INDEXES =
       List.of(FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX);

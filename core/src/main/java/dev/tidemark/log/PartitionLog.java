@@ -33,8 +33,8 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Opens or creates the log in {@code dir}. Blocks, after an unclean shutdown for as long as it
-   * takes to read the data above the recovery point. May run on a background thread.
+   * Opens or creates the log in {@code dir}. Blocks: after an unclean shutdown, it reads all data
+   * above the recovery point. May run on a background thread.
    *
    * @throws CorruptLogException if data that was synced is damaged
    * @throws IOException also if the directory belongs to another topic id
@@ -103,7 +103,7 @@ public final class PartitionLog implements AutoCloseable {
 
   public void updateConfig(LogConfig config) {
     state.config = config;
-    appender = null; // it caches rules derived from the config
+    appender = null; // the appender caches rules derived from the config
     activity.touch();
   }
 
@@ -160,9 +160,9 @@ public final class PartitionLog implements AutoCloseable {
 
   /**
    * Appends batches with the offsets and epochs that the leader assigned. They must start at or
-   * above the log end offset. An empty log also accepts a batch that straddles it, because a log
-   * start offset need not be a batch boundary (KAFKA-6975). A partial batch at the end is ignored;
-   * the result's offsets are -1 if there was no complete batch.
+   * above the log end offset. An empty log also accepts a batch that straddles its log end offset,
+   * because a log start offset need not be a batch boundary (KAFKA-6975). A partial batch at the
+   * end is ignored; the result's offsets are -1 if there was no complete batch.
    */
   public AppendResult appendReplicated(ByteBuffer records)
       throws AppendRejectedException, IOException {
@@ -266,7 +266,10 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** Before a read whose reader cannot tell whether the first base offset is damaged. */
+  /**
+   * Throws if the first batch of a read at {@code startOffset} has a damaged base offset. Call
+   * before reading for a client that cannot detect such damage itself.
+   */
   public void checkBaseOffset(long startOffset) throws IOException {
     requireOpen();
     try {
@@ -276,7 +279,10 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** For a {@link Prefetch}, which may open the files that a read would. */
+  /**
+   * The log's state for a {@link Prefetch}. This counts as a use of the log, since a prefetch may
+   * open the same files as a read.
+   */
   LogState stateForRead() throws IOException {
     requireOpen();
     return state;
@@ -467,7 +473,8 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  // These two are stateless and created on demand, so that an idle partition takes little heap.
+  // The reader and the truncation are stateless and created on demand, so that an idle partition
+  // uses little heap.
   private LogReader reader() {
     return new LogReader(state);
   }
@@ -502,8 +509,8 @@ public final class PartitionLog implements AutoCloseable {
 
   /**
    * Removes the records and leader epochs from {@code offset} on, including the whole batch that
-   * contains it. Blocks until that is durable. The caller must lower a checkpointed recovery point
-   * before the next append.
+   * contains that offset. Blocks until the truncation is durable. If the checkpointed recovery
+   * point is higher, the caller must lower it before the next append.
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;

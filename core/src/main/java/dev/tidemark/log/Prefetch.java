@@ -16,9 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the data for upcoming reads into the page cache on background threads, so that the reads do
  * not block their shard on the disk. It has no other effect: each read still checks leadership and
- * offsets, and reports the failures that are only logged here.
+ * offsets. A failure is only logged here, and the read itself reports it.
  *
- * <p>Used once, on the logs' shard. If it {@linkplain #isEmpty is not empty}, it must be started.
+ * <p>An instance is used once, on the shard that owns the logs. If it {@linkplain #isEmpty is not
+ * empty}, it must be started.
  */
 public final class Prefetch {
   private static final Logger LOG = LoggerFactory.getLogger(Prefetch.class);
@@ -26,7 +27,10 @@ public final class Prefetch {
   /** A read may need two rounds: one for the offset index, and one for the batches it points to. */
   public static final int MAX_ROUNDS = 2;
 
-  /** Per shard and log directory, so that cold readers cannot take all background threads. */
+  /**
+   * The number of background queues per shard and log directory. It is small so that reads that
+   * miss the page cache cannot occupy all background threads.
+   */
   private static final int QUEUES = 2;
 
   /** Readers are usually sequential, so this many further reads of the same size are loaded too. */
@@ -39,7 +43,10 @@ public final class Prefetch {
   private int bytesLeft;
   private int running;
 
-  /** For reads that return {@code maxBytes} in total, or the first batch if that is larger. */
+  /**
+   * Creates a prefetch for reads that together return at most {@code maxBytes}, or the first batch
+   * if that is larger.
+   */
   public Prefetch(int maxBytes) {
     this.bytesLeft = Math.max(1, maxBytes);
   }
@@ -76,11 +83,14 @@ public final class Prefetch {
     NOW,
     /** After this prefetch. The read must then be added to another prefetch, for the next round. */
     WHEN_LOADED,
-    /** Unknown, because earlier reads have used up this prefetch's bytes. */
+    /** Unknown, because earlier reads have used up this prefetch's byte budget. */
     LATER
   }
 
-  /** Plans for {@link PartitionLog#read} with these arguments. */
+  /**
+   * Adds the data that {@link PartitionLog#read} would need with these arguments, and returns when
+   * that read can run.
+   */
   public Ready add(PartitionLog log, long startOffset, int maxBytes, long endOffsetExclusive) {
     if (startOffset < log.logStartOffset()
         || startOffset >= Math.min(endOffsetExclusive, log.logEndOffset())) {
@@ -94,7 +104,7 @@ public final class Prefetch {
     }
   }
 
-  /** Counts a read that an earlier prefetch is still loading. */
+  /** Deducts from the byte budget a read that an earlier prefetch is still loading. */
   public void reserve(int maxBytes) {
     bytesLeft -= Math.max(0, Math.min(maxBytes, bytesLeft));
   }
@@ -111,7 +121,7 @@ public final class Prefetch {
       next++;
     }
     int bytesAfter = bytesLeft;
-    bytesLeft = bytesBefore; // the read takes its batches from only one of the two
+    bytesLeft = bytesBefore; // the read uses only one of the two segments
     Segment following = state.segments.get(next);
     Ready nextReady =
         following.size() == 0 ? Ready.NOW : add(state, following, startOffset, maxBytes);
@@ -144,7 +154,8 @@ public final class Prefetch {
     int exact = state.positions().get(startOffset, segment.baseOffset());
     int start = exact >= 0 ? exact : segment.offsetIndex().positionInMemoryBefore(indexedOffset);
     if (file.isResident(start, size - start)) {
-      // Without an exact position this could be too much, and leave later reads out.
+      // Without an exact position the read's size is unknown. Deducting too much from the budget
+      // would exclude later reads.
       bytesLeft -= exact >= 0 ? Math.min(maxBytes, size - start) : 0;
       return Ready.NOW;
     }

@@ -33,7 +33,10 @@ final class ProducerEviction {
     return evicted;
   }
 
-  /** The largest limit per log under which all logs together have at most {@code total}. */
+  /**
+   * The largest number of producers per log at which all logs together have at most {@code total}
+   * producers.
+   */
   private static int largestShare(List<PartitionLog> logs, long total) {
     int[] counts = logs.stream().mapToInt(log -> log.producers().count()).sorted().toArray();
     long remaining = total;

@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the producer state of one shard's logs within its share of the heap. Near the limit, idle
- * producers are evicted; at the limit, new ones are rejected. Evicting a producer that may still
- * retry could write its batch twice, so that is the last resort, for followers, which cannot
- * reject.
+ * Keeps the producer state of one shard's logs within the shard's share of the heap. Near the
+ * limit, idle producers are evicted; at the limit, new producers are rejected. Active producers are
+ * evicted only as a last resort, because a retry by an evicted producer could be written twice.
+ * That last resort exists for followers, which cannot reject a producer.
  */
 public final class ProducerLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
@@ -20,7 +20,10 @@ public final class ProducerLimit {
    */
   static final long IDLE_MS = 300_000;
 
-  /** An eviction visits every producer, so one that found too few is not repeated immediately. */
+  /**
+   * The minimum time between evictions of idle producers. Each eviction visits every producer, so
+   * it is not repeated immediately even if it freed too few entries.
+   */
   private static final long EVICTION_BACKOFF_MS = 10_000;
 
   private long maxProducers = Long.MAX_VALUE;

@@ -28,8 +28,10 @@ final class ProducerReplay {
   }
 
   /**
-   * A replay that goes by a damaged header can miss an open transaction, so it throws {@link
-   * CorruptLogException}. A log without another replica opens anyway, as nothing could replace it.
+   * Configures the replay for a log that is being opened. A damaged batch header can make a replay
+   * miss an open transaction, so the replay normally throws {@link CorruptLogException} on one.
+   * That check is turned off for a log with no other replica, since there is no copy to replace it
+   * with.
    */
   ProducerReplay at(LogOpenOptions opening) {
     checksOrder = opening.isReplicated();
@@ -112,7 +114,10 @@ final class ProducerReplay {
     }
   }
 
-  /** An opening leaves a wrong CRC to the scrubber, which can repair it in place. */
+  /**
+   * Checks the batch's offset order and CRC. The CRC check is skipped while the log is being
+   * opened, since the scrubber can repair such a batch in place later.
+   */
   private void check(Segment segment, BatchScanner scanner) throws IOException {
     if (scanner.header().baseOffset() < Math.max(nextOffset, segment.baseOffset())) {
       throw OffsetSearch.outOfOrder(segment, (int) scanner.position());

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * of entries, and 46 bytes per entry.
  *
  * <p>Kafka writes one entry per producer, and keeps the last if it reads several. Tidemark writes
- * one per cached batch, oldest first, so that a producer can retry all its in-flight batches after
- * a restart. A full window is preceded by one entry for all older records, so that their retries
- * are still recognized as duplicates.
+ * one entry per cached batch, oldest first, so that a producer can retry all its in-flight batches
+ * after a restart. If a producer has the maximum number of cached batches, one extra entry before
+ * them represents all its older records, so that retries of those are still recognized as
+ * duplicates.
  */
 final class ProducerSnapshot {
   private static final short VERSION = 1;

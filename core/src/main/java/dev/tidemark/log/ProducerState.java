@@ -26,9 +26,10 @@ public final class ProducerState {
   private static final NavigableMap<Long, Long> NO_TRANSACTIONS = new TreeMap<>();
 
   /**
-   * Beyond this number, the oldest completed transactions count as stable early. That is safe,
-   * because the coordinator has committed their outcome, and it bounds the memory for replaying a
-   * large segment.
+   * The maximum number of completed transactions that hold back the last stable offset. Beyond it,
+   * the oldest are treated as stable before their markers are replicated. That is safe, because the
+   * coordinator has committed their outcome, and it bounds the memory for replaying a large
+   * segment.
    */
   private static final int MAX_ENDED = 10_000;
 
@@ -71,7 +72,9 @@ public final class ProducerState {
     return producers.get(producerId);
   }
 
-  /** Returns the same object until a producer is removed; see {@link TransactionGuard}. */
+  /**
+   * An identity token that changes whenever producers are removed; see {@link TransactionGuard}.
+   */
   Object generation() {
     if (generation == null) {
       generation = new Object();
@@ -274,9 +277,9 @@ public final class ProducerState {
   }
 
   /**
-   * Removes producers in the order of their last offsets, until {@code keep} remain or the next has
-   * a timestamp after {@code idleSinceMs}. Producers with an open transaction stay. Returns the
-   * last offset that a removed producer wrote, or -1.
+   * Removes producers in ascending order of their last offsets, until {@code keep} remain or the
+   * next producer has a timestamp after {@code idleSinceMs}. Producers with an open transaction
+   * stay. Returns the last offset that a removed producer wrote, or -1.
    */
   long evictOldest(int keep, long idleSinceMs) {
     long firstActive =
@@ -317,7 +320,10 @@ public final class ProducerState {
     removeEndedBelow(logStartOffset);
   }
 
-  /** Drops the transactions whose markers are below {@code offset}, the high watermark. */
+  /**
+   * Stops tracking the completed transactions whose markers are below {@code offset}, normally the
+   * high watermark.
+   */
   public void removeEndedBelow(long offset) {
     if (!ended.isEmpty() && ended.values().removeIf(markerOffset -> markerOffset < offset)) {
       ended = ended.isEmpty() ? NO_TRANSACTIONS : ended;

@@ -110,8 +110,9 @@ final class ProducerWindow {
   }
 
   /**
-   * A synthetic batch for the consecutive records before the cached batches, or null. Restoring the
-   * cached batches after it pushes it out of the window, and leaves only its record count.
+   * A synthetic batch that represents the consecutive records before the cached batches, or null.
+   * When a snapshot is restored, the cached batches that follow push it out of the window, so that
+   * only its record count remains.
    */
   @Nullable Batch olderRecords() {
     if (batchCount < CACHED_BATCHES || consecutiveRecords <= cachedRecords()) {
@@ -163,8 +164,8 @@ final class ProducerWindow {
 
   void endTransaction(
       short markerEpoch, int markerCoordinatorEpoch, long offset, long timestampMs) {
-    // A marker that ends an earlier epoch's transaction is expected, and must not invalidate the
-    // verification of the next transaction.
+    // A marker that ends an earlier epoch's transaction is expected. Recording its offset would
+    // wrongly invalidate the verification of the producer's next transaction.
     if (txnFirstOffset < 0 || markerEpoch == epoch) {
       lastMarkerOffset = offset;
     }

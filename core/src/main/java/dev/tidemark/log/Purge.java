@@ -38,7 +38,10 @@ public final class Purge {
     removedEndOffset = Math.max(removedEndOffset, offset + 1);
   }
 
-  /** Makes the mark durable, which must precede the swap of the segment that was purged. Blocks. */
+  /**
+   * Writes the updated purge mark durably. Must be called before the purged segment is swapped in.
+   * Blocks.
+   */
   void persist(Directory partition, long nowMs) throws IOException {
     if (removedEndOffset > 0) {
       long stamp = (mark.stamp() + removedEndOffset) * GOLDEN + nowMs;

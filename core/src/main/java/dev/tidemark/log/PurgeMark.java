@@ -7,12 +7,13 @@ import java.io.IOException;
 
 /**
  * How far compaction has removed tombstones and transaction markers from a log, or from the log
- * that it was copied from. A replica that ends below {@code endOffset} may still have records that
- * those deleted or aborted, unless it has the same mark. See
+ * that it was copied from. A replica that ends below {@code endOffset} may have missed some of
+ * them, and so may still hold deleted or aborted records, unless it has the same purge mark. See
  * docs/decisions/0039-missed-tombstones.md.
  *
- * @param endOffset the offset after the highest one that was removed
- * @param stamp changes with every removal, since markers are not removed in offset order
+ * @param endOffset the offset after the highest removed tombstone or marker
+ * @param stamp changes with every removal. The end offset alone may not change, since markers are
+ *     not removed in offset order
  */
 public record PurgeMark(long endOffset, long stamp) {
   public static final PurgeMark NONE = new PurgeMark(0, 0);
@@ -21,8 +22,8 @@ public record PurgeMark(long endOffset, long stamp) {
   public static final String FILE = FileNames.TIDEMARK_PREFIX + "purged";
 
   /**
-   * Blocks. If the file is damaged, assumes that anything below {@code logEndOffset} may have been
-   * removed.
+   * Reads the partition's purge mark. Blocks. If the file is damaged, assumes that anything below
+   * {@code logEndOffset} may have been removed.
    */
   public static PurgeMark read(Directory partition, long logEndOffset) throws IOException {
     if (!partition.exists(FILE)) {

@@ -7,12 +7,13 @@ import org.jspecify.annotations.Nullable;
  * Component names are part of the wire format.
  *
  * @param nextOffset where the next scan continues; after the damage, if there is any
- * @param checksum the sum of a hash of each batch's offset, leader epoch and CRC, so that adjacent
- *     ranges add up
+ * @param checksum the sum of a hash of each batch's offset, leader epoch and CRC, so that the
+ *     checksums of adjacent ranges can be added
  * @param compactedEndOffset the offset after the last missing or rewritten record, or -1
  * @param batches the valid batches, if they were requested
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared, and JSON has a form for byte arrays
+// Never compared, and a byte array can be serialized as JSON.
+@SuppressWarnings("ArrayRecordComponent")
 public record RangeCheck(
     String topicId,
     long logStartOffset,

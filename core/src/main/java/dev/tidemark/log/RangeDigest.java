@@ -9,7 +9,8 @@ import java.util.List;
  * @param firstOffset the base offset of the first batch that overlaps the range, or the range's
  *     end; with {@code DAMAGED}, where the scan failed
  * @param isCompacted whether compaction may have removed records from the range
- * @param isRewritten whether a batch proves that a cleaner has run, which a gap alone does not
+ * @param isRewritten whether a batch was visibly rewritten by a cleaner. An offset gap alone does
+ *     not prove that a cleaner has run
  * @param isInconsistent whether the log contradicts itself: a segment ends before the next starts,
  *     or the transaction index disagrees with a marker. The latter is checked only for a range of
  *     one offset
@@ -23,7 +24,7 @@ public record RangeDigest(
     boolean isRewritten,
     boolean isInconsistent,
     long bytesRead) {
-  /** The order is part of the wire format. */
+  /** The outcome of the query. The order of the constants is part of the wire format. */
   public enum Status {
     OK,
     /** The replica does not have the range now, or changed during the scan. */
@@ -32,7 +33,10 @@ public record RangeDigest(
     DELETED,
     /** A batch or index cannot be read. */
     DAMAGED,
-    /** The keys do not fit into the scan's memory; a query with more key bits may. */
+    /**
+     * The keys do not fit into the scan's memory. A query with more key bits covers fewer keys, and
+     * may succeed.
+     */
     TOO_MANY_KEYS,
     /** The broker runs a release without digests. */
     UNSUPPORTED

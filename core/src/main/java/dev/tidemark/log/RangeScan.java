@@ -18,7 +18,10 @@ public final class RangeScan {
   /** The maximum size of a scan, and therefore of a patch. */
   public static final int STEP_BYTES = 4 << 20;
 
-  /** Bounds the work for damaged index entries, and for values that look like batch headers. */
+  /**
+   * The most positions that are tried in a search for a valid batch. Bounds the work caused by
+   * damaged index entries, and by record values that look like batch headers.
+   */
   private static final int MAX_CANDIDATES = 16;
 
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
@@ -51,7 +54,9 @@ public final class RangeScan {
     this.expectedOffset = segment.baseOffset();
   }
 
-  /** Blocks. A failed read counts as damage up to the segment's end. */
+  /**
+   * Runs the scan. Blocks. A failed read is reported as damage that extends to the segment's end.
+   */
   public RangeCheck run(boolean withBatches) throws IOException {
     if (from >= to || segment.size() == 0) {
       return endOfSegment();
@@ -86,7 +91,10 @@ public final class RangeScan {
     }
   }
 
-  /** Returns null after skipping damage below the range. */
+  /**
+   * Scans from the current position. Returns null if it has skipped damage below the range, in
+   * which case the caller must scan again.
+   */
   private @Nullable RangeCheck scan(LogFile file, int end, boolean withBatches) throws IOException {
     BatchScanner scanner = new BatchScanner(file, position, end, BatchScanner.LONG_SCAN_BYTES);
     while (expectedOffset < to && bytesInRange < STEP_BYTES) {
@@ -116,7 +124,10 @@ public final class RangeScan {
     return result(expectedOffset, null);
   }
 
-  /** A gap is usually compaction, but a base offset that was damaged upwards looks the same. */
+  /**
+   * Whether the next batch starts at or below this batch's last offset. If so, the gap before this
+   * batch comes from a damaged base offset and not from compaction.
+   */
   private static boolean overlapsNext(LogFile file, BatchScanner scanner, int end)
       throws IOException {
     if (end - scanner.nextPosition() < BatchHeader.SIZE) {
@@ -172,7 +183,7 @@ public final class RangeScan {
 
   /**
    * Finds the end of the damage: the first valid batch that starts after the position {@code
-   * after}.
+   * after}. Returns null if the damage lies entirely below the range.
    */
   private @Nullable RangeCheck onDamage(LogFile file, int end, int after, String cause)
       throws IOException {

@@ -3,15 +3,17 @@ package dev.tidemark.log;
 import java.io.IOException;
 
 /**
- * Where a read ends that cannot take the rest of its segment.
+ * The end of a read that is limited by size, and so stops before the end of its segment.
  *
- * <p>The list of aborted transactions and a follower's check of the batches both rely on {@code
- * nextOffset}. No CRC covers a base offset, so it is never taken from one header alone.
+ * <p>Both the list of aborted transactions and a follower's check of the batches rely on {@code
+ * nextOffset}. The CRC does not cover a batch's base offset, so {@code nextOffset} is never derived
+ * from a single unconfirmed header.
  *
  * @param position the position after the last batch of the read
  * @param nextOffset the offset at which the next read starts
  * @param isBatchStart whether the batch at {@code position} is known to start with {@code
- *     nextOffset}. A gap may be damage, so the next read has to look it up again.
+ *     nextOffset}. False at an offset gap, which may be damage, so that the next read looks up its
+ *     position again.
  */
 record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
   private static final long NO_PREVIOUS = -1;
@@ -37,7 +39,7 @@ record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
       return new ReadEnd((int) scanner.position(), scanner.header().baseOffset(), true);
     }
     if (previousEnd < 0 && scanner.position() != from) {
-      // The index or a header is wrong. The batches decide.
+      // The index or a header is wrong, so ignore the index and scan from the start of the read.
       scanner = segment.shortScan(from);
       previousEnd = scanTo(scanner, limit);
     }
@@ -78,8 +80,9 @@ record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
   }
 
   /**
-   * Advances to the first batch that ends after {@code limit}. Returns the end offset of the batch
-   * before it, {@link #NO_PREVIOUS} if the scan started there, or {@link #NO_BATCH} at a fault.
+   * Advances to the first batch that ends after {@code limit}. Returns the end offset of the
+   * preceding batch, {@link #NO_PREVIOUS} if the scan did not pass any batch, or {@link #NO_BATCH}
+   * at a fault.
    */
   private static long scanTo(BatchScanner scanner, int limit) throws IOException {
     long previousEnd = NO_PREVIOUS;

@@ -14,12 +14,18 @@ final class Retention {
     this.state = state;
   }
 
-  /** Whether a segment was removed only in part. Deleting later ones would leave a gap. */
+  /**
+   * Whether the removal of a segment stopped halfway. Deleting later segments would then leave a
+   * gap.
+   */
   boolean isInterrupted() {
     return interrupted;
   }
 
-  /** With {@code diskFull}, skips the writes that recovery can rebuild. */
+  /**
+   * Deletes the segments that are due, and returns their number. With {@code diskFull}, skips
+   * writing the files that recovery can rebuild.
+   */
   int deleteOld(long highWatermark, boolean diskFull) throws IOException {
     int deleted = 0;
     long bytes = state.segments.sizeInBytes();

@@ -62,8 +62,8 @@ public final class Scrubbing {
     }
     String name = scan.segment.name();
     try {
-      // Opening a missing file would create a new one, while the open segment still appends to the
-      // old.
+      // Opening a missing file would create a new one, while the segment still appends to the
+      // deleted file through its open handle.
       if (!state.dir.exists(name)) {
         return false;
       }
@@ -89,21 +89,28 @@ public final class Scrubbing {
     return true;
   }
 
-  /** Batches with the same offset and leader epoch are the same on all replicas (KIP-101). */
+  /**
+   * Whether the batches can replace the damaged bytes exactly. Checking their size, offsets, leader
+   * epochs and CRCs is enough, since batches with the same offset and leader epoch are identical on
+   * all replicas (KIP-101).
+   */
   private static boolean fits(StoredBatchRules rules, Damage damage, ByteBuffer batches) {
     return batches.limit() > 0
         && batches.limit() == damage.bytes()
         && rules.violationIn(batches, damage.startOffset(), damage.endOffset()) == null;
   }
 
-  /** Fails the log so that it is not reopened, but copied again from its leader. */
+  /**
+   * Fails the log in such a way that it is copied again from its leader instead of being reopened.
+   */
   public void condemn(Damage damage) {
     status.condemn("it is damaged at " + damage);
   }
 
   /**
-   * The same if damage has failed a truncation. It cannot wait for a repair, since the other
-   * replicas may not have those batches.
+   * Condemns the log, as {@link #condemn} does, if a truncation failed because of a damaged batch.
+   * Waiting for the scrubber to repair the batch is not an option, since the other replicas may not
+   * have it.
    */
   public void condemnIfDamaged(Throwable failure) {
     if (failure instanceof CorruptLogException damage && !CorruptLogException.isLoss(damage)) {

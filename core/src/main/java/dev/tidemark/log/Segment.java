@@ -127,7 +127,10 @@ final class Segment {
     return opened;
   }
 
-  /** Opening a missing file would create an empty one in its place. */
+  /**
+   * Checks that the file still has the expected size. Call before opening it, since opening a
+   * missing file would create an empty one.
+   */
   private void checkUnchanged() throws IOException {
     long bytes = dir.exists(name()) ? dir.size(name()) : 0;
     if (isUnchecked && bytes != size) {
@@ -210,7 +213,10 @@ final class Segment {
         || age(newestTimestampMs, nowMs) > config.rollMs() - jitterMs(config);
   }
 
-  /** Spreads the rolls of logs that were created together. Constant for a given segment. */
+  /**
+   * The jitter that keeps logs that were created together from rolling at the same time. Constant
+   * for a given segment.
+   */
   private long jitterMs(LogConfig config) {
     long bound = Math.min(config.segmentJitterMs(), config.rollMs());
     return bound <= 0 ? 0 : Math.floorMod(path().hashCode() * GOLDEN, bound);

@@ -54,8 +54,8 @@ final class SegmentCheck {
   }
 
   /**
-   * A segment may be missing if it was below the log start offset, or was merged into its
-   * predecessor.
+   * Throws unless a missing segment is no longer needed: it was below the log start offset, or
+   * compaction merged it into its predecessor.
    */
   private void requireObsolete(long baseOffset) throws IOException {
     Long previous = segments.lower(baseOffset);

@@ -9,14 +9,17 @@ import java.nio.ByteBuffer;
 /**
  * The end of the batches in a segment file.
  *
- * @param offset exclusive; {@link Long#MAX_VALUE} if damage makes it unknown, which is left to
- *     recovery or the scrubber
+ * @param offset exclusive; {@link Long#MAX_VALUE} if it is unknown because of damage, which
+ *     recovery or the scrubber will handle
  * @param isTorn whether the file ends inside a batch
  */
 record SegmentEnd(long offset, boolean isTorn) {
   private static final SegmentEnd UNKNOWN = new SegmentEnd(Long.MAX_VALUE, false);
 
-  /** Reads only the file's last pages if it reaches {@code expectedOffset}. Changes nothing. */
+  /**
+   * Finds the end of a segment without changing its files. If the segment ends at {@code
+   * expectedOffset}, only its last pages are read.
+   */
   static SegmentEnd of(Directory dir, long baseOffset, long expectedOffset) throws IOException {
     try (LogFile file = dir.open(FileNames.of(baseOffset, FileNames.LOG), OpenMode.READ)) {
       int indexed = lastIndexedPosition(dir, baseOffset);
@@ -46,7 +49,8 @@ record SegmentEnd(long offset, boolean isTorn) {
         new BatchScanner(file, position, file.size(), BatchScanner.SHORT_SCAN_BYTES);
     long offset = baseOffset;
     while (scanner.next()) {
-      // No CRC covers a base offset, and a power loss can zero that field alone.
+      // Ignores a batch whose base offset is too low. The CRC does not cover that field, and a
+      // power loss can zero it without damaging the rest of the batch.
       if (scanner.header().baseOffset() >= offset) {
         offset = scanner.header().lastOffset() + 1;
       }

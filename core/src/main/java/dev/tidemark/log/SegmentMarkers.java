@@ -21,12 +21,15 @@ final class SegmentMarkers {
   /** The segment exists, and its predecessor ends at its base offset. */
   static final String SEGMENT = FileNames.TIDEMARK_PREFIX + "segment-";
 
-  /** The predecessor ends before this segment starts, as after a truncation into a gap. */
+  /**
+   * The previous segment ends below this segment's base offset, for example after a truncation to
+   * an offset inside a gap.
+   */
   static final String GAP = FileNames.TIDEMARK_PREFIX + "gap-";
 
   /**
-   * The segment was found too short after a kill. A later startup might otherwise blame a power
-   * loss.
+   * The segment was found to be too short after a process kill. Without this marker, a later
+   * startup might attribute the missing records to a power loss.
    */
   static final String SHORT = FileNames.TIDEMARK_PREFIX + "short-";
 
@@ -86,7 +89,10 @@ final class SegmentMarkers {
     create(state.dir, SEGMENT, baseOffset);
   }
 
-  /** Writes the missing markers of an intact log, which an earlier release may have written. */
+  /**
+   * Writes any missing markers for an intact log. A log that an earlier release wrote may have
+   * none.
+   */
   static void complete(LogState state) {
     if (state.segments.count() == 1) {
       return;
@@ -110,7 +116,10 @@ final class SegmentMarkers {
     }
   }
 
-  /** Marks all segments of an open log, so that recovery detects the loss that a read has found. */
+  /**
+   * Writes markers for all segments of an open log after a read has found a segment missing or too
+   * short, so that recovery detects the loss too.
+   */
   static void onLoss(LogState state) {
     try {
       for (int i = 0; i < state.segments.count(); i++) {

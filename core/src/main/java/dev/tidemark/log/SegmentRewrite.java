@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the retained records of a group of segments into one {@code .cleaned} segment. The header
- * of the last batch is always kept, so that the new segment ends where the old ones did. So is the
- * header of each producer's last batch, for its sequence.
+ * of the last batch is always kept, so that the new segment ends where the old ones did. The header
+ * of each producer's last batch is kept too, to preserve the producer's sequence number.
  *
- * <p>Batches that the offset map does not cover are copied unchanged, because the records that
- * their tombstones delete may still exist. Setting a delete horizon on them would let a later pass,
- * whose map may again stop short, remove the tombstones and keep the values.
+ * <p>Batches beyond the range of the offset map are copied unchanged, because the records that
+ * their tombstones delete may still exist. If these batches got a delete horizon, a later pass
+ * whose map also ends too early could remove the tombstones and keep the deleted values.
  */
 final class SegmentRewrite implements BatchFilter.Rules {
   private final CleaningPlan plan;
@@ -194,7 +194,10 @@ final class SegmentRewrite implements BatchFilter.Rules {
     return emptyMarker ? Disposition.RETAIN_MARKER : Disposition.DELETE_IF_EMPTY;
   }
 
-  /** An aborted transaction stays in the index as long as its marker stays in the log. */
+  /**
+   * Adds the transaction that this marker aborts, if any, to the new segment's transaction index.
+   * The entry is needed for as long as the marker is in the log.
+   */
   private void keepAborted(Batch marker) {
     AbortedTxn txn = transactions.endedBy(marker);
     if (txn == null) {

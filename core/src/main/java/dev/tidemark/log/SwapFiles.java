@@ -44,8 +44,9 @@ final class SwapFiles {
   }
 
   /**
-   * The transaction index is kept, because recovery does not rescan synced segments. It is renamed
-   * before the log file, so if it has no .swap file, it has its final name or does not exist.
+   * Gives the new transaction index its final name. Unlike the other indexes it must be kept,
+   * because recovery does not rescan synced segments. A swap renames it before the log file, so a
+   * missing .swap file means that it was already renamed or never existed.
    */
   private static void renameTransactionIndex(Directory dir, long base) throws IOException {
     String index = FileNames.of(base, FileNames.TXN_INDEX);
@@ -80,8 +81,9 @@ final class SwapFiles {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= first && base <= last) {
         for (String suffix : FileNames.SEGMENT_SUFFIXES) {
-          // The transaction index with the first base offset may already be the new one. If it is
-          // the old one, its extra entries name transactions without records, which is harmless.
+          // Keeps the first segment's transaction index, which may already be the new one. If it is
+          // still the old one, its extra entries refer to transactions whose records are gone,
+          // which is harmless.
           if (base > first || !suffix.equals(FileNames.TXN_INDEX)) {
             dir.delete(FileNames.of(base, suffix));
           }

@@ -143,8 +143,8 @@ final class SyncedLogCheck {
   }
 
   /**
-   * A cheap filter before the CRC check. A record takes more than a byte, so the file size bounds
-   * the offsets.
+   * A cheap filter before the CRC check. Every record is larger than a byte, so a later batch
+   * cannot be more offsets ahead than the file has bytes.
    */
   private boolean couldFollow(BatchHeader header, long position) {
     long ahead = header.baseOffset() - nextOffset;

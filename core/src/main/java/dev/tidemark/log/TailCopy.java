@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the batches that a truncation is about to remove, and saves the first of them as a lost
- * tail: a file of raw batches in the partition directory. It works in parts, so that it blocks no
- * thread for long: the log's shard finds each part, and a background thread copies it.
+ * Scans the batches that a truncation is about to remove, and saves them, up to a size limit, as a
+ * lost tail: a file of raw batches in the partition directory. The copy proceeds in parts, so that
+ * it blocks no thread for long: the log's shard finds each part, and a background thread copies it.
  */
 public final class TailCopy {
   /** The name of the file that lists the lost tails. */
@@ -85,7 +85,7 @@ public final class TailCopy {
     try {
       LogRead read = log.read(nextOffset, PART_BYTES, true, log.logEndOffset());
       nextOffset = read.nextOffset();
-      return read.slice(); // null: a gap up to the end
+      return read.slice(); // null if only an offset gap remains
     } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -6,15 +6,16 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents a leader from appending transactional records that no marker would end, or a late
- * marker.
+ * The checks that keep a leader from appending transactional records that no marker would ever end,
+ * and from appending a late marker of an earlier transaction.
  */
 public final class TransactionChecks {
   private TransactionChecks() {}
 
   /**
-   * Starts a verification. Returns null if none is needed, because the producer's transaction is
-   * already open in this log or its epoch is stale.
+   * Returns the guard with which to verify a transaction with its coordinator. Returns null if no
+   * verification is needed, because the producer's transaction is already open in this log or its
+   * epoch is stale.
    */
   public static @Nullable TransactionGuard guard(PartitionLog log, long producerId, short epoch) {
     ProducerWindow window = log.producers().find(producerId);
@@ -57,9 +58,9 @@ public final class TransactionChecks {
   }
 
   /**
-   * With transaction version 2, a marker has a higher epoch than its records. A marker in the epoch
-   * of an open transaction is therefore a late copy of the previous transaction's marker
-   * (KIP-1228).
+   * Rejects a late marker. With transaction version 2, a marker has a higher producer epoch than
+   * its records, so a marker with the epoch of the open transaction must be a late copy of the
+   * previous transaction's marker (KIP-1228).
    */
   public static void checkVersion2Marker(PartitionLog log, long producerId, short epoch)
       throws AppendRejectedException {

@@ -46,7 +46,7 @@ final class Truncation {
     Boundary boundary = boundary(state.segments.get(state.segments.floor(offset)), offset);
     state.snapshots.deleteAbove(offset);
     if (state.config.compact() && state.segments.active().baseOffset() > offset) {
-      // A segment that may be compacted becomes the active one.
+      // The segment that becomes active may have offset gaps from compaction.
       SegmentMarkers.markSparse(
           state, state.segments.get(state.segments.floor(offset)).baseOffset());
     }
@@ -65,7 +65,8 @@ final class Truncation {
   }
 
   /**
-   * Replays even if the log has no producers: removing its marker brings an expired producer back.
+   * Rebuilds the producer state at the new end offset. This is needed even if the log currently has
+   * no producers: truncating an expired producer's marker reopens its transaction.
    */
   private void restoreProducers(long endOffset, @Nullable PreparedTruncation prepared)
       throws IOException {
@@ -81,8 +82,9 @@ final class Truncation {
   record Boundary(int position, long offset) {}
 
   /**
-   * Throws {@link CorruptLogException} at a damaged base offset. Truncating at a raised one would
-   * remove records below {@code offset} along with the damage, and leave what looks like a gap.
+   * Finds the first batch to remove, and throws {@link CorruptLogException} if a base offset is
+   * damaged. Truncating at a batch whose base offset is too high would also remove records below
+   * {@code offset}, and leave what looks like a compaction gap.
    */
   static Boundary boundary(Segment segment, long offset) throws IOException {
     int position = segment.checkedPositionOf(offset);
@@ -103,7 +105,8 @@ final class Truncation {
       TxnIndexChecksum.onTruncated(state.dir, active.baseOffset());
     }
     LogFile file =
-        active.file(); // first, because opening checks the file against the segment's size
+        // Open before truncating, since opening checks the file against the segment's size.
+        active.file();
     active.truncate(position, offset);
     Directory dir = state.dir;
     state.flushes.truncateInNextFlush(

@@ -21,7 +21,7 @@ final class TxnIndex {
 
   private final Directory dir;
   private final String name;
-  private long count = -1; // until the file size is read
+  private long count = -1; // -1 until the file size has been read
   private @Nullable LogFile file;
   private boolean growing;
 
@@ -85,7 +85,7 @@ final class TxnIndex {
   private long firstEndingAtOrAfter(long offset) throws IOException {
     long low = 0;
     long high = count();
-    long probe = high - 1; // most readers are past the last abort
+    long probe = high - 1; // probe the last entry first, since most reads start after it
     while (low < high) {
       if (decode(read(probe, 1)).lastOffset() < offset) {
         low = probe + 1;

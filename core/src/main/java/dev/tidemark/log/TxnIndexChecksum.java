@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
  * A file with the size and CRC of a transaction index. The index has no checksum of its own, and a
  * missing entry would expose aborted records as committed.
  *
- * <p>While the index grows, this file is empty or has one extra byte, so that it validates nothing.
- * It then covers all but the newest entries, and sealing the segment reads only those. The file is
- * never synced: if it is stale or torn, recovery rebuilds the index from the segment, which only
- * costs time.
+ * <p>While the index is growing, this file is either empty or has one extra byte, so that it never
+ * passes as a final checksum. Its running checksum covers all but the newest entries, so sealing
+ * the segment has to read only those. The file is never synced: if it is stale or torn, recovery
+ * rebuilds the index from the segment, which only costs time.
  */
 final class TxnIndexChecksum {
   private static final Logger LOG = LoggerFactory.getLogger(TxnIndexChecksum.class);
@@ -28,7 +28,8 @@ final class TxnIndexChecksum {
   private static final int SEALED_BYTES = Long.BYTES + Integer.BYTES;
 
   /**
-   * The number of entries by which the file may lag behind the index. They fit {@link #READ_BYTES}.
+   * The number of entries by which the checksum may lag behind the index. That many entries fit
+   * into {@link #READ_BYTES}.
    */
   static final int MAX_LAG_ENTRIES = 1_024;
 
@@ -39,7 +40,10 @@ final class TxnIndexChecksum {
   record Sum(long bytes, int crc) {
     static final Sum EMPTY = new Sum(0, 0);
 
-    /** {@link CRC32C} is faster, but cannot resume from a stored value. */
+    /**
+     * Extends the checksum over more bytes. The CRC is computed by hand because {@link CRC32C},
+     * though faster, cannot resume from a stored value.
+     */
     Sum plus(ByteBuffer more) {
       int register = ~crc;
       for (int i = more.position(); i < more.limit(); i++) {
@@ -66,8 +70,8 @@ final class TxnIndexChecksum {
   }
 
   /**
-   * Call before the index grows. The old checksum would otherwise validate an index that lost its
-   * new entries.
+   * Marks the checksum as not final. Call before the index grows, since the old checksum would
+   * otherwise match an index that has lost its new entries.
    */
   static void markGrowing(Directory dir, long baseOffset) throws IOException {
     try (LogFile file = dir.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
@@ -78,8 +82,9 @@ final class TxnIndexChecksum {
   }
 
   /**
-   * Call before recovery empties the index of a synced segment. With a missing or stale checksum,
-   * the next startup could trust the partial index of an interrupted recovery. Blocks.
+   * Durably invalidates the checksum. Call before recovery empties the index of a synced segment:
+   * if that recovery is interrupted, a missing or stale checksum could make the next startup trust
+   * the partial index. Blocks.
    */
   static void startRebuild(Directory dir, long baseOffset) throws IOException {
     try (LogFile file = dir.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
@@ -95,7 +100,8 @@ final class TxnIndexChecksum {
   }
 
   /**
-   * Call after the index was truncated, since it may grow back to its old size with other entries.
+   * Discards a checksum that covers truncated entries, since the index may grow back to its old
+   * size with different entries. Call after the index was truncated.
    */
   static void onTruncated(Directory dir, long baseOffset) {
     try {
@@ -194,8 +200,8 @@ final class TxnIndexChecksum {
   }
 
   /**
-   * Call after recovery has filled the indexes. Failures are only logged, so that the log opens on
-   * a full disk.
+   * Brings the checksums of all segments up to date. Call after recovery has filled the indexes.
+   * Failures are only logged, so that the log can be opened on a full disk.
    */
   static void updateAll(LogState state) {
     try {

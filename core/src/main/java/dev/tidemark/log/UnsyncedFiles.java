@@ -10,9 +10,9 @@ import java.util.List;
 
 /**
  * Replaces small files without waiting for the disk: writes a temporary file, renames it, and syncs
- * it with the next flush. A power loss may leave the old file, the new one or a torn one, which
- * recovery can detect and do without. Files are tracked by name, so that a log holds none open
- * while it waits for its flush.
+ * it with the next flush. A power loss may leave the old file, the new one or a torn one; recovery
+ * detects a torn file and works without it. Files are tracked by name, so that a log holds none
+ * open while it waits for its flush.
  */
 final class UnsyncedFiles {
   private final Directory dir;

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies and validates the result of a read, for cases in which the broker uses or decodes the
- * records itself, so that no Kafka consumer checks their CRC.
+ * Copies and validates the result of a read. Used where the broker itself uses or decodes the
+ * records, since no Kafka consumer checks their CRC then.
  */
 public final class VerifiedReads {
   private VerifiedReads() {}

@@ -12,13 +12,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The two files that record which incarnation of the broker last used a log directory: Kafka's
- * clean shutdown marker, and {@code tidemark-broker-epoch} for an unclean shutdown. A restored
- * backup has an old epoch, or is recognized as a copy. All methods block.
+ * clean shutdown marker, and {@code tidemark-broker-epoch} for an unclean shutdown. They reveal a
+ * directory that was restored from a backup: it either has an old broker epoch, or its file
+ * identity shows that it is a copy. All methods block.
  *
  * <p>The lines of the second file are the broker epoch, the file identity of {@code
- * meta.properties}, and the id of each topic that is synced before it is acknowledged. A clean
- * shutdown renames that file, so that a hot backup copied over the directory contradicts the
- * marker.
+ * meta.properties}, and the id of each topic whose records are synced before they are acknowledged.
+ * A clean shutdown renames that file. If it exists next to the clean shutdown marker, a backup of a
+ * running broker was copied over the directory, and the marker is not trusted.
  */
 public final class BrokerEpochFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochFiles.class);
@@ -27,10 +28,13 @@ public final class BrokerEpochFiles {
   private static final String STOPPED_FILE = FILE + ".stopped";
   private static final String MARKER_PREFIX = "{\"version\":0,\"brokerEpoch\":";
 
-  /** Release 0.1.0 and standalone nodes store no epoch. */
+  /** No broker epoch is stored, as with release 0.1.0 and standalone nodes. */
   public static final long NO_EPOCH = -1;
 
-  /** Older than any registration. */
+  /**
+   * The result for a directory that cannot be trusted. Its epoch is older than that of any
+   * registration.
+   */
   static final Stored UNTRUSTED = new Stored(Long.MIN_VALUE, Set.of());
 
   public record Stored(long brokerEpoch, Set<Uuid> syncedTopics) {}

@@ -15,17 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoint files of one log directory, into which each data shard writes its share. All
- * methods except {@link #isComplete} block, and run in the directory's {@linkplain
- * LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
+ * The checkpoint files of one log directory, into which each data shard writes the entries of its
+ * own partitions (its share). All methods except {@link #isComplete} block, and run in the
+ * directory's {@linkplain LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
  *
- * <p>The boot id applies to every entry. The file therefore keeps the previous boot id until all
- * shards have replaced their entries, and until then a kill is treated as a power loss.
+ * <p>The file has one kernel boot id for all entries. It therefore keeps the previous boot id until
+ * all shards have replaced their entries. If the process is killed before then, the next startup
+ * treats that as a power loss.
  */
 final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
 
-  /** In place of an end offset: the log is leaving this directory. */
+  /** Passed instead of an end offset for a log that is leaving this directory. */
   static final long GONE = -1;
 
   private final Directory directory;
@@ -143,7 +144,10 @@ final class CheckpointFiles {
     lastReadCleaned = cleaned;
   }
 
-  /** An entry with a summary always needs an update, since the files are about to change. */
+  /**
+   * Whether a truncation to {@code endOffset} invalidates the entry. That is always so if the entry
+   * has a summary, since the log's files are about to change.
+   */
   private static boolean needsLowering(LogDirCheckpoint.Entry entry, long endOffset) {
     return entry.summary() != null
         || entry.recoveryPoint() > endOffset

@@ -15,9 +15,9 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The cleaner offsets of a log directory, keyed by topic id. Kafka's cleaner-offset-checkpoint has
- * only topic names, so it would mark the first records of a recreated topic as clean; their
- * tombstones would then be removed and the deleted values kept. That file is written only for
- * Kafka's tools.
+ * only topic names, so it would mark the first records of a recreated topic as clean; tombstones
+ * among them would then be removed while the values that they delete are kept. Kafka's file is
+ * written only for Kafka's tools.
  *
  * <p>The format is text, like Kafka's: a version (0), the number of entries, one line per partition
  * with topic id, topic, partition and offset, and the CRC-32C of all that. All methods block.

@@ -92,7 +92,8 @@ public final class DirectoryDeletion {
       return;
     }
     leaving.add(deletion.id());
-    // The partition may be assigned here again, and must not count as missing then.
+    // Removes the checkpoint entry first. Otherwise the partition would be reported as missing if
+    // it were assigned here again.
     logDir.forget(deletion.id());
     checkpoint.forget(
         deletion.id(),
@@ -209,8 +210,8 @@ public final class DirectoryDeletion {
   /** Deletes the lost tails that reassigned partitions of these deleted topics have left behind. */
   public void deleteLostTails(List<Uuid> topicIds) {
     Directory directory = logDir.directory();
-    // Runs after the pending renames, which create such directories, and in a shared queue, since
-    // every shard finds them all.
+    // Runs after the pending renames, because they may create lost tail directories. Uses a shared
+    // queue, because every shard finds and deletes the same directories.
     work.afterQueued(
         LogDirWork.NAMES,
         () ->

@@ -13,9 +13,9 @@ final class IoWatchdog {
   private final long limitMs;
   private final Runnable onHang;
   private int pending;
-  private long sinceMs; // the running task's start, which is its predecessor's end
+  private long sinceMs; // when the running task started, which is when the previous one ended
   private boolean isCheckScheduled;
-  private boolean isReported; // for the running task
+  private boolean isReported; // whether the running task was reported as hung
 
   /**
    * A stalled shard receives completions late, so a hang is confirmed by a second check after this

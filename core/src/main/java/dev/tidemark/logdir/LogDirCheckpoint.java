@@ -65,8 +65,8 @@ public final class LogDirCheckpoint {
    *
    * @param recoveryPoint every offset below it was synced
    * @param summary lets the log be opened without reading its files, if they are unchanged
-   * @param verifiedOffset the log has matched another replica below it; lower than the log start
-   *     offset if its first segments are lost
+   * @param verifiedOffset the offset below which the log was found to match another replica; lower
+   *     than the log start offset if the log's first segments are lost
    * @param differenceOffset where the log differs from another replica, or {@link Long#MAX_VALUE}
    */
   public record Entry(

@@ -95,8 +95,8 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
   }
 
   /**
-   * Distinguishes Apache Kafka's file, which lacks only the format key, from a damaged file of
-   * Tidemark.
+   * Distinguishes Apache Kafka's file, which lacks only the format key, from a damaged Tidemark
+   * file.
    */
   private static boolean isFromKafka(Properties properties, byte[] content) {
     return !new String(content, StandardCharsets.UTF_8).contains(WRITER)

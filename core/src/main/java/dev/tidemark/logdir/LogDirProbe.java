@@ -52,7 +52,10 @@ public final class LogDirProbe {
     return Arrays.stream(Shortage.values()).anyMatch(one -> one.matches(failure.getMessage()));
   }
 
-  /** An unmounted disk leaves a mount point that is writable, but is not the log directory. */
+  /**
+   * Throws unless the directory still has its directory id. An unmounted disk leaves a mount point
+   * that is writable, but is not the log directory.
+   */
   private static void requireIdentity(Directory dir, Uuid directoryId) throws IOException {
     try {
       boolean same =

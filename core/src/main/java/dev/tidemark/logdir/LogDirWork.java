@@ -19,8 +19,8 @@ public final class LogDirWork implements Background {
   public static final String NAMES = "names";
 
   /**
-   * The timeout for one sync or probe. Syncing a whole segment to a slow, busy disk takes less, and
-   * Linux reports a hung task after the same time.
+   * The timeout for one sync or probe. Even syncing a whole segment to a slow, busy disk takes less
+   * time, and Linux uses the same timeout to report a hung task.
    */
   public static final long IO_TIMEOUT_MS = 120_000;
 

@@ -128,7 +128,7 @@ public final class LogDirectories {
     }
   }
 
-  /** An existing metadata log takes precedence over the initial voters. */
+  /** Writes the initial voters, unless a metadata log already exists. */
   private static void writeVoters(
       Directory dir, List<QuorumVoter> voters, String listenerName, Clock clock)
       throws IOException {
@@ -186,7 +186,10 @@ public final class LogDirectories {
     }
   }
 
-  /** An empty directory next to formatted ones is probably an unmounted disk. */
+  /**
+   * A hint for the error about an unformatted directory. If other log directories are formatted,
+   * this one is probably an unmounted disk.
+   */
   private static String mountHint(List<Directory> dirs, Directory empty) throws IOException {
     for (Directory dir : dirs) {
       if (!dir.path().equals(empty.path()) && dir.exists(LogDirIdentity.FILE)) {

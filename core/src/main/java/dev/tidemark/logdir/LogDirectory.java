@@ -48,8 +48,8 @@ public final class LogDirectory {
   private final boolean sameBoot;
 
   /**
-   * The stray and damaged directories found at startup. {@code restored} lists those that were
-   * given back to their partitions.
+   * The stray and damaged directories found at startup. {@code restored} lists the strays that were
+   * renamed back to their partitions' names.
    */
   private final Set<String> strays = new TreeSet<>();
 
@@ -117,7 +117,8 @@ public final class LogDirectory {
     logDir.strays.addAll(strays);
     logDir.lostTailDirs = lostTails;
     logDir.isNew = !clean && !directory.exists(LogDirCheckpoint.FILE);
-    // Without a checkpoint nothing would show that a log is missing or shortened.
+    // The stored broker epoch is not trusted without a checkpoint, since nothing would then show
+    // that a log is missing or shortened.
     if (clean || !checkpointed.bootId().isEmpty()) {
       logDir.storedEpoch = BrokerEpochFiles.read(directory);
     }
@@ -144,7 +145,10 @@ public final class LogDirectory {
     }
   }
 
-  /** Without a checkpoint, every log is recovered from its start and nothing counts as synced. */
+  /**
+   * Returns an empty checkpoint if the file cannot be read. Every log is then recovered from its
+   * start, and none of its data is assumed to be synced.
+   */
   private static LogDirCheckpoint readOrEmpty(Directory directory) {
     try {
       return LogDirCheckpoint.read(directory);
@@ -184,8 +188,9 @@ public final class LogDirectory {
   }
 
   /**
-   * Whether the checkpoint was written since the machine last booted. All later writes then still
-   * exist, at least in the page cache, because killing a process loses none.
+   * Whether the checkpoint was written since the machine last booted. If so, everything written
+   * after the checkpoint still exists, at least in the page cache, because killing a process loses
+   * no writes.
    */
   public boolean isSameBoot() {
     return sameBoot;
@@ -285,7 +290,7 @@ public final class LogDirectory {
 
   /**
    * Whether the directory with the partition's name belongs to that partition. If its topic id
-   * cannot be read, the exact name decides.
+   * cannot be read, it is accepted as long as its name matches exactly, including case.
    */
   boolean confirmOwner(LogId id) throws IOException {
     String name = id.dirName();
@@ -306,7 +311,10 @@ public final class LogDirectory {
     return false;
   }
 
-  /** The clean shutdown marker does not cover a directory that was stray at that time. */
+  /**
+   * Whether the partition's log was closed cleanly. The clean shutdown marker does not apply to a
+   * directory that was a stray at the last shutdown.
+   */
   boolean wasClosedCleanly(LogId id) {
     return cleanShutdown && !restored.contains(id.dirName());
   }
@@ -327,7 +335,9 @@ public final class LogDirectory {
         : LogOpenOptions.afterFailure(entry.recoveryPoint(), entry.logStartOffset());
   }
 
-  /** Keeps the state of a partition that is taken offline. */
+  /**
+   * Stores the checkpoint entry of a partition that is taken offline, for use when it is reopened.
+   */
   public void remember(LogDirCheckpoint.Entry entry) {
     checkpointed.put(entry);
   }
@@ -386,7 +396,10 @@ public final class LogDirectory {
     return lostTailDirs;
   }
 
-  /** Drops the checkpoint entry of a partition that is reassigned away and may return later. */
+  /**
+   * Drops from memory the checkpoint entry of a partition that is reassigned to other brokers,
+   * since it may be assigned here again later.
+   */
   public void forget(LogId id) {
     checkpointed.remove(id);
   }
@@ -425,8 +438,8 @@ public final class LogDirectory {
 
   /**
    * Renames a damaged replica's directory, so that the replica can be recreated. The files remain
-   * until an operator deletes them. Remove the checkpoint entry only afterwards: without it, the
-   * damage could look like an interrupted write.
+   * until an operator deletes them. The caller must remove the checkpoint entry only after this
+   * call, since without the entry recovery could mistake the damage for an interrupted write.
    */
   public void setAsideDamaged(LogId id) throws IOException {
     if (holds(id) && confirmOwner(id)) {
@@ -440,7 +453,10 @@ public final class LogDirectory {
     directory.sync();
   }
 
-  /** Frees the name that a new replica needs. Throws if the directory is that replica's own. */
+  /**
+   * Renames a leftover directory that has the name that a new replica needs. Throws if the
+   * directory belongs to that same replica.
+   */
   public void setAsideLeftover(LogId id) throws IOException {
     if (id.topicId().equals(topicIdIn(id.dirName()))) {
       throw new IOException("its directory already exists, and is about to be opened");

@@ -29,7 +29,10 @@ public final class LogDirectorySet {
     this.isAnyMissing = isAnyMissing;
   }
 
-  /** While true, an unknown directory id may be that of the failed directory. */
+  /**
+   * Whether a configured log directory failed at startup. If so, an unknown directory id may belong
+   * to that directory.
+   */
   public boolean isAnyMissing() {
     return isAnyMissing;
   }
@@ -118,8 +121,9 @@ public final class LogDirectorySet {
   }
 
   /**
-   * A topic id that cannot be read does not make a directory another topic's. The checkpoint or an
-   * interrupted move can still show that it belongs to this partition.
+   * Whether the partition directory in {@code logDir} belongs to this partition. If its topic id
+   * cannot be read, a checkpoint entry or the future log of an interrupted move is accepted as
+   * proof.
    */
   private static boolean isOwnDirectory(
       LogDirectory logDir, LogId id, @Nullable LogDirectory assigned) {

@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the logs at startup. After a clean shutdown, a log is resumed from its checkpointed
- * summary. After a kill, so is a log whose file names and sizes show that nothing was written
- * since. The other logs are recovered. All I/O runs on several background threads.
+ * Opens the logs at startup. A log is resumed from its checkpointed summary after a clean shutdown,
+ * and also after a process kill if its file names and sizes show that nothing was written since the
+ * checkpoint. The other logs are recovered. All I/O runs on several background threads.
  */
 public final class LogOpener {
   private static final int QUEUES = 2;
@@ -74,7 +74,8 @@ public final class LogOpener {
                 logDir.cleanShutdown(),
                 Math.max(entry.recoveryPoint(), syncedEnd(summary, logDir)),
                 entry.logStartOffset());
-    // An entry without a summary may be that of a log that was never recovered after a power loss.
+    // If the entry has no summary, the log may not have been recovered since an earlier power loss,
+    // so writes may be missing.
     if (logDir.hasAllWritesOf(assigned.id()) && (entry == null || summary != null)) {
       options = options.withAllWrites();
     }
@@ -101,8 +102,8 @@ public final class LogOpener {
   }
 
   /**
-   * After a clean shutdown the whole log was synced, so a missing directory must not look like a
-   * new log.
+   * The offset up to which a clean shutdown synced the log, or 0. It is used as the recovery point,
+   * so that a missing directory is not mistaken for a new log.
    */
   private static long syncedEnd(@Nullable LogSummary summary, LogDirectory logDir) {
     return summary != null && logDir.cleanShutdown() ? summary.logEndOffset() : 0;
@@ -155,7 +156,8 @@ public final class LogOpener {
       if (summary != null && pending.options().cleanShutdown()) {
         summary.markSegmentsIn(assigned.id(), pending.directory());
       }
-      // A sync may have failed, and only a rewrite makes the kernel try its pages again.
+      // The marker shows that a sync may have failed. The kernel retries the affected pages only if
+      // they are written again.
       boolean hadFailed = ExpectedEndMarker.read(pending.directory()) > 0;
       PartitionLog log =
           openChecked(
@@ -170,7 +172,11 @@ public final class LogOpener {
     }
   }
 
-  /** The marker of a replicated log stays until the replica is admitted. */
+  /**
+   * Writes the {@link ExpectedEndMarker} if the log is shorter than expected. An existing marker is
+   * deleted here only for a log with no other replica; a replicated log keeps it until the replica
+   * is admitted.
+   */
   private static void updateMarker(PartitionLog log, PendingOpen pending, boolean hadMarker)
       throws IOException {
     try {

@@ -58,8 +58,8 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
   }
 
   /**
-   * Deletes a renamed directory. In a lost tail directory, keeps the lost tails and the files that
-   * identify the topic.
+   * Deletes a renamed directory. If it is a lost tail directory, the lost tails and the files that
+   * identify the topic are kept.
    */
   static void deleteRest(Directory parent, String name) throws IOException {
     if (!name.endsWith(SUFFIX)) {

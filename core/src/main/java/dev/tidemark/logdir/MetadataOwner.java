@@ -8,8 +8,8 @@ import java.util.Properties;
 
 /**
  * A file in the metadata log's directory with the cluster id and the node id. The log's records
- * name neither, so with a single log directory, an edited or foreign {@code meta.properties} would
- * otherwise go unnoticed.
+ * contain neither id, so on a node with a single log directory, a {@code meta.properties} that was
+ * edited or copied from elsewhere would otherwise go unnoticed.
  */
 final class MetadataOwner {
   static final String FILE = "tidemark-owner";

@@ -30,7 +30,10 @@ final class PartitionDirectoryNames {
     return PLAIN.matcher(name).matches() || SUFFIXED.matcher(name).matches();
   }
 
-  /** Shortens the topic as needed; topic id and partition keep the name unique. */
+  /**
+   * The directory name with the topic id and a suffix. The topic name is shortened if the result
+   * would be too long; the topic id and partition keep it unique.
+   */
   static String suffixed(String plainName, Uuid topicId, String suffix) {
     int dash = plainName.lastIndexOf('-');
     String tail = plainName.substring(dash) + "." + idText(topicId) + suffix;
@@ -42,7 +45,10 @@ final class PartitionDirectoryNames {
     return topicId.toString().replace('-', '_');
   }
 
-  /** Saves the topic in a directory that is about to get a shortened name. Blocks. */
+  /**
+   * Writes the full topic name to a file in a directory that is about to get a shortened name.
+   * Blocks.
+   */
   static void saveTopic(Directory parent, String plainName, String newName) throws IOException {
     if (!newName.startsWith(plainName)) {
       String topic = plainName.substring(0, plainName.lastIndexOf('-'));
@@ -52,7 +58,10 @@ final class PartitionDirectoryNames {
     }
   }
 
-  /** The full topic name of a suffixed directory whose name has {@code topicInName}. Blocks. */
+  /**
+   * The full topic name of a suffixed directory. {@code topicInName} is the possibly shortened
+   * topic name in the directory's name. Blocks.
+   */
   static String topic(Directory parent, String name, String topicInName) throws IOException {
     Directory directory = parent.directory(name);
     return name.length() == MAX_LENGTH && directory.exists(TOPIC_FILE)

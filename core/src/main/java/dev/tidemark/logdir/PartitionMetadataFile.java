@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reads the topic id from a partition directory's {@code partition.metadata}. */
 final class PartitionMetadataFile {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.logdir.FoundTopicId");
   static final String FILE = "partition.metadata";
   private static final String PREFIX = "topic_id: ";

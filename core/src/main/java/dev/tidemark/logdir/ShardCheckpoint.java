@@ -14,13 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One data shard's share of a log directory's checkpoint files. Writes reach the disk in the order
- * of the calls. Owned by that shard, on which every callback runs with the failure or null.
+ * of the calls. Owned by that shard; every callback runs on it, and receives the failure or null.
  *
- * <p>A log is truncated only after its checkpoint has been lowered. A checkpoint that is collected
- * in between still sees the longer log and is written later, so the same limit is applied to it.
+ * <p>A log is truncated only after its checkpointed offsets have been lowered. A checkpoint that is
+ * collected between the lowering and the truncation still has the longer log's offsets and would
+ * undo the lowering, so its entries are capped at the same end offset.
  */
 public final class ShardCheckpoint {
-  /** The maximum number of lowerings in one write. Their truncations then run in one event. */
+  /**
+   * The maximum number of {@link #lower} calls that are combined into one write. Their truncations
+   * then all run in one shard event.
+   */
   private static final int MAX_BATCH = 128;
 
   private final LogDirectory logDir;
@@ -61,8 +65,8 @@ public final class ShardCheckpoint {
   }
 
   /**
-   * Reports each log whose entry is added, lowered or removed from now on, in place of the previous
-   * listener. An entry that was collected before that must not be written.
+   * Replaces the listener that is notified of each log whose entry is added, lowered or removed. An
+   * entry that was collected before such an edit is stale and must not be written.
    */
   public void onEdit(Consumer<LogId> listener) {
     editListener = listener;

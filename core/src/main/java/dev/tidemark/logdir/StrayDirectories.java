@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Renames, at startup, the partition directories that belong to no topic or to a partition that was
  * reassigned to other brokers. A directory is deleted only if the metadata records its topic's
- * deletion. All others are kept as strays, so that metadata that has lost a topic does not cost its
- * data.
+ * deletion. All others are kept as strays, so that a topic's data survives even if the metadata has
+ * lost the topic.
  */
 public final class StrayDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
@@ -50,8 +50,9 @@ public final class StrayDirectories {
   }
 
   /**
-   * Skips the future logs of assigned partitions: they may show where the partition is, so its
-   * shard decides.
+   * Deletes the future logs of partitions that are not assigned to this broker. That of an assigned
+   * partition is left to the partition's shard, since it may show which log directory has the
+   * partition.
    */
   private static void deleteFutureLogs(LogDirectory logDir, List<AssignedLog> assigned) {
     Set<String> names = new TreeSet<>(logDir.futureLogs());
@@ -112,12 +113,16 @@ public final class StrayDirectories {
     }
   }
 
-  /** Restores a stray directory whose topic is back, as after a restore of the metadata. */
+  /**
+   * Restores a stray directory whose topic is in the metadata again, for example after the metadata
+   * was restored from a backup.
+   */
   private void restoreStray(AssignedLog log) {
     LogId id = log.id();
     for (LogDirectory logDir : logDirs.all()) {
-      // A stray in another log directory was left by a move. A checkpointed partition without a
-      // directory is missing, not stray.
+      // Only a stray in the assigned log directory is restored, since any other was left by a move.
+      // If the checkpoint lists the partition, its directory is missing and a stray must not
+      // replace it.
       boolean isRestorable =
           logDir.directoryId().equals(log.directoryId()) && !logDir.isCheckpointed(id);
       try {

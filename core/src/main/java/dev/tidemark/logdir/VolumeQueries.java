@@ -17,7 +17,7 @@ public final class VolumeQueries {
 
   private final Timers.Timer timeout;
   private final Runnable onDone;
-  private int pending = 1; // until all queries are started
+  private int pending = 1; // the extra 1 is released once all queries have been started
   private boolean done;
 
   private record Volume(long totalBytes, long usableBytes) {

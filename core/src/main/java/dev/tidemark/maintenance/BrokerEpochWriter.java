@@ -19,8 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@link BrokerEpochFiles} current while the broker runs. Nothing waits for a write: a file
- * with an old epoch only costs eligibility. One per node, owned by data shard 0.
+ * Keeps {@link BrokerEpochFiles} current while the broker runs. Nothing waits for a write: if a
+ * file still has an old epoch at the next startup, the only consequence is that the broker's
+ * replicas are not eligible as leaders until they are in sync again. One per node, owned by data
+ * shard 0.
  */
 public final class BrokerEpochWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochWriter.class);

@@ -125,7 +125,10 @@ public final class Checkpoints {
     return partition != null && isIn(logDir, partition.log()) ? entry(partition) : null;
   }
 
-  /** A log that is listed without having a directory would count as lost after a kill. */
+  /**
+   * Whether the log belongs in this directory's checkpoint. A log whose partition directory does
+   * not exist yet is left out, or it would be reported as lost after a kill.
+   */
   private static boolean isIn(LogDirectory logDir, PartitionLog log) {
     return log.hasDirectory() && logDir.holds(log.id());
   }
@@ -157,8 +160,10 @@ public final class Checkpoints {
   }
 
   /**
-   * An entry that is a few events old is as good as one that waits for the disk, unless the file
-   * was edited for its log meanwhile. Those entries are collected again in the last step.
+   * Collects all entries over several events, and then writes them. Slightly stale entries are
+   * harmless, as they would also become stale while waiting for the disk. The exception is a log
+   * whose entry in the file was edited meanwhile, so those entries are collected again in the last
+   * step.
    */
   private void writeAllInSteps(LogDirectory logDir, Visits steps, Round round) {
     ShardCheckpoint file = logs.checkpointIn(logDir);

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves first dirty offsets between the cleaner checkpoint and the logs. An open log tracks its own
- * offset, since it sees its truncations.
+ * Restores each log's first dirty offset from the cleaner checkpoint, and collects those offsets
+ * for the next checkpoint. In between, an open log tracks its own offset, since its truncations may
+ * lower it.
  */
 final class CleanerOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(CleanerOffsets.class);

@@ -203,7 +203,10 @@ public final class LogCleaner {
     return log.config().compact() && log.segmentCount() > 1;
   }
 
-  /** Whether a compaction lag can make the log cleanable without an append. */
+  /**
+   * Whether a min or max compaction lag can make the log cleanable through the passage of time
+   * alone, without an append.
+   */
   private static boolean changesWithTime(PartitionLog log) {
     return log.config().minCompactionLagMs() > 0
         || log.config().maxCompactionLagMs() < Long.MAX_VALUE;
@@ -234,7 +237,10 @@ public final class LogCleaner {
     }
   }
 
-  /** A move to another log directory may have to start over after each pass. */
+  /**
+   * Whether the log must not be compacted now. A log that is moving to another log directory is
+   * skipped, since each pass could force the move to start over.
+   */
   private boolean isSkipped(LogId id) {
     return isQuarantined(id) || logs.moves().isMoving(id);
   }
@@ -257,8 +263,8 @@ public final class LogCleaner {
   }
 
   /**
-   * Waits for a flush: the markers that made the section stable must be durable before older
-   * records are removed.
+   * Starts the pass once the log has been flushed. The transaction markers that put the section
+   * below the last stable offset must be durable before older records are removed.
    */
   private void startWhenSynced(Candidate candidate, int polls) {
     if (stopped) {

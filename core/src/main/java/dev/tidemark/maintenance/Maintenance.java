@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A shard's periodic tasks: retention, producer expiration, checkpoints, ISR checks and closing
- * idle files. The tasks on logs visit only those that were used or have a deadline, however many
- * there are. Owned by the data shard; files are written in the background.
+ * idle files. The tasks on logs visit only the logs that were used or whose deadline has passed, so
+ * their cost does not depend on the total number of logs. Owned by the data shard; files are
+ * written in the background.
  */
 public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
@@ -67,8 +68,8 @@ public final class Maintenance {
     shard
         .timers()
         .schedule(Math.min(FIRST_RETENTION_MS, retentionIntervalMs), this::applyRetention);
-    // Until the first checkpoint, a kill would be treated as a power loss, which costs ISR and ELR
-    // membership.
+    // In a cluster, the first checkpoint is written immediately. Until then, a kill would be
+    // treated as a power loss, which removes the replicas from ISR and ELR.
     scheduleCheckpoints(replication.isClustered());
     partitions.checkpointRequests().onRequest(this::checkpointEarly);
     shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers);
@@ -174,7 +175,8 @@ public final class Maintenance {
 
   private void checkpointEarly() {
     if (nextCheckpoint != null) {
-      shard.execute(this::writeCheckpoints); // first, so that the timer stays if this throws
+      // Queued before the timer is canceled, so that the timer stays if this throws.
+      shard.execute(this::writeCheckpoints);
       nextCheckpoint.cancel();
       nextCheckpoint = null;
     }

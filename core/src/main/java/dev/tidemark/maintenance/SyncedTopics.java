@@ -19,8 +19,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /**
- * Finds the topics whose acknowledged records this shard has all synced, for the {@link
- * BrokerEpochWriter}. Owned by the data shard.
+ * Finds the topics for which this shard has synced all acknowledged records, and reports them to
+ * the {@link BrokerEpochWriter}. Owned by the data shard.
  */
 public final class SyncedTopics implements MetadataListener {
   private static final long RETRY_MS = 1_000;
@@ -46,7 +46,8 @@ public final class SyncedTopics implements MetadataListener {
   }
 
   /**
-   * {@code listener} gets a set that is never modified, also after each new broker registration.
+   * {@code listener} receives the synced topics, as a set that is never modified. It is also called
+   * after each new broker registration.
    */
   public SyncedTopics(
       Timers timers,

@@ -111,7 +111,10 @@ public final class BrokerLifecycle implements MetadataListener {
   /** Describes the state that the previous incarnation left in the log directories. */
   @FunctionalInterface
   public interface History {
-    /** Adds to a registration request which data of {@code previous} has survived. */
+    /**
+     * Adds to a registration request a description of the data that has survived from the
+     * incarnation {@code previous}.
+     */
     void describe(
         BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request);
   }
@@ -180,7 +183,7 @@ public final class BrokerLifecycle implements MetadataListener {
     shardStatus = collect;
   }
 
-  /** Sets the number of data shards to register. It must be the same each time. */
+  /** Sets the source of the data shard count to register. It must always return the same number. */
   public void shardCount(IntSupplier count) {
     shardCount = count;
   }
@@ -220,7 +223,7 @@ public final class BrokerLifecycle implements MetadataListener {
     BrokerRegistration self = image.cluster().broker(incarnation.brokerId());
     if (self != null && self.epoch() == brokerEpoch && !isRegistrationReported) {
       isRegistrationReported = true;
-      data.execute(owner::onRegistered); // the owner adds listeners of its own
+      data.execute(owner::onRegistered); // deferred, because the owner adds metadata listeners
     }
   }
 
@@ -434,7 +437,10 @@ public final class BrokerLifecycle implements MetadataListener {
         });
   }
 
-  /** Acknowledges the lowest offset of all shards, since a lagging shard may still lead. */
+  /**
+   * Builds a heartbeat. It reports the lowest metadata offset of all shards, since a lagging shard
+   * may still act as a leader.
+   */
   private BrokerHeartbeatRequestData heartbeat(List<ShardStatus> shards) {
     return ReplicaReportsField.put(
         new BrokerHeartbeatRequestData()

@@ -77,7 +77,10 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
     renew(id, false, reply);
   }
 
-  /** The reply is the next leader epoch, which may have another leader or none. */
+  /**
+   * Requests a new leader epoch. The reply is the next leader epoch, in which the partition may
+   * have another leader or none.
+   */
   private void renew(LogId id, boolean isIntact, Reply<Integer> reply) {
     PartitionRegistration state = state(id);
     if (state == null || state.leader != nodeId) {
@@ -127,7 +130,10 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         });
   }
 
-  /** The response has one topic entry per replica, in the order of the request. */
+  /**
+   * Returns the replicas whose withdrawal was rejected because no other replica may lead. The
+   * response has one topic entry per replica, in the order of the request.
+   */
   private static List<LogId> irreplaceable(List<LogId> ids, AlterPartitionResponseData response) {
     short noOtherLeader = Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code();
     return IntStream.range(0, response.topics().size())

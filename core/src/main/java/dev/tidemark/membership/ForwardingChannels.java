@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * The connections that carry forwarded requests. The controller handles one request per connection
- * at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So no request is
- * queued behind one of those while another connection can be opened.
+ * at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So instead of
+ * queuing a request behind one of those, this class opens another connection, up to a limit.
  */
 final class ForwardingChannels {
   private static final int MAX_CHANNELS = 8;

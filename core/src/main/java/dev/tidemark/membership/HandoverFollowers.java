@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * Ends the old epoch for followers of quorum topics in a planned handover. Other followers stay in
- * it until the next leader is elected, but a quorum election needs their final logs first. Owned by
- * the data shard.
+ * Decides when the followers of quorum commit topics leave the old leader epoch in a planned
+ * handover. Followers of other topics stay in the old epoch until the next leader is elected. These
+ * cannot, because a quorum election first needs reports of their final logs. Owned by the data
+ * shard.
  */
 final class HandoverFollowers {
   private static final long CHECK_INTERVAL_MS = 5;

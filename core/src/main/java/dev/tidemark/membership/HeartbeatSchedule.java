@@ -6,9 +6,10 @@ import org.apache.kafka.image.MetadataDelta;
 
 /**
  * Decides when the next periodic heartbeat is due. Brokers align their heartbeats, so that one
- * metadata record acknowledges all of them: a broker that sees the record for other brokers'
- * heartbeats restarts its interval from then, as they do. The gap between heartbeats never exceeds
- * two intervals or half a lease. Times are from the monotonic clock.
+ * metadata record acknowledges all of them. When a broker sees the record that acknowledges other
+ * brokers' heartbeats, it restarts its own interval, and so sends its next heartbeat together with
+ * them. The gap between heartbeats never exceeds two intervals or half a lease. Times are from the
+ * monotonic clock.
  */
 final class HeartbeatSchedule {
   private static final long NONE = Long.MIN_VALUE;
@@ -41,7 +42,7 @@ final class HeartbeatSchedule {
         && delta.delegationTokenDelta() == null;
   }
 
-  /** No heartbeat is due until this one has a response. */
+  /** Records that a heartbeat was sent. No other is due until it has a response. */
   void onSent(long nowMs) {
     sentMs = nowMs;
     dueMs = NONE;
@@ -59,7 +60,7 @@ final class HeartbeatSchedule {
 
   /**
    * Whether to postpone the next heartbeat to align it with those that were just acknowledged. A
-   * broker waits only for heartbeats that closely follow its own; otherwise many brokers could keep
+   * broker aligns only with heartbeats that closely follow its own; otherwise brokers could keep
    * postponing for each other without ever aligning.
    */
   boolean shouldPostpone(long nowMs) {

@@ -13,10 +13,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * and revokes it. Every shard reads it, and sees a revocation at once.
  *
  * <p>The lease is measured on the monotonic clock, which may stop while the machine is suspended.
- * So it also expires if the wall clock gains the margin on the monotonic clock.
+ * So the lease also expires if, since the grant, the wall clock has run ahead of the monotonic
+ * clock by the margin.
  */
 public final class LeaderLease {
-  /** Long enough to reconnect to the controller; the margin of Kafka's default session. */
+  /**
+   * Long enough to reconnect to the controller. It equals the lease margin under Kafka's default
+   * session timeout.
+   */
   private static final long RENEWAL_WAIT_MS = 1_000;
 
   /** Long enough for a controller election with the default timeouts, and a split vote. */
@@ -47,7 +51,10 @@ public final class LeaderLease {
     return new LeaderLease(clock, true, sessionMs);
   }
 
-  /** A lease that is always held: for a standalone node, and for Kafka's behavior. */
+  /**
+   * A lease that is always held: for a standalone node, and for {@code tidemark.leader.lease=off},
+   * which is Kafka's behavior.
+   */
   public static LeaderLease notNeeded(Clock clock) {
     return new LeaderLease(clock, false, 0);
   }
@@ -87,9 +94,9 @@ public final class LeaderLease {
   }
 
   /**
-   * How much longer a request that has waited since {@code sinceMs} waits for the next controller;
-   * 0 if no election is in progress. That controller gives this broker a full session, so a client
-   * would find no other leader.
+   * How much longer a request that has waited since {@code sinceMs} should wait for a new active
+   * controller; 0 if no controller election is in progress. Waiting is better than failing: the new
+   * controller gives this broker a full session, so the client would find no other leader.
    */
   public long electionWaitMs(long sinceMs, long nowMs) {
     return Math.max(nowMs, Math.min(electionEndMs, sinceMs + ELECTION_WAIT_MS)) - nowMs;

@@ -24,15 +24,18 @@ import org.slf4j.LoggerFactory;
  * Keeps replication running while the controller moves a partition away from a live leader.
  *
  * <p>The controller first makes the partition leaderless, and elects the next leader when the old
- * one acknowledges that metadata offset. In between, the old leader stops appending, it and its
- * in-sync followers stay in the old epoch, and the acknowledgment is withheld until they have
- * caught up or a timeout expires. To the rest of the protocol this looks like metadata that arrives
- * late, so it needs no safety argument of its own. Owned by the data shard.
+ * one acknowledges that metadata offset. In between, the old leader stops appending, but it and its
+ * in-sync followers stay in the old epoch. The old leader withholds its acknowledgment until those
+ * followers have caught up or a timeout expires. To the rest of the protocol this looks like
+ * metadata that arrives late, so it needs no safety argument of its own. Owned by the data shard.
  */
 public final class PlannedHandovers implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedHandovers.class);
 
-  /** The controller fences a broker that withholds the acknowledgement for a whole session. */
+  /**
+   * A handover times out after a quarter of a session, because the controller fences a broker that
+   * withholds the acknowledgment for a whole session.
+   */
   private static final int TIMEOUTS_PER_SESSION = 4;
 
   private final int nodeId;
@@ -49,7 +52,10 @@ public final class PlannedHandovers implements MetadataListener {
 
   private record Handover(long previousOffset, Timers.Timer timeout) {}
 
-  /** Must listen to {@code view} before the listener that applies roles. */
+  /**
+   * The instance must be added to {@code view} as a listener before the listener that applies
+   * roles.
+   */
   public PlannedHandovers(
       int nodeId, MetadataView view, Timers timers, long sessionTimeoutMs, Runnable sendHeartbeat) {
     this.nodeId = nodeId;
@@ -114,7 +120,8 @@ public final class PlannedHandovers implements MetadataListener {
           new Handover(
               previousOffset, timers.schedule(timeoutMs, () -> onTimeout(leader, applyRole))));
     }
-    // The role must not end within the Fetch request that completes the drain.
+    // Finish in a later event: the leader role must not end inside the Fetch request that completes
+    // the drain.
     leader.drain().await(successors, () -> timers.schedule(0, () -> finish(leader, applyRole)));
   }
 

@@ -4,7 +4,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The version of each request that a broker sends to the controller. Nodes may run different
- * releases, so a version is raised only in the release after the first one that supports it.
+ * releases, so a new version is first sent one release after it is first supported.
  */
 final class SentVersions {
   private SentVersions() {}

@@ -25,7 +25,7 @@ public record BrokerControlConfig(
   /** The default broker.session.timeout.ms of Kafka and of Tidemark 0.1.0. */
   public static final int KAFKA_SESSION_TIMEOUT_MS = 9_000;
 
-  /** The fraction of a session that is reserved for clock drift. */
+  /** One ninth of a session is reserved for clock drift. */
   private static final int LEASE_MARGIN_DIVISOR = 9;
 
   /** How long a broker may lead after an acknowledged heartbeat; less than a session. */

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A topic's commit rule; see docs/quorum-commit.md.
  *
- * @param slack how many members of ISR and ELR may lack a committed record; 0 for the ISR rule
- * @param draining the topic is returning to the ISR rule: leaders obey both rules, and elections
- *     still use the slack
+ * @param slack how many members of ISR and ELR may lack a committed record; 0 for the ISR rule,
+ *     under which a commit waits for the whole ISR
+ * @param draining whether the topic is switching back to the ISR rule; meanwhile leaders obey both
+ *     rules, and elections still use the slack
  */
 public record CommitConfig(int slack, boolean draining) {
   public static final String SLACK = "tidemark.commit.slack";

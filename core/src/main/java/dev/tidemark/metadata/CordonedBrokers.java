@@ -4,7 +4,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 
-/** Brokers that new partitions avoid. Kafka's config also cordons single log directories. */
+/**
+ * The brokers on which new partitions are not placed if it can be avoided. Unlike in Kafka, {@code
+ * cordoned.log.dirs} can cordon only a whole broker, not a single log directory.
+ */
 public final class CordonedBrokers {
   public static final String KEY = "cordoned.log.dirs";
   public static final String ALL = "*";

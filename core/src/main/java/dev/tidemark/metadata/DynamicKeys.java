@@ -34,7 +34,10 @@ final class DynamicKeys {
     return FIXED.contains(key) || FIXED_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
-  /** Whether the key would have no effect in server.properties either. */
+  /**
+   * Whether the key is a tiered storage, plugin or security config, for which a rejection gives
+   * different advice than "set it and restart".
+   */
   static boolean isOfUnsupportedFeature(String key) {
     return UNSUPPORTED.matcher(key).find();
   }

@@ -11,7 +11,8 @@ public record GroupConfigs(GroupCoordinatorConfig coordinator, ShareGroupConfig 
   /** Throws IllegalArgumentException or KafkaException if values contradict each other. */
   public static GroupConfigs of(Map<String, String> properties) {
     Map<String, String> coordinator = only(properties, GroupCoordinatorConfig.CONFIG_DEF);
-    // The interval is measured on the wall clock, so a step back would stall all rebalances.
+    // Default to the minimum interval: Kafka measures it on the wall clock, so a clock that steps
+    // back would stall all rebalances.
     coordinator.putIfAbsent(
         "group.consumer.assignment.interval.ms",
         coordinator.getOrDefault("group.consumer.min.assignment.interval.ms", "0"));

@@ -8,9 +8,9 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a broker's inter-broker listener, stored with its registration. Other listeners may
- * be advertised at addresses that only their clients reach. It is stored in a feature name because
- * snapshots drop unknown tagged fields.
+ * The name of a broker's inter-broker listener, stored with its registration. Other nodes need it
+ * because the broker's other listeners may advertise addresses that only clients can reach. The
+ * name is encoded in a feature name because snapshots drop unknown tagged fields.
  */
 public final class InterBrokerListener {
   private static final String FEATURE_PREFIX = PrivateName.INTER_BROKER_LISTENER.text();
@@ -33,9 +33,11 @@ public final class InterBrokerListener {
   }
 
   /**
-   * The listener's address; null if the listener cannot be identified.
+   * Returns the address of the broker's inter-broker listener, or null if that listener cannot be
+   * identified.
    *
-   * @param configuredName this node's own config, used for 0.1.0 brokers, which register no name
+   * @param configuredName this node's own inter-broker listener name, used for 0.1.0 brokers, which
+   *     register no name
    */
   public static @Nullable Node of(BrokerRegistration broker, String configuredName) {
     Set<String> names = broker.listeners().keySet();

@@ -41,16 +41,16 @@ public final class MetadataView {
   }
 
   /**
-   * Sets the deletions from the startup replay, before logs are opened. The caller must not modify
-   * the set afterwards.
+   * Sets the topics that the startup replay found deleted. Called before logs are opened. The
+   * caller must not modify the set afterwards.
    */
   public void setDeletedBefore(Set<Uuid> topicIds) {
     deletedBefore = topicIds;
   }
 
   /**
-   * Also records later deletions, so that the node learns of those it missed while down before it
-   * opens its logs.
+   * Starts recording further topic deletions, so that before the node opens its logs, it knows
+   * which topics were deleted while it was down.
    */
   public void keepDeletions() {
     deletedBefore = new HashSet<>(deletedBefore);

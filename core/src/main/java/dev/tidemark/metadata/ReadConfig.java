@@ -3,7 +3,8 @@ package dev.tidemark.metadata;
 /**
  * The freshness that a topic requires of its reads.
  *
- * @param maxStalenessMs the bound on Fetch responses; -1 for none, 0 for linearizable reads
+ * @param maxStalenessMs how stale a Fetch response may be; -1 for no bound, 0 for linearizable
+ *     reads
  * @param confirmByRound whether a leader confirms its role with the controller instead of relying
  *     on its lease
  */

@@ -20,7 +20,10 @@ public record ReplicaReport(
     long logEndOffset,
     long highWatermark,
     List<EpochStart> epochs) {
-  /** Logs that diverge earlier than this many epochs ago are compared conservatively. */
+  /**
+   * A report lists at most this many epochs. Logs that diverged before them are compared
+   * conservatively.
+   */
   private static final int MAX_EPOCHS = 16;
 
   /** The order is part of the wire format. */
@@ -37,8 +40,8 @@ public record ReplicaReport(
      */
     DRAINED,
     /**
-     * The log is open, but its disk failed or it differs from other replicas: a last choice as
-     * leader.
+     * The log is open, but its disk failed or it differs from other replicas, so it is the last
+     * choice for leader.
      */
     READ_ONLY
   }

@@ -38,7 +38,10 @@ public final class ScramRecords {
     }
   }
 
-  /** The record holds keys derived from the salted password, not that password. */
+  /**
+   * Builds the record that sets a credential. It holds keys derived from the salted password, not
+   * the salted password itself.
+   */
   public static ApiMessageAndVersion upsertion(
       String user, ScramMechanism mechanism, byte[] salt, byte[] saltedPassword, int iterations) {
     checkIterations(mechanism, iterations);

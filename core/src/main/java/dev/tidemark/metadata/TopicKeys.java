@@ -15,7 +15,10 @@ public final class TopicKeys {
 
   private TopicKeys() {}
 
-  /** The keys to report for a topic, sorted: the public ones and the internal ones it has set. */
+  /**
+   * The keys to report for a topic, sorted: all public keys, and the internal keys that are set on
+   * the topic.
+   */
   public static Map<String, ConfigKey> reported(MetadataImage image, Set<String> setOnTopic) {
     Map<String, ConfigKey> keys = new TreeMap<>(KEYS);
     if (ClusterFeatures.hasReadContracts(image)) {

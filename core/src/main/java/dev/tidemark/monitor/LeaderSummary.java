@@ -25,7 +25,10 @@ public record LeaderSummary(
   static final int MAX_LAGGING = 100;
   private static final long LAGGING_MS = 1_000;
 
-  /** One follower broker's summed lag in offsets and bytes, and its longest times. */
+  /**
+   * One follower broker's lag over these partitions. Offsets and bytes are sums; the times are
+   * maximums.
+   */
   public record Lag(int brokerId, long lagOffsets, long lagBytes, long lagMs, long lastFetchAgeMs) {
     /** Combines two entries for the same broker. */
     public Lag plus(Lag other) {

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * The data needed to compare the replicas of a leaderless partition.
  *
  * @param epochs the last leader epochs that have records, ascending
- * @param seenEpoch the epoch of the last leader that reported its log end offset; -1 if none has
- * @param seenEndOffset that offset; the leader may have appended more afterwards
+ * @param seenEpoch the epoch of the last leader that reported its log end offset to this replica;
+ *     -1 if none has
+ * @param seenEndOffset the log end offset that this leader reported; it may have appended more
+ *     afterwards
  */
 public record LeaderlessLog(List<EpochStart> epochs, int seenEpoch, long seenEndOffset) {
   private static final int MAX_EPOCHS = 16;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leaderId -1 while the partition has no leader
  * @param recentElections the partition's elections in the last ten minutes, counted up to 16
- * @param held whether the controls of a development cluster keep it from fetching
+ * @param held whether a development cluster's controls have paused this replica's fetching
  * @param leader null on a follower
  * @param leaderless null while the partition has a leader
  */

@@ -5,8 +5,9 @@ package dev.tidemark.monitor;
  * its own truncations.
  *
  * @param timestampMs the recording broker's wall clock
- * @param brokerId the broker that was elected, stopped leading, left, joined or truncated
- * @param description one sentence for people
+ * @param brokerId the broker that was elected, stopped leading, left or joined the ISR, or
+ *     truncated its log
+ * @param description a human-readable sentence
  */
 public record ReplicationEvent(
     long timestampMs,

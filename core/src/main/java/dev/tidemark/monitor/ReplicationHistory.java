@@ -29,7 +29,8 @@ import org.apache.kafka.metadata.Replicas;
 
 /**
  * Records events and commit latency since the broker started, in bounded memory. Each data shard
- * has one, for the partitions of its share on all brokers.
+ * has its own history, which covers the partitions that map to that shard, even those that this
+ * broker does not host.
  */
 final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   /** The limit per {@link Bucket}. */
@@ -59,8 +60,8 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   private long lastLostTailMs;
 
   /**
-   * Keeps a flood of ISR changes from evicting an unclean election, and internal topics from
-   * evicting the others.
+   * A group of events with its own size limit. Separate buckets keep a flood of ISR changes from
+   * evicting an unclean election, and events of internal topics from evicting those of user topics.
    */
   private record Bucket(Kind kind, boolean internal) {}
 
@@ -140,7 +141,8 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   }
 
   private void compareIsrs(LogId id, PartitionRegistration before, PartitionRegistration after) {
-    // Only the leader counts a change, so that the sum over brokers is the cluster's.
+    // Only the partition's leader counts an ISR change, so that the sum over all brokers is the
+    // cluster's total.
     int counted = (after.hasLeader() ? after.leader : before.leader) == brokerId ? 1 : 0;
     for (int left : Replicas.copyWithout(before.isr, after.isr)) {
       isrShrinks += counted;
@@ -202,7 +204,8 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
     visitor.counter("tidemark_leader_elections_total", List.of(), elections);
     visitor.counter("tidemark_lost_tails_total", List.of(), lostTails);
     visitor.counter("tidemark_lost_tail_offsets_total", List.of(), lostOffsets);
-    // A restarted broker truncates before its first scrape, so increase() of the counter misses it.
+    // A restarted broker truncates before its first scrape, so Prometheus's increase() misses that
+    // truncation in the counter. This gauge shows it.
     visitor.gauge(
         "tidemark_lost_tail_timestamp_seconds", List.of(), lastLostTailMs / 1000, Math::max);
     visitor.latency("tidemark_commit_latency_seconds", List.of(), QUANTILES, commits(), 1000);

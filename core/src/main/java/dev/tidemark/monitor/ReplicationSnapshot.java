@@ -11,14 +11,15 @@ import java.util.Objects;
  * part of the wire format.
  *
  * @param timestampMs the broker's wall clock
- * @param serving whether it holds its lease; without it, others may already lead its partitions
- * @param summary the totals of all partitions that it leads, regardless of the query
+ * @param serving whether the broker holds its lease; if not, other brokers may already lead its
+ *     partitions
+ * @param summary the totals of all partitions that the broker leads, regardless of the query
  * @param replicas the requested replicas that are online here, by topic and partition
  * @param hasMore whether further replicas follow those listed
  * @param events the latest events, oldest first
- * @param groups the groups that it coordinates, if requested
- * @param damage the damage that its scrubber has found and not repaired
- * @param differences the differences that comparisons have found in the partitions that it leads
+ * @param groups the groups that the broker coordinates, if requested
+ * @param damage the damage that the broker's scrubber has found and not repaired
+ * @param differences the differences found between replicas of the partitions that the broker leads
  * @param failures for each shard, the first internal error from which it has not recovered
  */
 public record ReplicationSnapshot(
@@ -35,7 +36,7 @@ public record ReplicationSnapshot(
     List<String> failures) {
 
   public ReplicationSnapshot {
-    // Earlier releases send neither.
+    // Earlier releases do not send these two fields.
     differences = Objects.requireNonNullElse(differences, List.of());
     failures = Objects.requireNonNullElse(failures, List.of());
   }

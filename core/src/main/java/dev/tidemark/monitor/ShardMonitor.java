@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One data shard's part of the {@link ReplicationMonitor}. */
 public final class ShardMonitor {
-  /** Bounds a response, and the time for which it occupies the shard. */
+  /**
+   * The maximum number of replicas per page. Limits the size of a response, and how long building
+   * it occupies the shard.
+   */
   static final int PAGE_SIZE = 1_000;
 
   static final Comparator<TopicPartition> ORDER =

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Carries a {@link ReplicationSnapshot} in a tagged field of DescribeLogDirs, which other brokers
  * and clients skip.
  *
- * <p>The request's topic list selects the partitions. Its field holds the rest of the query: int64
- * event time, int8 groups flag, int32 partition (-1 on the first page) and that partition's topic
- * in UTF-8. The response's field is JSON, so that later releases can add to it.
+ * <p>The request's topic list selects the partitions. The request's tagged field holds the rest of
+ * the query: the time of the oldest event to include (int64), the groups flag (int8), the last
+ * partition of the previous page (int32, -1 on the first page) and that partition's topic (UTF-8).
+ * The response's tagged field is JSON, so that later releases can add to it.
  */
 public final class SnapshotField {
   /** The request version to send. */

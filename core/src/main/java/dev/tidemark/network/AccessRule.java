@@ -6,8 +6,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What an API requires of its caller. On a node with an authorizer, the rule sees each request
- * before its handler does, and before it waits for a lease or is forwarded.
+ * The permissions that an API requires of its caller. On a node with an authorizer, the rule checks
+ * each request first: before the request waits for a lease, is forwarded, or reaches its handler.
  */
 public interface AccessRule {
   /** Admits every caller. For the APIs that a client uses before it has authenticated. */
@@ -23,9 +23,9 @@ public interface AccessRule {
   /** A rule that may have to check too many topics for a single event. */
   interface OnManyTopics extends AccessRule {
     /**
-     * Returns the topics on which the rule may check {@code Describe}, if slicing does not bound
-     * their number. A large collection is checked in advance in {@link Steps}, which makes the rule
-     * faster but does not change its result.
+     * Returns the topics on which the rule may check {@code Describe}, for a request where slicing
+     * does not bound their number. If there are many, they are checked in advance in {@link Steps},
+     * which makes {@link #admit} faster but does not change its result.
      */
     Collection<String> topicsToDescribe(Request request, Permissions caller);
   }

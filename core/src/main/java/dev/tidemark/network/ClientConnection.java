@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
  * <p>Kafka handles one request of a connection at a time, and clients rely on each request seeing
  * the effect of the previous one. This class does the same, with one exception: a Produce request
  * behind other Produce requests starts at once, because they are appended in order anyway and only
- * their acknowledgements wait.
+ * their acknowledgments wait.
  *
- * <p>A producer with acks=0 may close its socket as soon as it has written. Its requests therefore
+ * <p>A producer with acks=0 may close its socket right after sending. Its requests therefore
  * outlive the socket: they are handled in order, and throttled only for a limited time. All other
- * requests end with the socket.
+ * requests are abandoned when the socket closes.
  */
 public final class ClientConnection implements Connection.Listener, RequestOwner {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -48,7 +48,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private static final int MAX_QUEUED = 8;
 
   /**
-   * A large frame with acks=0 is dropped with its socket if more than this many wait to be parsed.
+   * When a client disconnects, its large Produce request with acks=0 is dropped if more than this
+   * many frames are waiting to be parsed.
    */
   private static final int MAX_BACKLOG = 256;
 
@@ -331,8 +332,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   /**
-   * Sends the completed responses in order. Queued requests start in a later event: the caller may
-   * be a leader that is advancing its high watermark, and a request could append to that leader.
+   * Sends the completed responses in order. Queued requests start in a later event, because the
+   * caller may be a partition leader that is advancing its high watermark, and a Produce request
+   * must not re-enter that leader.
    */
   @Override
   public void onCompleted(Request request) {

@@ -88,7 +88,7 @@ final class ConnectionQuota {
     if (debt == null) {
       handling.run();
     } else {
-      // Every client that expects a response retries after a disconnect, but not after an error.
+      // Disconnect instead of responding: clients retry after a disconnect, but not after an error.
       request.closeConnection(debt);
       request.completeWithoutResponse();
     }

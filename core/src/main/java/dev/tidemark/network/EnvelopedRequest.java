@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The owner of a forwarded request, which wraps its response in the Envelope response. */
+/** The owner of a forwarded request. It wraps the request's response in the Envelope response. */
 final class EnvelopedRequest implements RequestOwner {
   private static final int LENGTH_BYTES = 4;
 
@@ -54,9 +54,10 @@ final class EnvelopedRequest implements RequestOwner {
   }
 
   /**
-   * Fails the envelope with NOT_CONTROLLER, so that the broker retries with the active controller;
-   * nothing was changed here. A controller that is still loading its ACLs has just restarted, and
-   * the broker wrongly considers it still active.
+   * Fails the envelope with NOT_CONTROLLER if this controller is not active, so that the broker
+   * retries with the active one; nothing was changed here. This includes a controller that is still
+   * loading its ACLs: it has just restarted, and the broker has not yet noticed that it is no
+   * longer active.
    */
   @Override
   public boolean interceptFailure(Request request, Throwable cause) {

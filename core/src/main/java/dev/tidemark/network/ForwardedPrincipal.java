@@ -20,7 +20,7 @@ public final class ForwardedPrincipal {
     return MessageUtil.toVersionPrefixedBytes(DefaultPrincipalData.HIGHEST_SUPPORTED_VERSION, data);
   }
 
-  /** Throws {@link InvalidRequestException}. */
+  /** Throws {@link InvalidRequestException} if the bytes are malformed. */
   public static KafkaPrincipal read(byte[] bytes) {
     try {
       ByteBuffer buffer = ByteBuffer.wrap(bytes);

@@ -51,7 +51,7 @@ public final class HandlerRegistry {
 
   /**
    * Delegates the APIs that have no handler here to {@code primary}, which applies their access
-   * rules and must not change afterwards.
+   * rules. No handler may be added to {@code primary} afterwards.
    *
    * @param origin the shard of this registry
    * @param target the shard of {@code primary}
@@ -134,8 +134,9 @@ public final class HandlerRegistry {
   }
 
   /**
-   * Returns the queue for a client's large requests. Other nodes have their own, which requires a
-   * node's client id and, with an authorizer, the ClusterAction permission.
+   * Returns the queue for a client's large requests. Other nodes of the cluster get a separate
+   * queue; they are recognized by their client id and, with an authorizer, by the ClusterAction
+   * permission.
    */
   LargeFrameQueue queueFor(ClientContext client, @Nullable String clientId) {
     if (clientId == null || !NODE_CLIENT_ID.matcher(clientId).matches()) {

@@ -8,8 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The large frames that wait for one of a shard's background queues, which parses them one at a
- * time. They wait here so that a closing connection can withdraw its frame.
+ * Feeds large frames to one of a shard's background queues, which parses them one at a time. The
+ * frames wait here instead of in that queue, so that a closing connection can withdraw its frame.
  */
 final class LargeFrameQueue {
   private final String queue;

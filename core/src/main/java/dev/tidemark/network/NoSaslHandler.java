@@ -3,8 +3,8 @@ package dev.tidemark.network;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 
 /**
- * Rejects SaslHandshake and SaslAuthenticate outside an authentication. During one, the
- * connection's {@link SaslSession} handles them instead.
+ * Rejects SaslHandshake and SaslAuthenticate when no authentication is in progress. Otherwise the
+ * connection's {@link SaslSession} handles them.
  */
 public final class NoSaslHandler implements RequestHandler {
   @Override

@@ -34,13 +34,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Request {
   /**
-   * Bounds an error response, which may repeat its message for each one-byte entry of the request.
+   * Bounds the message text in an error response, which may repeat the message for every entry of
+   * the request, and an entry can be as small as one byte.
    */
   private static final int MAX_ERROR_CHARS = 8 << 20;
 
   private static final int MIN_MESSAGE_CHARS = 200;
 
-  /** How Kafka's writers report a string above 32,767 bytes. */
+  /**
+   * Part of the exception message with which Kafka's writers reject a string above 32,767 bytes.
+   */
   private static final String TOO_LONG = "too long to be serialized";
 
   private final ReceivedRequest received;
@@ -131,7 +134,7 @@ public final class Request {
     return owner.client();
   }
 
-  /** Returns the context in the form that Kafka's group coordinator and authorizers take. */
+  /** Returns the request context that Kafka's group coordinator and authorizers expect. */
   public RequestContext context() {
     ClientContext client = client();
     return new RequestContext(
@@ -189,7 +192,10 @@ public final class Request {
     respondWithFrame(encoded);
   }
 
-  /** Completes the request anyway, since a missing response would block all later ones. */
+  /**
+   * Completes a request whose response could not be encoded, since a missing response would block
+   * all later ones.
+   */
   private void onEncodingFailure(Throwable cause) {
     boolean quotesRequest =
         sizeInBytes() > ErrorText.MAX_CHARS
@@ -209,7 +215,10 @@ public final class Request {
     completeWithoutResponse();
   }
 
-  /** A second completion is legal only after a handler failure, whose work may still finish. */
+  /**
+   * Throws unless the handler has failed. Only then may a request be completed twice, because work
+   * that the handler started may still finish.
+   */
   private void requireAborted() {
     if (!aborted) {
       throw new IllegalStateException(api().name + " was completed twice");
@@ -310,14 +319,14 @@ public final class Request {
     suspended = true;
   }
 
-  /** True from {@link #suspended} until {@link #endSuspension}. */
+  /** True from {@link #suspend} until {@link #endSuspension}. */
   public boolean isSuspended() {
     return suspended;
   }
 
   /**
-   * Retains the request's frame until {@link #releaseFrame}. Unlike {@link #suspended}, this lets
-   * the connection's next request start.
+   * Retains the request's frame until {@link #releaseFrame}. Unlike {@link #suspend}, this lets the
+   * connection's next request start.
    */
   public void retainFrame() {
     frameUsers++;
@@ -328,7 +337,7 @@ public final class Request {
     releaseFrameIfUnused();
   }
 
-  /** Takes ownership of the frame and returns true if the handler still uses it. */
+  /** If the handler still uses the frame, takes ownership of it and returns true. */
   boolean adoptFrame(Runnable release) {
     blockIfSuspended();
     frameReleaser = suspended || frameUsers > 0 ? release : null;
@@ -379,7 +388,10 @@ public final class Request {
         });
   }
 
-  /** Closes the connection instead of sending the response if the condition is false by then. */
+  /**
+   * Sets a condition that is checked just before the response is sent. If it is false, the
+   * connection is closed instead.
+   */
   public void sendOnlyIf(BooleanSupplier condition) {
     sendCondition = condition;
   }

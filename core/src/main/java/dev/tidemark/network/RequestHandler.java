@@ -8,7 +8,8 @@ package dev.tidemark.network;
 public interface RequestHandler {
   /**
    * Handles one request. An exception thrown here becomes the API's error response. The records of
-   * a Produce request are readable only until this method returns.
+   * a Produce request are readable only until this method returns, unless the handler suspends the
+   * request or retains its frame.
    */
   void handle(Request request);
 }

@@ -19,8 +19,8 @@ interface RequestOwner {
   default void chargeTime(Request request, long ns) {}
 
   /**
-   * Returns true if the owner takes the response unencoded; {@link #onCompleted} is then not
-   * called.
+   * Returns true if the owner takes over the response before it is encoded; {@link #onCompleted} is
+   * then not called.
    */
   default boolean interceptResponse(Request request, ApiMessage response) {
     return false;

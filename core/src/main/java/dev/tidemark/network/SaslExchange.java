@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The server's side of one authentication. Its steps run in the background, one at a time. */
 final class SaslExchange {
-  /** SCRAM needs two. Without a limit, OAUTHBEARER would let a client try token after token. */
+  /**
+   * SCRAM needs two steps. Without a limit, OAUTHBEARER would let a client try token after token.
+   */
   private static final int MAX_STEPS = 2;
 
   private final SaslMechanisms mechanisms;

@@ -50,8 +50,9 @@ public final class SaslListener {
   }
 
   /**
-   * Adds an unauthenticated connection. At the limit, this evicts the oldest connection of the
-   * address that has the most: rejecting the new one would let one idle host lock out all others.
+   * Adds an unauthenticated connection. At the limit, this evicts the oldest connection from the
+   * address with the most unauthenticated connections. Rejecting the new connection instead would
+   * let one idle host lock out all others.
    */
   void addPending(InetAddress address, SaslSession session) {
     if (pendingCount >= limits.maxPending()) {

@@ -17,7 +17,8 @@ public interface SaslMechanisms {
 
   /**
    * Starts an exchange with an enabled mechanism. This method and the server's methods may block.
-   * The message of any server exception other than SaslAuthenticationException may contain secrets.
+   * Messages of the server's exceptions may contain secrets, except for
+   * SaslAuthenticationException.
    */
   SaslServer newServer(String mechanism) throws SaslException;
 }

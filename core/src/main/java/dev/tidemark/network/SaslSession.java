@@ -151,8 +151,8 @@ final class SaslSession {
     if (hasUser()) {
       armDeadline();
     }
-    // Re-authenticating with another mechanism fails at the first token, whose response has a
-    // message.
+    // Re-authenticating with another mechanism is rejected at the first token, since that response
+    // can carry an error message.
     String first = exchange == null ? mechanism : exchange.mechanism();
     exchange = first.equals(mechanism) ? new SaslExchange(listener.mechanisms(), mechanism) : null;
     state = request.version() == 0 ? State.BARE_TOKENS : State.TOKENS;
@@ -236,7 +236,10 @@ final class SaslSession {
     fail(request, state == State.BARE_TOKENS ? null : response, message);
   }
 
-  /** The delay slows down password guessing. The connection still counts as pending meanwhile. */
+  /**
+   * Responds and closes the connection after a delay, which slows down password guessing. Until
+   * then, the connection counts toward the limit on unauthenticated connections.
+   */
   private void fail(Request request, @Nullable ApiMessage response, String reason) {
     state = State.ENDED;
     cancelDeadline();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * joined responses. See {@link LargeRequests}.
  *
  * <p>A slice starts once the previous one has its response. Produce and DeleteRecords slices do not
- * wait for that, so that a partition with a slow follower delays no other.
+ * wait for that, so that a partition with a slow follower does not delay the other partitions.
  */
 final class SlicedRequest implements RequestOwner {
   private final Request whole;
@@ -57,7 +57,10 @@ final class SlicedRequest implements RequestOwner {
     private final Set<SlicedRequest> holders = new LinkedHashSet<>();
     private long bytes;
 
-    /** Rejects the request that holds the most bytes while the limit is exceeded. */
+    /**
+     * Adds bytes for a request. While the total exceeds the limit, rejects the request that holds
+     * the most.
+     */
     private void add(SlicedRequest holder, int more) {
       holders.add(holder);
       holder.heldBytes += more;
@@ -122,7 +125,7 @@ final class SlicedRequest implements RequestOwner {
       return;
     }
     if (failure != null) {
-      // An error response could list only the first slice's entries.
+      // Close the connection, since an error response could list only the first slice's entries.
       whole.logFailure(whole, failure);
       whole.closeConnection("its %s cannot be handled in slices".formatted(whole.api().name));
     }
@@ -194,7 +197,10 @@ final class SlicedRequest implements RequestOwner {
     end(() -> whole.fail(new RequestLimitException(reason)));
   }
 
-  /** While only the first slice has started, a forwarded request fails as an unsliced one would. */
+  /**
+   * Passes a failure of the first slice to the request's owner, so that a forwarded request fails
+   * as it would without slicing.
+   */
   @Override
   public boolean interceptFailure(Request slice, Throwable cause) {
     boolean taken = started == 1 && whole.owner().interceptFailure(whole, cause);
@@ -214,7 +220,8 @@ final class SlicedRequest implements RequestOwner {
     responses.clear();
     List<Request> cancelled = List.copyOf(inFlight.keySet());
     inFlight.clear();
-    // Defer: the caller may be a leader, which the connection's next request must not re-enter.
+    // Defer: the caller may be a partition leader, and the connection's next request must not
+    // re-enter it.
     shard.execute(
         () -> {
           if (closeReason != null) {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * requests in between.
  */
 public final class Steps {
-  /** An entry may take eight ACL checks of 10 microseconds each. */
+  /** Small, because one entry may need eight ACL checks of 10 microseconds each. */
   private static final int ENTRIES_PER_STEP = 250;
 
   private Steps() {}

@@ -58,8 +58,9 @@ final class Throttle {
   }
 
   /**
-   * Returns how long to delay a request. Only a connection's first Produce and first Fetch wait for
-   * their quota group's debt; otherwise a client could evade its quota by reconnecting.
+   * Returns how long to delay a request. A connection's first Produce and first Fetch wait until
+   * their quota group's debt is paid, so that a client cannot evade its quota by reconnecting.
+   * Later requests are throttled by muting the connection.
    */
   long holdMs(Request request) {
     Quota quota = byteQuota(request);
@@ -78,8 +79,9 @@ final class Throttle {
 
   /**
    * Returns why a delayed request must be rejected, or null if it may start. Without this check,
-   * each new connection could add debt that no client waits for. A producer with acks=0 does not
-   * notice that its records are dropped, so one of its connections is exempt.
+   * each new connection could add debt that no client waits out. A producer with acks=0 would not
+   * notice that its records are dropped, so the first such connection beyond the limit is let
+   * through.
    */
   @Nullable String excessiveDebt(Request request) {
     Quota quota = byteQuota(request);
@@ -93,7 +95,10 @@ final class Throttle {
             .formatted(quota.group().type().key(), debtMs, quotas.maxHoldMs());
   }
 
-  /** Called before the handler runs, so that the next pipelined Produce is already throttled. */
+  /**
+   * Charges a Produce request, or caps the size of a Fetch. Called before the handler runs, so that
+   * the next pipelined Produce is already throttled.
+   */
   void onStart(Request request) {
     Quota quota = byteQuota(request);
     if (quota == null) {
@@ -155,7 +160,8 @@ final class Throttle {
     if (response instanceof ProduceResponseData produce) {
       return produce.setThrottleTimeMs(throttleMs);
     }
-    // The messages share no interface for the field; only their wrappers do.
+    // Go through AbstractResponse, since the generated messages have no common setter for the
+    // throttle time.
     AbstractResponse copy =
         AbstractResponse.parseResponse(
             request.api(),
@@ -165,7 +171,10 @@ final class Throttle {
     return copy.data();
   }
 
-  /** Returns null for a follower's Fetch, since replication has its own throttles. */
+  /**
+   * Returns the request's byte rate quota, or null. A follower's Fetch has none, since replication
+   * has its own throttles.
+   */
   private @Nullable Quota byteQuota(Request request) {
     if (request.body().data() instanceof FetchRequestData fetch) {
       return FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
@@ -212,8 +221,8 @@ final class Throttle {
   }
 
   /**
-   * Limits how long the remaining requests are throttled. They occupy request memory that other
-   * clients need, and closing the connection cannot free it. They are still charged.
+   * Limits how long the requests of a disconnected client are throttled, because they occupy
+   * request memory that other clients need until they are handled. They are still charged.
    */
   void onPeerClosed() {
     if (!closed) {

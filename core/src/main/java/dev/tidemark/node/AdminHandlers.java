@@ -25,14 +25,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
 /**
- * Registers the admin APIs that the controller decides, on client listeners and on the controller
- * listener.
+ * Registers the admin APIs whose requests the active controller handles. Both client listeners and
+ * the controller listener serve them.
  */
 final class AdminHandlers {
   private AdminHandlers() {}
 
   /**
-   * Registers all of them except IncrementalAlterConfigs, which the broker handles in part itself.
+   * Registers these APIs, except IncrementalAlterConfigs, part of which the broker handles itself.
    *
    * @param forwarding wraps a handler so that its requests go to the active controller
    */

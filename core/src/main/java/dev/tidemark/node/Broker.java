@@ -34,12 +34,12 @@ import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node: the controller and broker on the given shards and log directories. It is started once and
- * stopped once, and must be discarded if either fails.
+ * A node: a controller, a broker or both, running on the given shards and log directories. It is
+ * started once and stopped once, and must be discarded if its startup or shutdown fails.
  *
  * <p>This class orders the startup and shutdown of the {@link ControlPlane}, the {@link Membership}
- * and the {@link DataShards}. A standalone node takes the same steps as one in a cluster. "The data
- * shard" below means shard 0.
+ * and the {@link DataShards}. A standalone node takes the same steps as a node in a cluster. "The
+ * data shard" below means shard 0.
  */
 public final class Broker {
   private final BrokerConfig config;
@@ -87,13 +87,19 @@ public final class Broker {
     this.controlPlane = new ControlPlane(config, dataShards.view(), this.data, control, dialers);
   }
 
-  /** Calls back with the metadata quorum's progress if this node leads it; on the control shard. */
+  /**
+   * Calls back with the metadata quorum's progress, or with an empty result if this node does not
+   * lead the quorum. Call on the control shard.
+   */
   public void describeQuorum(
       Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
     controlPlane.describeQuorum(callback);
   }
 
-  /** Creates topics on first use; on the data shard, once a broker has started. */
+  /**
+   * The service that creates topics on first use. Use on the data shard, once the broker has
+   * started.
+   */
   public AutoTopicCreation topicCreation() {
     return dataShards.services().topicCreation();
   }
@@ -122,8 +128,8 @@ public final class Broker {
   }
 
   /**
-   * How many of its data shards a started broker uses: all, or one while the cluster may have nodes
-   * of an earlier release.
+   * The number of data shards that the started broker uses: all those it was given, or only one if
+   * the cluster may still have nodes of an earlier release.
    */
   public int shardCount() {
     return Math.max(1, dataShards.all().size());
@@ -150,7 +156,8 @@ public final class Broker {
   }
 
   /**
-   * Reads with a consistency level and writes with a position; available once a broker has started.
+   * The service for reading records at a consistency level, and for writing records and getting
+   * their position. Available once the broker has started.
    */
   public RecordAccess records() {
     return dataShards.all().get(0).records();
@@ -183,7 +190,7 @@ public final class Broker {
 
   /**
    * The acceptor for new connections to the controller listener, on the control shard. Available
-   * once the action of {@link #whenControllerServes} runs.
+   * once the action passed to {@link #whenControllerServes} runs.
    */
   public Connection.Acceptor controllerAcceptor() {
     return connection -> controlPlane.accept(connection, sasl(connection, 0));
@@ -199,9 +206,9 @@ public final class Broker {
 
   /**
    * Starts the node: checks the log directories, opens the metadata log, registers the broker and
-   * opens its logs. The startup is complete when the controller unfences the broker. Here and in
-   * {@link #stop} and {@link #controlledShutdown}, the reply is this node, and comes on the data
-   * shard.
+   * opens its logs. The startup is complete when the controller unfences the broker. This method,
+   * {@link #stop} and {@link #controlledShutdown} all complete {@code reply} with this node, on the
+   * data shard.
    *
    * @param advertised the advertised listeners, with their bound ports
    * @param advertisedController the addresses of this node's controller
@@ -223,8 +230,9 @@ public final class Broker {
   }
 
   /**
-   * A controller may start without its metadata log only as an observer: on a new directory, whose
-   * id has no vote, and without static voters, which could start an empty cluster.
+   * Whether this node may start without a metadata log and fetch it from the quorum. A controller
+   * may do so only as an observer. That requires a new log directory, whose id is not a voter's,
+   * and no static voters, since those could start an empty cluster.
    */
   private boolean canFetchMetadataLog() throws IOException {
     var cluster = config.cluster();

@@ -53,13 +53,18 @@ import org.slf4j.LoggerFactory;
  * the controller listener.
  */
 final class ControlPlane {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.node.ControlSide");
 
-  /** Longer than an election takes. */
+  /**
+   * The delay before each check for a mismatched controller address; longer than an election takes.
+   */
   private static final long ADDRESS_CHECK_MS = 5_000;
 
-  /** How long the next leader has to take over before this node's log is closed. */
+  /**
+   * How long this node keeps its metadata log open after resigning, so that the next leader can
+   * take over.
+   */
   private static final long RESIGN_MS = 200;
 
   private final BrokerConfig config;
@@ -97,7 +102,7 @@ final class ControlPlane {
     this.clientErrors = new ClientErrorLogLimiter(control.clock(), control.timers());
   }
 
-  /** The active controller; owned by the data shard. */
+  /** Tracks which controller is active. The returned object is owned by the data shard. */
   KnownController known() {
     return known;
   }
@@ -121,7 +126,10 @@ final class ControlPlane {
     return localController == null ? MetadataImage.EMPTY : localController.image();
   }
 
-  /** False while the metadata may come from an old snapshot, with ACLs that were revoked since. */
+  /**
+   * Whether this node has applied the committed metadata. Until it has, the metadata may come from
+   * an old snapshot and contain ACLs that have since been revoked.
+   */
   boolean isCaughtUp() {
     return log instanceof RaftMetadataLog raft
         && raft.hasDeliveredCommitted()
@@ -167,7 +175,7 @@ final class ControlPlane {
     localController.start();
   }
 
-  /** Routes quorum failures to {@code outcome}. Call in the event that opens the log. */
+  /** Routes quorum failures to {@code outcome}. Call in the same shard event as {@link #open}. */
   void reportTo(NodeOutcome outcome) {
     if (log instanceof RaftMetadataLog raft) {
       raft.onFatalError(reason -> data.execute(() -> outcome.onFatalError(reason)));

@@ -76,8 +76,8 @@ final class ControllerAccess {
   }
 
   /**
-   * Wraps a handler to forward its requests to the active controller. {@code local} handles them if
-   * that is in this process.
+   * Wraps a handler to forward its requests to the active controller. If the active controller is
+   * in this process, {@code local} handles them instead.
    */
   RequestHandler forwardToActive(RequestHandler local) {
     return new ForwardingHandler(forwarder, local);
@@ -119,7 +119,10 @@ final class ControllerAccess {
             new Allocated(reply));
   }
 
-  /** Converts the controller's response to a block. A producer that gets no id retries. */
+  /**
+   * Converts the controller's response to a block of producer ids. If the allocation fails, the
+   * producer retries its request.
+   */
   private final class Allocated implements PeerConnection.ResponseHandler {
     private final Reply<ProducerIdsBlock> reply;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code kafka_controller_*} metrics and a controller's readiness. Use on the shard that owns
- * the sources.
+ * the state which the constructor's suppliers read.
  */
 public final class ControllerMetrics {
   private final Supplier<MetadataImage> metadata;

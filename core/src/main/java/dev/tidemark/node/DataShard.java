@@ -99,7 +99,8 @@ final class DataShard {
     this.quotas = node.quotas.forShard(() -> view.image().clientQuotas());
     this.requestMetrics = new RequestMetrics(shard.clock());
     this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
-    // The view holds this incarnation's registration, and so all ACLs from before the start.
+    // Always caught up: the view contains this incarnation's registration, and therefore every ACL
+    // change made before the broker started.
     Authorization authorization =
         AuthorizerConfigs.isEnabled(config)
             ? new Authorization(
@@ -157,7 +158,7 @@ final class DataShard {
     }
     ServingLease lease = new ServingLease(node.membership.lease(), nodeId, shards);
     partitions.serveWhile(lease::isHeld);
-    view.addListener(lease); // after the roles have changed
+    view.addListener(lease); // must follow the listener that applies roles
     wired = new Wired(membership, replication, storage, lease, owned(membership, replication));
   }
 
@@ -208,7 +209,10 @@ final class DataShard {
     monitor.watch(view, storage().scrubber(), storage().comparer());
   }
 
-  /** Registers its own APIs, and hands the others to the registry of shard 0. */
+  /**
+   * Registers the APIs that this shard serves itself, and hands all other APIs off to the registry
+   * of shard 0.
+   */
   void registerWithHandoff(HandlerRegistry first) {
     register();
     registry.handOffOthers(first, shard, shards.shard(0));
@@ -228,7 +232,10 @@ final class DataShard {
         connection, shard, registry, requestMetrics, clientErrors, sasl, quotas);
   }
 
-  /** {@code controller} is null on all shards but the first. Callable on any thread. */
+  /**
+   * Creates this shard's metrics. {@code controller} is null on every shard but shard 0. Callable
+   * on any thread.
+   */
   NodeMetrics metrics(@Nullable ControllerMetrics controller) {
     return new NodeMetrics(
         partitions,

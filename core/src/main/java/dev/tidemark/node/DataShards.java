@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Starts and stops a broker's data shards, and forwards metadata to them. Owned by shard 0, except
  * where a method says otherwise.
  *
- * <p>Shard 0 forwards each change before it applies it. So any message from shard 0 reaches another
- * shard after all metadata that shard 0 has seen.
+ * <p>Shard 0 forwards each metadata change to the other shards before applying it. So when a shard
+ * receives a message from shard 0, it has already received all the metadata that shard 0 had seen.
  */
 final class DataShards {
   private static final Logger LOG = LoggerFactory.getLogger(DataShards.class);
@@ -62,7 +62,7 @@ final class DataShards {
     return available.get(0);
   }
 
-  /** The view of shard 0, which no other shard is ahead of. */
+  /** The metadata view of shard 0. No other shard's view is ever ahead of it. */
   MetadataView view() {
     return view;
   }
@@ -77,10 +77,11 @@ final class DataShards {
     return requireNonNull(running, "the broker has not started").services;
   }
 
-  /** How many shards this incarnation uses; the first call decides. */
+  /** The number of data shards that this incarnation uses. The first call fixes the number. */
   int count() {
     if (count == 0) {
-      // A follower of an earlier release has one fetch session for all partitions.
+      // A follower that runs an earlier release uses one fetch session for all partitions, so they
+      // must all be on one shard.
       boolean supported =
           config.cluster().isStandalone() || ClusterFeatures.hasDataShards(view.image());
       count = supported ? available.size() : 1;
@@ -185,7 +186,8 @@ final class DataShards {
   }
 
   /**
-   * Shard 0 registers first, since the other shards hand off to the APIs that it has registered.
+   * Registers the handlers of every shard. Shard 0 goes first, because the other shards hand
+   * requests off to its handlers.
    */
   private void register(
       Membership membership, ShardCalls<DataShard> shards, Consumer<RuntimeException> onFailure) {
@@ -210,7 +212,7 @@ final class DataShards {
       whenClosed.run();
       return;
     }
-    // Handle the messages between shards before their logs close.
+    // Let the shards handle the messages in flight between them before their logs close.
     whenApplied(
         () ->
             node.shards.<Boolean>gather(

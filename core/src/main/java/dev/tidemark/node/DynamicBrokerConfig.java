@@ -77,7 +77,7 @@ final class DynamicBrokerConfig implements MetadataListener {
     }
   }
 
-  /** The effective values under one image. */
+  /** The effective config values for one metadata image. */
   private final class ImageValues implements ConfigValues {
     private final MetadataImage image;
 

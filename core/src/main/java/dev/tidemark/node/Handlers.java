@@ -74,8 +74,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that a broker has once, on shard 0: the coordinators, and the handlers that do not
- * route to a partition's shard.
+ * The services that exist once per broker, on shard 0: the coordinators, and the handlers that do
+ * not route requests to a partition's shard.
  */
 final class Handlers {
   private final BrokerConfig config;

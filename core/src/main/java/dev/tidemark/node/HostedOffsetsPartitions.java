@@ -198,8 +198,8 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
     if (registered.isEmpty() || replica.isStopped()) {
       return false;
     }
-    // Notify in a later event: the coordinator has not yet seen the result of the append that moved
-    // the high watermark.
+    // Notify in a later event, because the coordinator's append that moved the high watermark may
+    // not have returned yet.
     shard.execute(
         () ->
             List.copyOf(registered)

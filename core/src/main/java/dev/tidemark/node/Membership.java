@@ -66,7 +66,7 @@ final class Membership {
     return controller;
   }
 
-  /** The epoch of the registration; -1 before it. */
+  /** The broker epoch; -1 until the broker is registered. */
   long brokerEpoch() {
     return lifecycle.brokerEpoch();
   }

@@ -9,7 +9,7 @@ import dev.tidemark.env.LogLevels;
  * @param connectionBounds the connection limits
  */
 public record NodeControls(LogLevels logLevels, ConnectionBounds connectionBounds) {
-  /** For a broker that has no process of its own. */
+  /** Controls that do nothing, for a broker that has no process of its own. */
   public static NodeControls none() {
     return new NodeControls(LogLevels.none(), ConnectionBounds.none());
   }

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only view of a node's state, for checks that inspect several nodes at one moment. Use it
- * only while no shard of the node runs an event, which only a simulator can ensure. As exceptions,
- * shard 0 may call {@link #applied()} and, if it is the only data shard, every method but {@link
- * #committed}.
+ * only while none of the node's shards is running an event, which only a simulator can ensure.
+ * There are two exceptions: shard 0 may always call {@link #applied()}, and if it is the only data
+ * shard it may call every method except {@link #committed}.
  */
 public final class NodeInsight {
   private final DataShards data;
@@ -65,7 +65,7 @@ public final class NodeInsight {
     return data.view().image();
   }
 
-  /** The metadata that the shard of an open replica has applied. */
+  /** The metadata applied by the shard that owns the given open replica. */
   public MetadataImage applied(LogId id) {
     return owner(id.topic(), id.partition()).view().image();
   }
@@ -98,12 +98,12 @@ public final class NodeInsight {
         .toList();
   }
 
-  /** The bytes that comparisons have read on this node. */
+  /** The number of bytes that this node has read to compare replicas. */
   public long comparedBytes() {
     return data.all().stream().mapToLong(shard -> shard.storage().comparer().bytesRead()).sum();
   }
 
-  /** The number of partition visits by periodic work. */
+  /** How many times periodic work has visited a partition. */
   public long maintenanceVisits() {
     return data.all().stream().mapToLong(shard -> shard.storage().maintenanceVisits()).sum();
   }

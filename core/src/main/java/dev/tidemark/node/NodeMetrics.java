@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that shard; the node's values are the totals over all shards.
  */
 public final class NodeMetrics {
-  /** The partitions to report before yielding to the shard's other events. */
+  /** How many partitions to report before yielding to the shard's other events. */
   private static final int PARTITIONS_PER_PAGE = 500;
 
   /** Kafka's BrokerState value for a running broker. */

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The storage state that all data shards of a node share. The order of calls is: {@link #prepare},
- * open each {@link ShardStorage}, stop each, {@link #markClean}. Owned by shard 0, except where a
- * method says otherwise.
+ * The storage state that all data shards of a node share. Callers first call {@link #prepare}, then
+ * open each {@link ShardStorage}, later stop each of them, and finally call {@link #markClean}.
+ * Owned by shard 0, except where a method says otherwise.
  */
 final class NodeStorage {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
@@ -101,8 +101,9 @@ final class NodeStorage {
   }
 
   /**
-   * The directories to report as failed. The controller elects other leaders for their replicas at
-   * once, so a directory counts only while no shard serves from it.
+   * The log directories to report to the controller as failed. A directory is included only if it
+   * is offline on every shard, because the controller at once elects other leaders for the
+   * partitions in it.
    */
   List<Uuid> offlineDirectoryIds() {
     return directories.all().stream()

@@ -49,7 +49,8 @@ record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, B
     } else {
       Set<Uuid> synced = new HashSet<>(lostPageCache.get(0).storedEpoch().syncedTopics());
       lostPageCache.forEach(logDir -> synced.retainAll(logDir.storedEpoch().syncedTopics()));
-      // The file is written in the background and may have missed the last config change.
+      // The file that lists the synced topics is written in the background, so it may not reflect
+      // the last config change.
       TopicConfigs configs =
           new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
       synced.removeIf(id -> !syncs(configs, image, id));
@@ -59,7 +60,8 @@ record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, B
 
   private boolean wasLastUsedBy(LogDirectory logDir, BrokerRegistration previous) {
     long stored = logDir.storedEpoch().brokerEpoch();
-    // A broker epoch is the offset of its registration, which an older backup does not contain.
+    // Without a stored epoch, check that the local metadata log contains the previous registration,
+    // whose offset is the broker epoch. A log restored from an older backup does not.
     return stored == BrokerEpochFiles.NO_EPOCH
         ? previous.epoch() < metadataEndOffset
         : stored == previous.epoch();

@@ -56,7 +56,7 @@ final class SecurityHandlers {
             forwarding.apply(request -> alterQuotas(request, controller)));
   }
 
-  /** For client listeners only. */
+  /** Registers the delegation token APIs, which reject every request. For client listeners only. */
   static void registerDelegationTokens(HandlerRegistry registry) {
     RequestHandler rejecting = new NoDelegationTokensHandler();
     registry
@@ -81,7 +81,8 @@ final class SecurityHandlers {
   private static boolean mayDescribeUsers(Request request, Permissions caller) {
     var data = request.data(DescribeUserScramCredentialsRequestData.class);
     if (data.users() == null) {
-      data.setUsers(List.of()); // both mean all users, but Kafka's error response fails on null
+      // Null and empty both mean all users, but Kafka's error response fails on null.
+      data.setUsers(List.of());
     }
     return AccessRule.cluster(AclOperation.DESCRIBE).admit(request, caller);
   }

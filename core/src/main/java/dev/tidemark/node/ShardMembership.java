@@ -20,7 +20,7 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
   private final MetadataView view;
   private final PlannedHandovers handovers;
 
-  /** Adds a listener to {@code view}, which must come before the one that applies roles. */
+  /** Adds a listener to {@code view}. Call before the listener that applies roles is added. */
   ShardMembership(BrokerConfig config, Membership node, ShardCalls<?> shards, MetadataView view) {
     this.membership = shards.with(any -> node);
     this.shard = shards.shard(shards.here());
@@ -80,7 +80,10 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
     return proof.needsRound(requested);
   }
 
-  /** Shard 0 has already forwarded the round's metadata, so it arrives before the callback. */
+  /**
+   * Runs the confirmation round on shard 0. Any metadata that shard 0 applies during the round
+   * reaches this shard before {@code done} runs.
+   */
   @Override
   public void startRound(Object owner, Consumer<Boolean> done) {
     membership.call(

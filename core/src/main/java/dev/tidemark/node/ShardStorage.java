@@ -56,18 +56,22 @@ final class ShardStorage {
 
   /** Callbacks to the rest of the shard; called on that shard. */
   interface Owner {
-    /** A partition has gone offline. */
+    /** Called when a partition has gone offline. */
     void wentOffline(LogId id);
 
-    /** The node must be stopped; {@code reason} is one line. */
+    /** Called when the node must be stopped; {@code reason} is one line. */
     void onFatalError(String reason);
 
-    /** The controller waits for {@link #replicaReports}; send a heartbeat in a later event. */
+    /**
+     * Called when the controller is waiting for {@link #replicaReports}. The owner should send a
+     * heartbeat in a later event.
+     */
     void onReportsNeeded();
   }
 
   /**
-   * Adds the listener that applies roles to {@code view}.
+   * Creates the storage, and adds a listener to {@code view} that applies leader and follower
+   * roles.
    *
    * @param partitions this shard's partitions; their share gives the shard index
    * @param dialer connects to other brokers from this shard
@@ -129,7 +133,7 @@ final class ShardStorage {
     node.register(index, this);
   }
 
-  /** Other shards may call only {@link HostedLogs#isOffline} on it. */
+  /** This shard's logs. Other shards may call only {@link HostedLogs#isOffline} on the result. */
   HostedLogs logs() {
     return logs;
   }
@@ -151,7 +155,7 @@ final class ShardStorage {
     return reporter == null ? List.of() : reporter.reports();
   }
 
-  /** The number of partition visits by periodic work. */
+  /** How many times periodic work has visited a partition. */
   long maintenanceVisits() {
     return maintenance.visits() + cleaner.visits();
   }
@@ -185,7 +189,10 @@ final class ShardStorage {
     openIfCaughtUp();
   }
 
-  /** With an older view, the partitions of newer topics would look deleted. */
+  /**
+   * Opens the logs once this shard's view has reached the image that the log directories were
+   * checked against. With an older view, the partitions of newer topics would look deleted.
+   */
   private void openIfCaughtUp() {
     Runnable opening = whenViewCaughtUp;
     if (opening != null && view.image().offset() >= node.prepared().image().offset()) {
@@ -247,7 +254,7 @@ final class ShardStorage {
               closedCleanly = clean;
               done.run();
             });
-    // The logs pass to another thread, so each sync must have completed on this shard first.
+    // Another thread closes the logs, so every pending sync must complete on this shard first.
     logs.afterSyncs(
         () -> {
           if (wasOpen) {

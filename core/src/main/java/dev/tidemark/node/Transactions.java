@@ -28,7 +28,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Wires a broker's transaction coordinator and verifier, and registers their handlers. */
 final class Transactions {
-  /** As in Kafka: the time for a coordinator to abort a transaction that has timed out. */
+  /**
+   * The extra time that a coordinator gets to abort a timed-out transaction before the transaction
+   * is reported as late. The value is Kafka's.
+   */
   private static final long LATE_MARGIN_MS = 300_000;
 
   private final BrokerConfig config;
@@ -78,7 +81,10 @@ final class Transactions {
     return verifier;
   }
 
-  /** An open transaction whose last record is older than this should have been aborted. */
+  /**
+   * The wall-clock cutoff for late transactions: an open transaction whose last record is older
+   * should already have been aborted.
+   */
   static long lateBeforeMs(BrokerConfig config, Shard shard) {
     return shard.inApplicationTime().clock().wallMs()
         - config.get(TransactionConfigs.MAX_TIMEOUT_MS)

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Undoes a {@link LogDirMove} that has ended in its old directory. If the metadata may name the new
- * directory, the old one is assigned again before the copy is deleted. Owned by the data shard.
+ * Cleans up after an aborted {@link LogDirMove}, which leaves the partition in its old log
+ * directory. If the metadata may already name the new directory, the partition is assigned to the
+ * old one again before the copy is deleted. Owned by the data shard.
  */
 final class AbortedMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMove.class);
@@ -35,7 +36,10 @@ final class AbortedMove {
     this.copy = copy;
   }
 
-  /** Sends the request immediately, so that it precedes that of any later move of the partition. */
+  /**
+   * Assigns the partition to its old directory again. The request is sent immediately, so that it
+   * precedes the request of any later move of the partition.
+   */
   void assignBack() {
     port.calls()
         .assign(
@@ -43,8 +47,10 @@ final class AbortedMove {
   }
 
   /**
-   * A failed assignment may still have reached the metadata log's disk, where the next startup
-   * would find it. Only a later record resolves that, and a new leader epoch always writes one.
+   * Schedules another attempt to restore the old assignment. A failed assignment may still have
+   * been written to the metadata log, where the next startup would find it. Only a later metadata
+   * record removes that doubt, so the attempt first requests a new leader epoch, which always
+   * writes one.
    */
   void restoreLater() {
     shard.timers().schedule(RESTORE_RETRY_MS, this::retryRestore);
@@ -56,7 +62,7 @@ final class AbortedMove {
     } else if (moves.isMoving(id)) {
       restoreLater();
     } else if (!from.holds(id) || !port.isAssigned(id)) {
-      discard(); // another move has ended elsewhere
+      discard(); // the partition has since moved elsewhere or left this broker
     } else {
       port.calls()
           .renew(
@@ -96,7 +102,7 @@ final class AbortedMove {
             });
   }
 
-  /** Keeps the files of the copy. */
+  /** Closes the copy without deleting its files. */
   void close() {
     shard
         .background()

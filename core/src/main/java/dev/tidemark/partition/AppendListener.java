@@ -18,7 +18,10 @@ public interface AppendListener {
    */
   void onAcknowledged(Errors error);
 
-  /** Replaces {@link #onResult} if the append throws after the router's method has returned. */
+  /**
+   * Called instead of {@link #onResult} if the append throws after the router's method has
+   * returned.
+   */
   void onFailure(RuntimeException cause);
 
   /**

@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Corrects the directory assignment in the metadata for partitions that were found in a different
- * log directory. Otherwise a later startup without that disk would recreate them empty in the
- * assigned directory. Corrections are sent one at a time, so that thousands of them delay nothing
- * else. Owned by the data shard.
+ * log directory. Otherwise, if the disk that really holds them were missing at a later startup,
+ * they would be recreated empty in the assigned directory. Corrections are sent one at a time, so
+ * that even thousands of them do not delay other requests. Owned by the data shard.
  */
 final class AssignmentCorrections {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentCorrections.class);
@@ -36,7 +36,8 @@ final class AssignmentCorrections {
   private record Correction(LogId id, LogDirectory logDir) {}
 
   /**
-   * {@code isMoving} identifies partitions that are being moved, which report their own directory.
+   * {@code isMoving} identifies partitions that are being moved. They are skipped, since the move
+   * reports their directory.
    */
   AssignmentCorrections(LedPartitionCalls calls, Predicate<LogId> isMoving, Timers timers) {
     this.calls = calls;

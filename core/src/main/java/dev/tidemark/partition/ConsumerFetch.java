@@ -3,7 +3,8 @@ package dev.tidemark.partition;
 import java.util.List;
 
 /**
- * A consumer's read of several partitions, in the order in which they share {@code maxBytes}.
+ * A consumer's read of several partitions, listed in the order in which they use up {@code
+ * maxBytes}.
  *
  * @param minBytes the read waits for this many bytes, for at most {@code maxWaitMs}
  * @param maxBytes only the first batch may exceed it

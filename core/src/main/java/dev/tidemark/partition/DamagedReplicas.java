@@ -95,7 +95,7 @@ final class DamagedReplicas {
     }
     for (LogId id : damaged.stream().limit(MAX_REPAIRS_PER_CHECK).toList()) {
       damaged.remove(id);
-      damaged.add(id); // the others come first next time
+      damaged.add(id); // moves it to the end, so that the others get their turn
       repair(id);
     }
     schedule();

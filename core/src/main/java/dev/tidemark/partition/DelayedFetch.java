@@ -22,8 +22,10 @@ final class DelayedFetch {
   private boolean done;
 
   /**
-   * @param read what was found so far; the bytes beyond it count
-   * @param readCommitted true if records of open transactions do not count
+   * Prepares the wait.
+   *
+   * @param read the result of the first read; only bytes that become readable after it are counted
+   * @param readCommitted true if only bytes below the last stable offset are counted
    * @param missingBytes the bytes that must arrive before the fetch completes, at least 1
    * @param onComplete called once
    */
@@ -47,7 +49,10 @@ final class DelayedFetch {
     timer = timers.schedule(maxWaitMs, this::finish);
   }
 
-  /** Counts what has happened between the read and {@link #start}, if they were separate events. */
+  /**
+   * Completes the fetch if enough bytes arrived, or a role ended, between the first read and {@link
+   * #start}. Needed if those ran in separate events.
+   */
   void catchUp() {
     if (parts.stream().anyMatch(Part::endsWait)) {
       finish();

@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * Tracks and reopens the failed partitions of one log directory: those whose log failed or could
  * not be opened, or all of them if the directory itself has failed.
  *
- * <p>{@link LogDirHealth} probes the directory. While it is full, a partition that was open
- * continues to serve reads. Once a probe succeeds, the partitions are reopened one at a time in the
- * background, as after an unclean shutdown. Those that this broker leads start a new leader epoch.
- * Owned by the data shard; costs nothing while nothing has failed.
+ * <p>{@link LogDirHealth} probes the directory. While the directory is full, a partition that was
+ * open continues to serve reads. Once a probe succeeds, the partitions are reopened one at a time
+ * in the background, as after an unclean shutdown. Those that this broker leads start a new leader
+ * epoch. Owned by the data shard; costs nothing while nothing has failed.
  */
 public final class FailedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FailedPartitions.class);
@@ -49,7 +49,10 @@ public final class FailedPartitions {
   private final TreeMap<String, Failed> failed = new TreeMap<>();
   private final LogDirHealth health;
 
-  /** More than one only if an aborted attempt still waits for the controller. */
+  /**
+   * The partitions that are being reopened. There is more than one only if an aborted attempt is
+   * still waiting for the controller.
+   */
   private final List<LogId> opening = new ArrayList<>(0);
 
   private final Map<LogId, Runnable> whenOpened = new HashMap<>();
@@ -99,8 +102,8 @@ public final class FailedPartitions {
   }
 
   /**
-   * A failed partition. {@code served} is true if it was open in this incarnation, and so needs a
-   * new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}.
+   * A failed partition. {@code served} is true if it has been open since the broker started, and so
+   * needs a new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}.
    */
   private record Failed(LogId id, boolean served, long expectedEndOffset) {}
 
@@ -135,8 +138,8 @@ public final class FailedPartitions {
       Failed entry = withdraw(log.id());
       add(entry);
       if (entry.expectedEndOffset() > 0) {
-        // Written now in case the process is killed. If this fails, it is repeated before
-        // reopening.
+        // Writes the marker now in case the process is killed. If the write fails, it is repeated
+        // before the log is reopened.
         work.run(QUEUE, () -> markExpectedEnd(entry), (done, failure) -> {});
       }
     }
@@ -161,8 +164,8 @@ public final class FailedPartitions {
   }
 
   /**
-   * Withdraws the replica from ISR and ELR, since the others may still be able to write and must
-   * not rely on it.
+   * Withdraws the replica from ISR and ELR, since the other replicas may still be able to accept
+   * writes and must not depend on this one.
    */
   private Failed withdraw(LogId id) {
     PartitionReplica role = partitions.role(id.topicId(), id.partition());
@@ -484,8 +487,9 @@ public final class FailedPartitions {
   }
 
   /**
-   * Forgets a deleted partition, then runs {@code andThen}. If the partition is being opened, that
-   * waits until the opening ends, because it would recreate the partition directory.
+   * Forgets a deleted partition, then runs {@code andThen}. If the partition's log is being opened,
+   * {@code andThen} waits until that has finished, because opening would recreate the partition
+   * directory.
    */
   void forget(LogId id, Runnable andThen) {
     if (isKnown(id)) {

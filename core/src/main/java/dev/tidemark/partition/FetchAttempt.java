@@ -66,7 +66,7 @@ final class FetchAttempt {
     return respondNow;
   }
 
-  /** What further partitions may add to the response. */
+  /** The number of bytes that the remaining partitions may add to the response. */
   int bytesLeft() {
     return bytesLeft;
   }
@@ -183,7 +183,8 @@ final class FetchAttempt {
         partition.log().read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
     data.setLogStartOffset(read.logStartOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, partition) : null);
-    // A fetch that the size limits cut short of the committed records does not wait for more.
+    // If the size limits kept readable records out of the response, there is no point in waiting
+    // for more.
     respondNow |= read.nextOffset() < end && (read.slice() != null || bytes > 0);
     if (read.slice() == null) {
       data.setRecords(ReceivedRequest.NO_RECORDS);
@@ -217,8 +218,8 @@ final class FetchAttempt {
   }
 
   /**
-   * Releases the records if the aborted transactions cannot be read, since they must not be served
-   * without them.
+   * The aborted transactions that overlap the read. If they cannot be read, the records are
+   * released, since they must not be served without that list.
    */
   private static List<AbortedTransaction> abortedIn(LogRead read, PartitionReplica partition)
       throws IOException {
@@ -256,7 +257,8 @@ final class FetchAttempt {
   }
 
   /**
-   * Hands the records over, and counts them in the topic metrics unless they may yet be dropped.
+   * Returns the result, which takes ownership of the records. Also counts them in the topic
+   * metrics, unless this is one shard's part of a fetch and so may still be dropped.
    */
   FetchResult complete(ConsumerFetch fetch) {
     List<PartitionData> read = new ArrayList<>(parts.size());

@@ -30,9 +30,9 @@ public record FetchReader(boolean readCommitted, short version, String rack, boo
   }
 
   /**
-   * Whether the consumer may stay at a follower despite an error. librdkafka 2.0, which sends this
-   * version, retries at its preferred read replica for five minutes unless the response names
-   * another.
+   * Whether the consumer may keep fetching from a follower after an error. librdkafka 2.0, which
+   * sends Fetch version 11, retries at its preferred read replica for five minutes unless the
+   * response names another replica.
    */
   boolean mayStayAtFollower() {
     return version == FIRST_VERSION_WITH_RACK && !rack.isEmpty();

@@ -9,9 +9,10 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * What a {@link ConsumerFetch} has read. The receiver must send or release the records.
  *
  * @param partitions in the order of the fetch
- * @param needsLease whether a leader was read, so that the response may be sent only under the
- *     lease
- * @param urgent whether it has something that must not wait for more records, such as an error
+ * @param needsLease whether a partition was read as its leader, in which case the response may be
+ *     sent only while the broker holds its lease
+ * @param urgent whether the response must be sent without waiting for more records, for example
+ *     because of an error
  */
 public record FetchResult(List<PartitionData> partitions, boolean needsLease, boolean urgent)
     implements ShardCalls.Releasable {

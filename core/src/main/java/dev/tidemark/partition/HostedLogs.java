@@ -167,7 +167,10 @@ public final class HostedLogs implements MetadataListener {
     }
   }
 
-  /** Another shard has found that a log directory failed. Each shard recovers by its own probes. */
+  /**
+   * Handles a log directory failure that another shard has found. Each shard then probes the
+   * directory itself to detect its recovery.
+   */
   public void onFailedElsewhere(LogDirectory logDir, String reason) {
     if (open) {
       failedIn(logDir).failImmediately(reason, false);
@@ -179,7 +182,7 @@ public final class HostedLogs implements MetadataListener {
   }
 
   DirectoryDeletion deletionIn(LogDirectory logDir) {
-    newLogs.createDirectories(); // a directory is created before it is deleted
+    newLogs.createDirectories(); // so that no pending creation runs after the deletion
     return requireNonNull(deletions.get(logDir), logDir.directory().path());
   }
 
@@ -342,8 +345,9 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /**
-   * A newly formatted log directory means that the old one is gone; merely omitting the old one may
-   * be a mistake.
+   * Handles a replica whose assigned log directory is missing. A newly formatted log directory is
+   * taken as a sign that the old disk was replaced. Otherwise the replica stays offline, since the
+   * old directory may have been left out of log.dirs by mistake.
    */
   private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException reason) {
     LogId id = assigned.id();
@@ -396,7 +400,10 @@ public final class HostedLogs implements MetadataListener {
             : new IOException(String.valueOf(failure), failure));
   }
 
-  /** A damaged log needs another replica; any other failure may be transient. */
+  /**
+   * Marks a partition as offline because its log could not be opened. A damaged log must be copied
+   * from another replica; any other failure may be transient, so opening is retried.
+   */
   private void wentOffline(LogId id, IOException reason) {
     LOG.error(
         "{} cannot be opened and stays offline; other partitions are unaffected: {}",
@@ -461,7 +468,10 @@ public final class HostedLogs implements MetadataListener {
     }
   }
 
-  /** Called from within the log, so the failure is handled in a separate event. */
+  /**
+   * Handles log failures in a separate event, because the log reports them from within the failed
+   * operation.
+   */
   private final class Failures implements PartitionLog.FailureListener {
     @Override
     public void onFailed(PartitionLog log) {

@@ -22,9 +22,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lost tails of one shard's partitions. Tails of its own logs are in the partition directories,
- * including those left by removed replicas. Tails of the leaders that it replaced are in {@link
- * OpenLosses}. Files are read and written in the background. Owned by the data shard.
+ * The lost tails of one shard's partitions. Tails that this broker truncated from its own logs are
+ * in the partition directories, including the directories of removed replicas. Tails that a
+ * previous leader lost when this broker was elected are in {@link OpenLosses}. Files are read and
+ * written in the background. Owned by the data shard.
  */
 public final class HostedLostTails {
   private static final int MAX_READ_BYTES = 1 << 20;

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resigns leaderships that are stuck under min ISR because too few followers reach this broker,
- * while enough of them reach the controller to continue without it. Owned by the data shard.
+ * Resigns as the leader of partitions that are stuck under min ISR because too few followers can
+ * reach this broker, provided that enough followers can reach the controller to continue under a
+ * new leader. Owned by the data shard.
  */
 public final class IsolatedLeaders {
   private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
@@ -105,8 +106,8 @@ public final class IsolatedLeaders {
       isolated.put(id, sinceMs);
       // The second half of the timeout gives a follower that has just started time to connect.
       if (nowMs - sinceMs >= timeoutMs / 2) {
-        // A follower on this side of the network partition would be elected first, and be just as
-        // stuck.
+        // Also names the followers that can still reach this broker. They are on the same side of
+        // the network partition, so they would otherwise be elected first and be just as stuck.
         List<Integer> peers =
             Arrays.stream(state.replicas)
                 .filter(

@@ -120,7 +120,9 @@ final class LogDirHealth {
   /** Schedules a probe. {@code isOnlyOne} is true if no other partition has failed. */
   void onPartitionFailed(boolean isOnlyOne) {
     if (isOnlyOne && shard.clock().monotonicMs() - lastEmptyMs > 2 * MAX_BACKOFF_MS) {
-      doublings = 0; // a disk that keeps failing keeps its longer backoff
+      // Reset only after a quiet period, so that a disk that keeps failing keeps its longer
+      // backoff.
+      doublings = 0;
     }
     maybeBackOff();
   }
@@ -205,7 +207,7 @@ final class LogDirHealth {
     } else {
       transitionTo(State.CLOSING);
       condition = Condition.FAILED;
-      // While the directory hangs, closing does not complete, so nothing more is attempted.
+      // If the directory hangs, closing does not complete, and so no further probe is started.
       partitions.closeAll(reason, isFirst, this::becomeIdle);
     }
   }

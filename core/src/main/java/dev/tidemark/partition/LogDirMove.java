@@ -201,7 +201,10 @@ final class LogDirMove {
         });
   }
 
-  /** False if the move has ended, or starts over because the source has changed under the copy. */
+  /**
+   * Returns false if the move has ended, or if it has been restarted because a truncation or
+   * cleanup of the source log made the copy outdated.
+   */
   private boolean mayContinue(FutureLog futureLog, CopySource attempt) {
     if (checkEnded()) {
       return false;
@@ -260,7 +263,10 @@ final class LogDirMove {
     }
   }
 
-  /** The metadata must name the new directory before any record is written only there. */
+  /**
+   * Assigns the partition to the new directory in the metadata. That must happen before any record
+   * is written only to that directory.
+   */
   private void assign(FutureLog futureLog, CopySource attempt) {
     transitionTo(State.ASSIGNED);
     port.calls()
@@ -449,7 +455,8 @@ final class LogDirMove {
     finish();
     if (deletion == null) {
       port.serve(log, replica.highWatermark());
-      // After a stop it stays offline, and the last checkpoint needs its entry.
+      // If the broker is stopping, the partition stays offline and the final checkpoint still needs
+      // this entry.
       if (!moves.isStopped()) {
         to.forget(id);
       }
@@ -461,8 +468,9 @@ final class LogDirMove {
   }
 
   /**
-   * Handles a failure after the pause. If both log directories hold the partition, only {@code
-   * home} is valid, also at the next startup.
+   * Handles a failure after the partition has paused. {@code home} is the log directory with the
+   * valid log; if the other one holds the partition too, it is ignored, now and at the next
+   * startup.
    */
   private void interrupted(LogDirectory home, @Nullable Throwable cause) {
     finish();
@@ -482,7 +490,10 @@ final class LogDirMove {
     port.interrupted(home, id);
   }
 
-  /** The old log directory may still hold the partition too, if its disk failed. */
+  /**
+   * Runs a deferred deletion. It covers the old log directory too, which may still hold the
+   * partition if its disk failed.
+   */
   private void delete(LogDirectory home) {
     Consumer<LogDirectory> delete = deletion;
     if (delete != null) {

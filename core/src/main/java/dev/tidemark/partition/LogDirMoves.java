@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves partitions to other log directories while they serve (KIP-113). A copy with the suffix
- * -future catches up with the log in the background. The new directory is then recorded in the
- * cluster metadata, the partition pauses for the last few records, and the copy replaces the log in
- * a new leader epoch. After a crash before that, the copy is deleted and the old log serves. Owned
- * by the data shard.
+ * Moves partitions to other log directories while they keep serving (KIP-113). A copy with the
+ * suffix -future catches up with the log in the background. The new directory is then recorded in
+ * the cluster metadata, the partition pauses while the last few records are copied, and the copy
+ * replaces the log in a new leader epoch. If the broker crashes before that replacement, the copy
+ * is deleted and the old log stays in use. Owned by the data shard.
  */
 public final class LogDirMoves implements LogDirMoveAccess {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMoves.class);
@@ -151,7 +151,10 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return move != null && move.deferDeletion(delete);
   }
 
-  /** True while a deleted or unassigned replica of that name may still change its log directory. */
+  /**
+   * True while the move of a deleted or unassigned replica with the same directory name is in its
+   * final steps, and so may still use that name.
+   */
   boolean occupies(LogId newId) {
     for (LogDirMove move : moves.values()) {
       if (move.isReplacing() && move.id().dirName().equals(newId.dirName())) {
@@ -201,9 +204,9 @@ public final class LogDirMoves implements LogDirMoveAccess {
   }
 
   /**
-   * Retries removing a moved partition from its old log directory, where a startup without the new
-   * directory would mistake it for the current log. Waits until the partition serves from the new
-   * directory.
+   * Schedules another attempt to remove a moved partition from its old log directory. If it stayed
+   * there, a startup without the new directory would mistake it for the current log. The attempt
+   * waits until the partition is served from the new directory.
    */
   void leaveLater(LogId id, LogDirectory old) {
     shard.timers().schedule(LEAVE_RETRY_MS, () -> leave(id, old));

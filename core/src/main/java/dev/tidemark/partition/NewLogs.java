@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the logs of partitions that are new on this broker, on first access or in slices. Each
- * log serves immediately, and its directory is created in the background. Owned by the data shard.
+ * Creates the logs of partitions that are new on this broker, either on first access or a few per
+ * event. Each log serves immediately, and its directory is created in the background. Owned by the
+ * data shard.
  */
 final class NewLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
@@ -34,7 +35,10 @@ final class NewLogs {
   /** Logs per event, and directories per background task. */
   private static final int SLICE = 16;
 
-  /** How long a response waits for directories, since a disk may hang. */
+  /**
+   * The longest time for which a response waits for new directories to be created, since a disk may
+   * hang.
+   */
   private static final long MAX_WAIT_MS = 2_000;
 
   private final Shard shard;
@@ -44,8 +48,8 @@ final class NewLogs {
   private final Port port;
 
   /**
-   * Logs whose directory name is still in use, as by a deleted partition that is being moved or
-   * opened.
+   * Logs whose directory name is still in use, for example by a deleted partition that is being
+   * moved or opened.
    */
   private final List<AssignedLog> delayed = new ArrayList<>(0);
 
@@ -213,8 +217,8 @@ final class NewLogs {
   }
 
   /**
-   * Queues the creation of the directories of all new logs. Any rename of one must be queued after
-   * this.
+   * Queues the creation of the directories of all new logs. Call this before queuing a rename of
+   * any of those directories.
    */
   void createDirectories() {
     if (awaitingDirectory.isEmpty()) {

@@ -11,7 +11,10 @@ public interface OfflinePartitions {
   /** A message that names the partition and the cause, or null if it is not offline. */
   @Nullable String offlineReason(String topic, int partition);
 
-  /** Runs {@code action} once it is known which new partitions are offline, within seconds. */
+  /**
+   * Runs {@code action} once it is known which new partitions are offline, or after a timeout of a
+   * few seconds.
+   */
   default void afterCreation(Runnable action) {
     action.run();
   }

@@ -53,7 +53,10 @@ final class OffsetLookups {
     return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
   }
 
-  /** A latest offset that serves as a read point may have to wait for a confirmation round. */
+  /**
+   * Handles one partition of a ListOffsets request. If the latest offset is to serve as a read
+   * point, the response may have to wait for a confirmation round.
+   */
   void listOffset(
       OffsetQuery query,
       Consumer<ListOffsetsPartitionResponse> done,
@@ -113,7 +116,10 @@ final class OffsetLookups {
         });
   }
 
-  /** Searches in the background; errors, and logs that change meanwhile, are left to the shard. */
+  /**
+   * Searches by timestamp in the background. After an error, or if the log or role changes
+   * meanwhile, the lookup is repeated on the shard.
+   */
   private void search(
       OffsetQuery query,
       Consumer<ListOffsetsPartitionResponse> done,

@@ -3,7 +3,7 @@ package dev.tidemark.partition;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One owner's part in a round of a {@link SplitFetch}. Its methods run on that owner's shard. */
+/** One shard's part in a round of a {@link SplitFetch}. Its methods run on that shard. */
 final class PartialFetch {
   private final ConsumerFetch fetch;
   private Runnable cancelWait = () -> {};

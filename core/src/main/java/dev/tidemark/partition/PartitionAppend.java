@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One batch on the shard that owns its partition: validates it, appends it to the leader and waits
- * for the acknowledgement. A batch that is expensive to decompress is validated in the background.
+ * The append of one batch, on the shard that owns its partition: validates the batch, appends it to
+ * the leader and waits for the acknowledgement. A batch that is expensive to decompress is
+ * validated in the background.
  */
 final class PartitionAppend implements WaitingAcknowledgement {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionAppend.class);
@@ -271,7 +272,8 @@ final class PartitionAppend implements WaitingAcknowledgement {
     leader.countProduce(false);
     failBeforeRetry(rejection.error(), rejection.getMessage());
     if (rejection.error() == Errors.DUPLICATE_SEQUENCE_NUMBER) {
-      // Clients treat this error as success. The batch's offset is no longer known.
+      // Clients treat this error as success, so it must wait for the acknowledgement. The batch's
+      // offset is no longer known, so wait for the whole log.
       awaitAck(leader, leader.log().logEndOffset());
     }
     if (!WITHOUT_LOG_START.contains(rejection.error())) {
@@ -287,7 +289,10 @@ final class PartitionAppend implements WaitingAcknowledgement {
     }
   }
 
-  /** Fails a batch that the producer may send again, so its later batches must not overtake it. */
+  /**
+   * Fails a batch that the producer may send again, and records the rejection so that the
+   * producer's later batches cannot overtake the retry.
+   */
   private void failBeforeRetry(Errors error, @Nullable String message) {
     sequences.onRejected(batch.topicKey(), batch.partition(), batch.records(), recordsAt);
     fail(error, message);

@@ -21,7 +21,10 @@ public record PartitionFetch(
             .thenComparing(Key::topicId)
             .thenComparing(Key::topic, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-    /** Lets a hash map cope with keys that a client chose to collide. */
+    /**
+     * Keys are comparable so that a hash map stays fast even if a client sends keys with colliding
+     * hashes.
+     */
     @Override
     public int compareTo(Key other) {
       return ORDER.compare(this, other);

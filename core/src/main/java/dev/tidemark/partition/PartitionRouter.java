@@ -35,12 +35,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only way from request handlers to replicas. Operations take values and callbacks, so that no
- * request reaches a replica and no replica leaves the shard that owns it.
+ * The only way for request handlers to reach replicas. Operations take values and callbacks, so
+ * that no request object reaches a replica and no replica leaves the shard that owns it.
  *
  * <p>Each data shard has a router. A callback runs on that shard, either before the method returns
- * or in a later event. It may run while a leader notifies its waiters, and must not start another
- * operation then. {@code onFailure} receives what is thrown after the method has returned.
+ * or in a later event. A callback may run while a leader is notifying its waiters, and must not
+ * start another operation at that point. {@code onFailure} receives any exception that is thrown
+ * after the method has returned.
  *
  * <p>Every method throws {@link IllegalStateException} if it is called from another thread.
  */
@@ -56,7 +57,10 @@ public final class PartitionRouter {
     this.shards = shards;
   }
 
-  /** This shard rejects a partition whose topic id is unknown. */
+  /**
+   * The shard that owns the partition. If the topic id is unknown ({@code topic} is null), returns
+   * this shard, which then rejects the request.
+   */
   private int ownerOf(@Nullable String topic, int partition) {
     return topic == null ? shards.here() : shards.placement().ownerOf(topic, partition);
   }
@@ -83,8 +87,9 @@ public final class PartitionRouter {
   }
 
   /**
-   * Without the topic's name, any shard may turn out to own the partition. Each shard records the
-   * rejection before it receives a later batch from this one.
+   * Records on all other shards that a batch with an unknown topic id is rejected, since without
+   * the topic's name any of them may turn out to own the partition. Each records the rejection
+   * before it receives a later batch from this shard.
    */
   private void rememberOnOtherShards(ProduceBatch unknown) {
     Consumer<RejectedSequences> rejection = RejectedSequences.rejectionOf(unknown);
@@ -111,7 +116,8 @@ public final class PartitionRouter {
         (owner, owned) -> {
           try {
             shards.run(owner, partitions -> partitions.appendFor(connectionId, owned, caller));
-          } catch (RuntimeException e) { // the request keeps its frame until each has an outcome
+          } catch (RuntimeException e) {
+            // The request holds its buffer until every batch has a result.
             owned.forEach(
                 one -> one.listener().onResult(RemoteAppends.failed(one.batch(), e), false));
           }

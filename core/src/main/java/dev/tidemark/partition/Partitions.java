@@ -228,8 +228,9 @@ public final class Partitions implements LedPartitions {
   }
 
   /**
-   * The same for a request with a current leader epoch, or -1. An epoch mismatch takes precedence,
-   * because a request to the wrong broker need not have the wrong epoch (KAFKA-14078).
+   * Like {@link #missing(String, int)}, for a request with a current leader epoch (-1 for none). An
+   * epoch mismatch takes precedence, but is not assumed: a request to the wrong broker may still
+   * have the right epoch (KAFKA-14078).
    */
   public Errors missing(String topic, int partition, int leaderEpoch) {
     PartitionReplica role = role(topic, partition);

@@ -49,7 +49,8 @@ final class PendingRead implements ReadWait.Attempt {
     this.read = read;
     this.done = done;
     ReadConfig topic = gates.topics().of(read.topic());
-    // Unsigned, the -1 of "no bound" is the largest value.
+    // Uses the stricter bound. The comparison is unsigned so that -1, which means no bound, is the
+    // largest value.
     this.maxStalenessMs =
         Long.compareUnsigned(read.maxStalenessMs(), topic.maxStalenessMs()) < 0
             ? read.maxStalenessMs()
@@ -101,11 +102,13 @@ final class PendingRead implements ReadWait.Attempt {
       return fresh ? serve(replica, gate.stalenessMs(arrival, round)) : null;
     }
     if (replica instanceof PartitionFollower) {
-      // A read point brings the high watermark sooner than the next Fetch response does.
+      // Requests a read point, which delivers the leader's high watermark sooner than the next
+      // Fetch response would.
       boolean unused = gate.admits(arrival, 0, false);
       return null;
     }
-    // Without a round, this could be the deleted topic and the token's the new one.
+    // A different topic id needs a confirmation round: with stale metadata, this replica could
+    // belong to the deleted topic, and the token to the recreated one.
     boolean certain =
         verdict == TokenVerdict.TOPIC_REPLACED
             ? gate.admits(arrival, 0, true)
@@ -115,7 +118,9 @@ final class PendingRead implements ReadWait.Attempt {
         : null;
   }
 
-  /** A read_committed response would end before the token's record. */
+  /**
+   * Whether an open transaction would make a read_committed response end before the token's record.
+   */
   private boolean isBehindOpenTransaction(PartitionReplica replica, @Nullable Position token) {
     return read.readCommitted() && token != null && token.offset() >= replica.lastStableOffset();
   }

@@ -105,7 +105,9 @@ final class RejectedSequences {
               + leader.log().id()
               + " was rejected and has not been retried yet.");
     }
-    // Clients retry a batch only after all earlier ones, so a second attempt is in order.
+    // After a leader change, the producer's earlier batches may have gone to the old leader, so
+    // this batch is rejected once. Its retry is accepted, since clients retry a batch only after
+    // all earlier ones.
     if (rejectedSequence > header.baseSequence() && leader.tookOverWithin(IN_FLIGHT_MS)) {
       return new AppendRejectedException(
           Errors.NOT_LEADER_OR_FOLLOWER,

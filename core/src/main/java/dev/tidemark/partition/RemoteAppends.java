@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends batches from connections on other shards. Those connections keep sending, so a batch that
- * is validated in the background holds back its connection's later batches here.
+ * Appends batches from connections on other shards. Those connections send further batches without
+ * waiting, so while one batch is validated in the background, this class queues the later batches
+ * of its connection to keep them in order.
  */
 final class RemoteAppends {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAppends.class);
@@ -120,13 +121,19 @@ final class RemoteAppends {
         }
       }
 
-      /** Only this partition fails, since the request's other batches may still use its frame. */
+      /**
+       * Fails only this partition and not the whole request, since the request's other batches may
+       * still be using its buffer.
+       */
       @Override
       public void onFailure(RuntimeException cause) {
         onResult(failed(append.batch(), cause), false);
       }
 
-      /** Dropping one batch would let the connection's next one overtake its retry. */
+      /**
+       * Always false: if one batch were dropped, the connection's next batch could overtake its
+       * retry.
+       */
       @Override
       public boolean isCancelled() {
         return false;

@@ -33,7 +33,8 @@ record ReplicaCheckpoints(ShardCheckpoint file, Partitions partitions)
     if (known == null) {
       return;
     }
-    // After a crash, retention may have moved the start since the checkpoint.
+    // A higher log start offset indicates lost segments only after a clean shutdown. After a crash,
+    // retention may have advanced it since the checkpoint.
     boolean hasLostStart =
         known.verifiedOffset() < known.logStartOffset()
             || (file.isFromCleanShutdown()

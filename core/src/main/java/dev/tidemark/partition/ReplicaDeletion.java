@@ -78,7 +78,7 @@ final class ReplicaDeletion {
 
   private void deleteSoon(HostedReplica replica) {
     if (replica.log().failure() != null) {
-      deletePartition(replica); // or it would be reopened
+      deletePartition(replica); // immediately, or the failed log would be reopened
       return;
     }
     replica.stop();
@@ -135,7 +135,10 @@ final class ReplicaDeletion {
     forgetAndDelete(id, partition.log().isFlushing(), partition.log().config().fileDeleteDelayMs());
   }
 
-  /** Files in a missing log directory are found as strays when it returns. */
+  /**
+   * Deletes the partition's directory. If its log directory is missing, the files are found as
+   * strays when that directory is available again.
+   */
   private void forgetAndDelete(LogId id, boolean isSyncing, long delayMs) {
     withdrawals.forget(id);
     LogDirectory logDir = logs.logDirOf(id);

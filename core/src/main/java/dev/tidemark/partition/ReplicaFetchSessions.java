@@ -17,10 +17,11 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * The fetch sessions of the brokers that follow this broker's partitions. Each connection has one
  * session, which ends with it. Owned by the data shard.
  *
- * <p>Only the newest session of each follower shard is valid. A follower sends its position only
- * when it changes, so a late request on an abandoned connection would otherwise never be corrected.
- * If the late request starts a session, the follower loses its current one, starts another and
- * sends all positions again.
+ * <p>Only the newest session of each follower shard is valid. Otherwise a delayed request on an
+ * abandoned connection could overwrite the follower's position with a stale one, which would never
+ * be corrected, since a follower sends its position only when it changes. If the delayed request
+ * itself starts a session, the follower loses its current session, starts another and sends all
+ * positions again.
  */
 final class ReplicaFetchSessions {
   private final Supplier<ReplicaFetchSession> newSession;
@@ -29,7 +30,10 @@ final class ReplicaFetchSessions {
   private final Map<Fetcher, ReplicaFetchSession> newest = new LinkedHashMap<>();
 
   private record Fetcher(int brokerId, Share share) {
-    /** Also true across a restart that changed the broker's number of shards. */
+    /**
+     * Whether both fetchers may fetch the same partitions: they are the same shard of one broker,
+     * or a restart has changed that broker's number of shards.
+     */
     boolean overlaps(Fetcher other) {
       return brokerId == other.brokerId
           && (share.index() == other.share.index()

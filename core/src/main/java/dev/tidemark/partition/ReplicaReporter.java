@@ -23,8 +23,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the {@link ReplicaReport}s for this broker's heartbeats. The controller elects by them
- * under quorum commit, or when ISR and ELR are empty. Owned by the data shard.
+ * Collects the {@link ReplicaReport}s for this broker's heartbeats. The controller uses them to
+ * choose a leader under quorum commit, or when ISR and ELR are empty. Owned by the data shard.
  */
 public final class ReplicaReporter implements MetadataListener {
   private final HostedLogs logs;
@@ -114,14 +114,15 @@ public final class ReplicaReporter implements MetadataListener {
         replica.log().failure() == null && !differs
             ? ReplicaReport.Status.ONLINE
             : ReplicaReport.Status.READ_ONLY;
-    // Outside ISR and ELR, a replica that differs must not be elected for its uncommitted tail.
+    // A replica that differs and has left ISR and ELR reports only its committed records, so that
+    // its uncommitted tail cannot win it an election.
     boolean isWithdrawn = differs && !logs.roles().isElectable(state);
     long endOffset = isWithdrawn ? replica.highWatermark() : replica.log().logEndOffset();
     return new ReplicaReport(
         id.topicId(),
         id.partition(),
-        // During a planned handover the role is an epoch behind the metadata, and its log still
-        // grows.
+        // Reports the role's epoch rather than the metadata's: during a planned handover the role
+        // is one epoch behind, and its log is still growing.
         replica.leaderEpoch(),
         isDrained ? ReplicaReport.Status.DRAINED : open,
         replica.log().logStartOffset(),

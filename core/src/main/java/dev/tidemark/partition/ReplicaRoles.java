@@ -69,7 +69,7 @@ public final class ReplicaRoles {
     return state != null && state.replicas.length > 1;
   }
 
-  /** The highest leader epoch that can have records. One without a leader has none. */
+  /** The highest leader epoch that can have records. An epoch without a leader has none. */
   int lastLedEpoch(LogId id) {
     PartitionRegistration state = state(id);
     if (state == null) {
@@ -122,7 +122,9 @@ public final class ReplicaRoles {
     List<Integer> replicas = list(state.replicas);
     List<Integer> isr =
         Arrays.equals(state.isr, state.replicas) ? replicas : list(state.isr); // the common case
-    // A 0.1.0 controller counts adding replicas. The high watermark must not pass the ELR it keeps.
+    // Adding replicas do not count toward the cap. A 0.1.0 controller does count them, and so may
+    // keep an ELR. The cap then exceeds the ISR size, so that the high watermark cannot pass the
+    // ELR's logs.
     int minIsrCap =
         Math.max(
             replicas.size() - state.addingReplicas.length,

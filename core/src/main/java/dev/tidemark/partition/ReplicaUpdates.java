@@ -28,9 +28,10 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /**
  * Applies committed assignments, roles and topic configs to one shard's replicas.
  *
- * <p>A change that ends a role or affects a leader is applied immediately, because the broker
- * acknowledges the metadata offset next. Followers switch to a new leader, or become the leader, in
- * slices. To the rest of the protocol, that looks like metadata arriving late.
+ * <p>A change that removes a replica or affects a leader is applied immediately, because the broker
+ * then reports this metadata offset as applied. Followers switch to a new leader, or become the
+ * leader, a limited number per event. To the rest of the protocol, that delay looks like metadata
+ * arriving late.
  */
 final class ReplicaUpdates {
   /** Role changes of followers per event. */
@@ -127,8 +128,8 @@ final class ReplicaUpdates {
   }
 
   private void applyRole(HostedReplica replica, PartitionRegistration state) {
-    // An election awaits the reports of leaderless replicas, and coordinators check their role
-    // immediately.
+    // Some changes cannot wait: an election needs the reports of leaderless replicas, and the
+    // coordinators check their role in internal topics immediately.
     boolean mayWait =
         replica.role() instanceof PartitionFollower
             && state.hasLeader()
@@ -179,7 +180,8 @@ final class ReplicaUpdates {
     if (role instanceof PartitionLeader leader) {
       leader.onMinInSyncReplicas(config.minInsyncReplicas());
     } else if (role != null && roles.isLed(partition.log().id())) {
-      roles.apply(partition); // it becomes leader after a truncation, and must use this min ISR
+      // It will become leader once its truncation ends, and must then use the new min ISR.
+      roles.apply(partition);
     }
   }
 }

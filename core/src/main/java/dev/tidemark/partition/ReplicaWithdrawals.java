@@ -16,8 +16,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes replicas that cannot serve or may have lost records from ISR and ELR, and keeps them
- * offline until the metadata shows the removal. An offline replica does no harm even if it is
+ * Withdraws replicas from ISR and ELR if they cannot serve or may have lost records, and keeps them
+ * offline until the metadata shows the withdrawal. An offline replica does no harm even if it is
  * elected meanwhile. Owned by the data shard. See
  * docs/decisions/0022-which-replicas-stay-eligible.md.
  */
@@ -25,7 +25,10 @@ final class ReplicaWithdrawals {
   private static final long RETRY_MS = 500;
   private static final int MAX_PER_REQUEST = 5_000;
 
-  /** After this long a failed leader gives up its vote, so that an operator can elect another. */
+  /**
+   * How long a failed leader under quorum commit stays in the electorate while its log may still
+   * reopen intact. It then withdraws, so that an operator can elect another leader.
+   */
   private static final long MAX_REOPEN_MS = 300_000;
 
   private final Timers timers;
@@ -37,7 +40,10 @@ final class ReplicaWithdrawals {
   private boolean changedInFlight;
 
   private static final class Withdrawal {
-    /** The leader of this epoch may remember the replica as caught up. */
+    /**
+     * The last leader epoch in which the replica had a role, or -1. The leader of that epoch may
+     * still consider the replica caught up.
+     */
     int fetchedEpoch = -1;
 
     /**
@@ -45,7 +51,10 @@ final class ReplicaWithdrawals {
      */
     boolean isOffline;
 
-    /** The controller keeps the replica eligible, because it would elect no other. */
+    /**
+     * The controller has kept the replica eligible, because there is no other replica that it could
+     * elect.
+     */
     boolean isIrreplaceable;
 
     /**
@@ -73,14 +82,20 @@ final class ReplicaWithdrawals {
     }
   }
 
-  /** An attempt to reopen a log that has served failed, which says nothing about its records. */
+  /**
+   * An attempt to reopen a log that has served has failed. That is no sign that the log has lost
+   * records.
+   */
   void onReopenFailed(LogId id) {
     boolean mayBeIntact = mayBeIntact(id);
     onOfflineAfterServing(id);
     add(id).mayBeIntact = mayBeIntact;
   }
 
-  /** Whether the replica leads under quorum commit and, once admitted, has lost no records. */
+  /**
+   * Whether the replica is a leader under quorum commit whose log may still be intact. After {@link
+   * #admit}, true means that it has lost no records.
+   */
   boolean mayBeIntact(LogId id) {
     Withdrawal withdrawal = pending.get(id);
     return withdrawal != null && withdrawal.mayBeIntact && roles.isLed(id);
@@ -99,8 +114,9 @@ final class ReplicaWithdrawals {
   }
 
   /**
-   * The same for a replica that has served in this incarnation. Its last Fetch request stays in the
-   * leader's session, and would bring it back into the ISR until the leader epoch changes.
+   * Like {@link #onOffline}, for a replica that has served since the broker started. Its leader
+   * epoch must end too: its last Fetch request stays in the leader's session, and could otherwise
+   * bring it back into the ISR.
    */
   void onOfflineAfterServing(LogId id) {
     Withdrawal withdrawal = add(id);

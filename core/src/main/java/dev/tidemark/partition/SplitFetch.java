@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer's fetch whose partitions belong to several shards. Runs on the connection's shard.
  *
- * <p>In each round every owner waits for its share of the missing bytes; the total cannot be
- * reached before one of them has its share. The first result ends the others' waits. Then the fetch
- * completes, or the records are released and the next round starts.
+ * <p>The fetch waits in rounds. In each round, every shard waits for an equal share of the missing
+ * bytes, since the total cannot be reached before at least one shard has its share. The first
+ * result ends the waits of the other shards. Then the fetch completes if there are enough bytes;
+ * otherwise the records are released and the next round starts.
  *
- * <p>Each owner reads up to the whole fetch's size limit. From the first partition whose records do
- * not fit, a separate fetch reads the partitions again within the remaining bytes.
+ * <p>Each shard reads up to the size limit of the whole fetch, so the joined result may exceed it.
+ * In that case the first partition whose records do not fit, and all later ones, are read again by
+ * a separate fetch that is limited to the remaining bytes.
  */
 final class SplitFetch {
   /**
@@ -107,7 +109,8 @@ final class SplitFetch {
   }
 
   /**
-   * This shard's own result may arrive within a leader's notification, or within the loop above.
+   * Runs {@code step} in an event of its own. A result from this shard must be deferred, because it
+   * may arrive while a leader is notifying its waiters, or within the loop in {@link #startRound}.
    */
   private void afterEvent(Part part, Runnable step) {
     if (part.owner != shards.here()) {

@@ -42,7 +42,10 @@ final class SteppedRead {
     return fetch.partitions().size() > PARTITIONS_PER_STEP;
   }
 
-  /** Reads all partitions once, in later events. {@code done} takes over what was read. */
+  /**
+   * Reads all partitions once, in later events. {@code done} takes ownership of the records that
+   * were read.
+   */
   void read(Consumer<FetchAttempt> done) {
     FetchAttempt attempt = newAttempt.get();
     onCancelled = attempt::release;

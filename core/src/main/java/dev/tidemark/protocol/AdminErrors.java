@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds the errors in the responses to {@link AdminRequests}. */
 public final class AdminErrors {
   /**
+   * One error in a response.
+   *
    * @param resource a topic, {@code TOPIC-PARTITION} or a config resource; empty for the whole
    *     request
    */

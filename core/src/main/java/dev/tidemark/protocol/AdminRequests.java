@@ -70,7 +70,7 @@ public final class AdminRequests {
     return request;
   }
 
-  /** The request's version is needed, since it decides which field has the names. */
+  /** Deletes topics by name. The request's version decides which field carries the names. */
   public static DeleteTopicsRequestData deleteTopics(Collection<String> names, int version) {
     var request = new DeleteTopicsRequestData();
     return version < FIRST_DELETE_VERSION_WITH_IDS
@@ -87,7 +87,7 @@ public final class AdminRequests {
     return request;
   }
 
-  /** Null replicas cancel the partition's reassignment. */
+  /** Reassigns a partition, or cancels its reassignment if {@code replicas} is null. */
   public static AlterPartitionReassignmentsRequestData reassign(
       String topic, int partition, @Nullable List<Integer> replicas) {
     return reassign(Collections.singletonMap(new TopicPartition(topic, partition), replicas));

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * base timestamp (KIP-534).
  *
  * <p>The header of each leader epoch's first batch is always retained, because followers and
- * recovery derive an epoch's start offset from the batches. With a later start, a leader would miss
- * that a replica has diverged; with an earlier one, it would truncate committed records and report
- * their tokens as lost.
+ * recovery derive an epoch's start offset from the batches. If the derived offset were too late, a
+ * leader would miss that a replica has diverged. If it were too early, committed records would be
+ * truncated and their tokens reported as lost.
  */
 public final class BatchFilter {
   private final Rules rules;
@@ -93,7 +93,10 @@ public final class BatchFilter {
     return target;
   }
 
-  /** A header that is retained only for its epoch must not keep a producer or transaction alive. */
+  /**
+   * Clears the producer fields of the headers that are retained only to mark the start of an epoch,
+   * so that they do not keep a producer or transaction alive.
+   */
   private static void dropProducers(ByteBuffer batches, Set<Long> baseOffsets) {
     if (baseOffsets.isEmpty()) {
       return;
@@ -143,7 +146,10 @@ public final class BatchFilter {
   }
 
   private final class Adapter extends RecordFilter {
-    /** Base offsets of the batches whose headers the rules would not retain. */
+    /**
+     * Base offsets of the batches whose headers are retained only because they start a leader
+     * epoch.
+     */
     final Set<Long> keptForEpoch = new HashSet<>();
 
     /** The batch whose records are being filtered; null if all of them are deleted. */

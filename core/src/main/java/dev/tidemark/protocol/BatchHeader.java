@@ -5,9 +5,9 @@ import java.util.zip.CRC32C;
 
 /**
  * A view of the 61-byte header of a record batch in format v2 (KIP-98), at a position in a
- * big-endian buffer. One instance is reused for many batches through {@link #wrap}, and it leaves
- * the buffer's position unchanged. The CRC does not cover the base offset and the leader epoch, so
- * a broker may set them in place.
+ * big-endian buffer. One instance is reused for many batches through {@link #wrap}. The view never
+ * changes the buffer's position. The CRC does not cover the base offset and the leader epoch, so a
+ * broker may set them in place.
  */
 public final class BatchHeader {
   /** Bytes before the first record. */

@@ -30,7 +30,10 @@ public final class BatchRecords {
    */
   public record EndMarker(boolean commit, int coordinatorEpoch) {}
 
-  /** Returns the first record at or after both bounds in the batch at {@code position}, or null. */
+  /**
+   * Returns the first record of the batch at {@code position} whose timestamp and offset are at
+   * least the given ones, or null.
+   */
   public static @Nullable TimestampAndOffset firstAtOrAfter(
       ByteBuffer buffer, int position, long timestampMs, long startOffset) throws IOException {
     BatchHeader header = new BatchHeader().wrap(buffer, position);

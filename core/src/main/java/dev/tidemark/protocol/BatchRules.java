@@ -10,7 +10,8 @@ package dev.tidemark.protocol;
  * @param timestampBeforeMaxMs how far a record's timestamp may be in the past
  * @param timestampAfterMaxMs how far it may be in the future
  * @param compressionId the codec for stored batches; -1 keeps the producer's
- * @param maxDecompressedRecordBytes the largest record in a compressed batch, without its length
+ * @param maxDecompressedRecordBytes the largest record in a compressed batch, not counting its
+ *     length field
  */
 public record BatchRules(
     String partition,

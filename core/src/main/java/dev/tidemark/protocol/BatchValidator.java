@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * are skipped. A valid batch is modified in place only if the topic's rules require it.
  */
 public final class BatchValidator {
-  /** Limits the listed records, to keep the response small. */
+  /** Limits the invalid records that a response lists, to keep it small. */
   private static final int MAX_RECORD_ERRORS = 100;
 
   private static final int SHOWN_RECORD_ERRORS = 3;
@@ -35,7 +35,10 @@ public final class BatchValidator {
         records, rules, nowMs, DecompressionBudget.of(DecompressionBudget.MAX_BATCH_BYTES));
   }
 
-  /** Also returns {@link BatchViolation#EXCEEDS_BUDGET} if the budget is exhausted. */
+  /**
+   * Validates {@code records} within a decompression budget, and returns {@link
+   * BatchViolation#EXCEEDS_BUDGET} if the budget runs out.
+   */
   public @Nullable BatchViolation check(
       ByteBuffer records, BatchRules rules, long nowMs, DecompressionBudget budget) {
     decompressedBytes = 0;
@@ -54,8 +57,9 @@ public final class BatchValidator {
   }
 
   /**
-   * Whether the last batch has offset deltas out of order, or a null with a length other than -1.
-   * Kafka accepts both. They must not be stored: see {@link BatchRecords#rebuild}.
+   * Whether the last batch has offset deltas out of order, or encodes a null with a length other
+   * than -1. Kafka accepts both, but such a batch must pass through {@link BatchRecords#rebuild}
+   * before it is stored.
    */
   public boolean isIrregular() {
     return irregular;

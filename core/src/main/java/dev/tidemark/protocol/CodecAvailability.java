@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a codec's native library loads. Kafka's codecs throw the same exception for a
- * missing library as for a malformed batch, so each is tried once on known input.
+ * missing library as for a malformed batch, so each codec is tried once on known input.
  */
 final class CodecAvailability {
   private static final Logger LOG = LoggerFactory.getLogger(CodecAvailability.class);

@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the distinct keys in one request that have the same {@code hashCode}. Java's hash maps
  * compare each such key with all the others unless they are {@code Comparable}, which Kafka's
- * {@code TopicPartition} is not. A slice is too small for this to matter.
+ * {@code TopicPartition} is not. Sliced requests need no such limit, because each slice is small.
  */
 final class CollidingKeys {
   /** The most colliding pairs that one slice can have. */
   private static final long BASE_PAIRS = 500_000;
 
-  /** Numbered topics with a hundred partitions each have about 16 collisions per key. */
+  /**
+   * The allowance per key. Numbered topic names with a hundred partitions each cause about 16
+   * collisions per key.
+   */
   private static final long PAIRS_PER_KEY = 20;
 
   private record Key(String name, int partition) {}
@@ -27,7 +30,8 @@ final class CollidingKeys {
   private long pairsLeft = BASE_PAIRS;
 
   /**
-   * Adds the first field of an array entry. Throws {@link RequestLimitException}.
+   * Adds the key of an array entry, which is its first field. Throws {@link RequestLimitException}
+   * if too many keys collide.
    *
    * @param outer the first field of the enclosing entry, such as a partition's topic
    */

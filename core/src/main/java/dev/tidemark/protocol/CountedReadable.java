@@ -15,10 +15,13 @@ final class CountedReadable implements Readable {
   /** Smaller requests cannot hold enough fields to matter. */
   static final int MIN_REQUEST_BYTES = 2 * KeyHashes.MAX_EQUAL;
 
-  /** Fewer fields cannot hold too many equal keys, so most requests are read only once. */
+  /**
+   * The keys are checked only after this many fields, since fewer cannot hold too many equal keys.
+   * Most requests are therefore read only once.
+   */
   private static final int UNCHECKED_FIELDS = 2 * KeyHashes.MAX_EQUAL;
 
-  /** A Fetch request for 100,000 partitions has 900,000 fields. */
+  /** The most fields in a request. A Fetch request for 100,000 partitions has 900,000. */
   static final int MAX_FIELDS = 1_500_000;
 
   private final ByteBufferAccessor bytes;

@@ -14,10 +14,16 @@ public final class DecompressionBudget {
    */
   public static final long MAX_BATCH_BYTES = 128L << 20;
 
-  /** A request may expand by this factor, if that exceeds the limit for one batch. */
+  /**
+   * A request may decompress to this multiple of its size, or to the limit for one batch if that is
+   * larger.
+   */
   private static final long MAX_GROWTH = 32;
 
-  /** Before JIT compilation, validating a record takes as long as appending this many bytes. */
+  /**
+   * The bytes charged for each record. Before JIT compilation, validating a record takes as long as
+   * appending this many bytes.
+   */
   private static final int BYTES_PER_RECORD = 256;
 
   private static final long RECORD_BYTES_ON_SHARD = 16 << 20;
@@ -30,7 +36,10 @@ public final class DecompressionBudget {
     this.remainingRecordBytes = new AtomicLong(recordBytes);
   }
 
-  /** A budget that also runs out after 16 MiB of batches or 65,000 records, compressed or not. */
+  /**
+   * A budget for validation on the shard. Besides limiting the decompressed {@code bytes}, it runs
+   * out after 16 MiB of batches or 65,000 records, compressed or not.
+   */
   public static DecompressionBudget onShard(long bytes) {
     return new DecompressionBudget(bytes, RECORD_BYTES_ON_SHARD);
   }

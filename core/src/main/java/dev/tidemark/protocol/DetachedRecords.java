@@ -17,7 +17,7 @@ final class DetachedRecords {
   private final ByteBuffer frame;
   private final ByteBuffer rest;
 
-  /** Throws {@link RequestLimitException}. */
+  /** Throws {@link RequestLimitException} if the request is too large even without its records. */
   DetachedRecords(Outline body, boolean flexible) {
     frame = body.bytes();
     List<Outline> partitions =

@@ -27,7 +27,10 @@ public final class EpochMarker {
         .buffer();
   }
 
-  /** Transaction markers, the only other control batches of a topic, have a producer id. */
+  /**
+   * True for an epoch marker. Transaction markers, the only other control batches of a topic, have
+   * a producer id.
+   */
   public static boolean is(BatchHeader batch) {
     return batch.isControl() && !batch.hasProducerId();
   }

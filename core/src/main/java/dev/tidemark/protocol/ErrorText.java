@@ -12,7 +12,9 @@ public final class ErrorText {
     return shorten(message, MAX_CHARS);
   }
 
-  /** Keeps both ends, which name the cause and the remedy. */
+  /**
+   * Removes the middle of a long message, since its start names the cause and its end the remedy.
+   */
   public static String shorten(String message, int maxChars) {
     if (message.length() <= maxChars) {
       return message;

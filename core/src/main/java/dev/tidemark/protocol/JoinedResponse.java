@@ -18,7 +18,8 @@ import org.apache.kafka.common.requests.RequestHeader;
  */
 public final class JoinedResponse {
   private final List<JoinedResponse> entries = new ArrayList<>();
-  // Clients choose these keys, and a hash map compares colliding buffers one by one.
+  // A tree map, because clients choose these keys and a hash map would compare colliding buffers
+  // one by one.
   private final Map<ByteBuffer, JoinedResponse> byHead = new TreeMap<>();
   private Outline struct;
 
@@ -27,7 +28,10 @@ public final class JoinedResponse {
     add(first);
   }
 
-  /** Must run in the background. {@code frames} have their length prefix and no records. */
+  /**
+   * Joins the frames, which include their length prefix and hold no records. Must run in the
+   * background.
+   */
   public static OutboundFrame of(RequestHeader request, List<ByteBuffer> frames) {
     JoinedResponse joined = new JoinedResponse(outline(request, frames.get(0)));
     frames.subList(1, frames.size()).forEach(frame -> joined.add(outline(request, frame)));
@@ -64,7 +68,8 @@ public final class JoinedResponse {
         earlier.add(child);
       }
     }
-    // Index them afterwards, since a key that one slice repeats must keep both entries.
+    // Index the new entries only now, so that a key repeated within one slice keeps both of its
+    // entries.
     for (JoinedResponse entry : entries.subList(before, entries.size())) {
       if (entry.struct.hasArray()) {
         byHead.put(entry.struct.head(), entry);

@@ -9,9 +9,10 @@ import java.util.Map;
  * Bounds the work that one request's keys cause in Kafka's keyed collections, in both the request
  * and its response.
  *
- * <p>Those collections are hash tables with linear probing. They grow by removing each entry, and a
- * removal reinserts the rest of its run of occupied slots. A run thus costs the square of its
- * length, or the cube if its keys collide: a few kilobytes would block a shard for minutes.
+ * <p>Those collections are hash tables with linear probing. To grow, a table removes its entries
+ * one by one, and each removal reinserts the entries that follow in the same run of occupied slots.
+ * A run thus costs the square of its length, or the cube if its keys collide: a request of a few
+ * kilobytes could block a shard for minutes.
  */
 final class KeyHashes {
   /** The limit on entries with the same hash in one array. */
@@ -30,7 +31,8 @@ final class KeyHashes {
   private static final int SMALLEST_TABLE = 5;
 
   /**
-   * Each entry adds to the allowance, so that names whose hashes collide by chance are accepted.
+   * How many more pairs of equal hashes are allowed. Each entry adds to the allowance, so that
+   * names whose hashes collide by chance are accepted.
    */
   private long equalPairsLeft = (long) MAX_EQUAL * MAX_EQUAL;
 
@@ -49,12 +51,15 @@ final class KeyHashes {
     this.sizing = sizing;
   }
 
-  /** Kafka's reader sizes the table for the array, but the table still grows for the last entry. */
+  /**
+   * For the tables of a request. Kafka's reader sizes a table for its array, but the table still
+   * grows when the last entry is added.
+   */
   static KeyHashes ofRequest() {
     return new KeyHashes(Sizing.EXACT);
   }
 
-  /** A response's table grows from the minimum size. */
+  /** For the tables of a response, which grow from the minimum size. */
   static KeyHashes ofResponse() {
     return new KeyHashes(Sizing.SMALLEST);
   }
@@ -125,7 +130,7 @@ final class KeyHashes {
   private final class Table {
     private final int[] homes;
     private final int[] slotOf;
-    private final int[] entries; // plus one, so that 0 is an empty slot
+    private final int[] entries; // the entry's index plus one, so that 0 is an empty slot
 
     Table(int[] hashes, int count, int slots) {
       homes = new int[count];

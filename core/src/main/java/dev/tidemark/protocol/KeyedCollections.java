@@ -3,9 +3,15 @@ package dev.tidemark.protocol;
 import java.util.List;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 
-/** Avoids the growth of Kafka's keyed collections, whose cost {@link KeyHashes} describes. */
+/**
+ * Presizes Kafka's keyed collections, because growing them can be very slow (see {@link
+ * KeyHashes}).
+ */
 public final class KeyedCollections {
-  /** Numbered names form long runs in a table that is half full. */
+  /**
+   * Keeps the table sparse, since numbered names form long runs of occupied slots in a table that
+   * is half full.
+   */
   private static final int CAPACITY_PER_ENTRY = 4;
 
   private KeyedCollections() {}

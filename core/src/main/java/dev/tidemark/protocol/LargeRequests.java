@@ -21,22 +21,28 @@ import org.jspecify.annotations.Nullable;
  * <p>A shard parses only small frames; large ones are parsed in the background. A request with
  * independent entries is split into {@link RequestSlices}, which pass through the access rule and
  * the handler in order, as if the client had sent them separately. This also keeps Kafka's hash
- * tables small ({@link KeyHashes}). A request that takes effect atomically has a lower limit on its
- * entries instead ({@link RequestShape}).
+ * tables small ({@link KeyHashes}). A request that must take effect atomically is not split, and
+ * has a tighter limit on its entries instead ({@link RequestShape}).
  */
 public final class LargeRequests {
-  /** The background queue for clients. There is one per shard, so it uses at most one core. */
+  /**
+   * The background queue for large requests from clients. Each shard has one such queue, which uses
+   * at most one core.
+   */
   public static final String QUEUE = "large-requests";
 
   /** A separate queue for other nodes, so that clients cannot delay replication. */
   public static final String NODE_QUEUE = "large-node-requests";
 
-  /** After the API key, its version and the correlation id. */
+  /** The position of the client id, after the API key, its version and the correlation id. */
   private static final int CLIENT_ID_AT = 8;
 
   private static final int MAX_CHARS_ON_SHARD = 1 << 20;
 
-  /** Kafka's limit on the metadata records of one request, which its slices must not multiply. */
+  /**
+   * Kafka's limit on the metadata records of one request. It applies to the whole request, not to
+   * each slice.
+   */
   static final int MAX_CHANGES = 10_000;
 
   private LargeRequests() {}
@@ -59,7 +65,8 @@ public final class LargeRequests {
       reader.skipStruct(bodySchema(frame));
       return false;
     } catch (RuntimeException e) {
-      return true; // even if it is malformed, since Kafka's reader may get further
+      // Also for a malformed frame, since Kafka's reader may read further than this scan.
+      return true;
     }
   }
 

@@ -12,7 +12,7 @@ public final class LegacyErrors {
 
   private LegacyErrors() {}
 
-  /** The error in a response of the transaction coordinator. */
+  /** The error for a transaction coordinator's response of {@code version}. */
   public static Errors forTransaction(Errors error, ApiKeys api, short version) {
     short first =
         api == ApiKeys.INIT_PRODUCER_ID
@@ -30,7 +30,10 @@ public final class LegacyErrors {
         : code;
   }
 
-  /** The error of a partition in a Metadata response whose leader lacks the client's listener. */
+  /**
+   * The error that a Metadata response gives for a partition whose leader lacks the client's
+   * listener.
+   */
   public static Errors listenerNotFound(short version) {
     return version < FIRST_METADATA_WITH_LISTENER_ERROR
         ? Errors.LEADER_NOT_AVAILABLE

@@ -5,8 +5,9 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMar
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tagged fields of WriteTxnMarkers that let a leader recognize a request that arrives after its own
- * retry. Before transaction version 2, its markers would end the producer's next transaction.
+ * Tagged fields of WriteTxnMarkers that let a leader recognize a delayed request that arrives after
+ * its own retry. Before transaction version 2, the delayed markers would end the producer's next
+ * transaction.
  */
 public final class MarkerFields {
 

@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The position of a struct in an encoded message, and the entries of the one array at which it can
- * be split or joined. Positions are absolute in {@code bytes}; ends are exclusive.
+ * The position of a struct in an encoded message, and the entries of the one array at which the
+ * struct can be split or joined. Positions are absolute in {@code bytes}; ends are exclusive.
  *
  * @param arrayStart the position of the array's length; {@code end} without such an array
- * @param children empty without such an array
+ * @param children the array's entries; empty without such an array
  * @param entries the number of nested array entries and tagged fields, plus one for the struct
- * @param failed whether its own {@code error_code} is set
+ * @param failed whether the struct's own {@code error_code} is set
  */
 record Outline(
     ByteBuffer bytes,

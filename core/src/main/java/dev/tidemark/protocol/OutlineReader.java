@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scans an encoded message by its schema. Unlike Kafka's readers, it fills no hash table, so its
- * work is linear in the size. Like them, it throws if the message is malformed.
+ * work is linear in the message size. It throws if the message is malformed.
  */
 final class OutlineReader {
   private final ByteBuffer bytes;
@@ -43,7 +43,10 @@ final class OutlineReader {
     return entries;
   }
 
-  /** Outlines a struct at its last array, recursively for up to {@code depth} levels. */
+  /**
+   * Reads the outline of a struct, whose children are the entries of its last array. Recurses for
+   * up to {@code depth} levels.
+   */
   Outline read(Schema schema, int depth) {
     BoundField[] fields = schema.fields();
     int divided = depth == 0 ? -1 : lastArray(fields);

@@ -20,7 +20,10 @@ final class PeerAuthentication {
   private static final short HANDSHAKE_VERSION = 1;
   private static final short AUTHENTICATE_VERSION = 2;
 
-  /** Leaves time for requests that the peer has received but not yet started. */
+  /**
+   * Re-authenticates after this fraction of the session's lifetime, which leaves time for requests
+   * that the peer has received but not yet started.
+   */
   private static final double REAUTH_LIFETIME_FRACTION = 0.8;
 
   /** The connection; it ignores all calls once it has ended. */

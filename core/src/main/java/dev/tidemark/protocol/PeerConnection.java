@@ -20,10 +20,11 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this node's requests to another node over one connection, which is opened on the first
- * request and reopened on the next one after a disconnect. Responses arrive in request order, so a
- * late one blocks all others: its timeout closes the connection and fails every request in flight.
- * With a {@link SaslDialer}, requests wait while the connection authenticates. Owned by one shard.
+ * Sends this node's requests to another node over one connection. The first request opens the
+ * connection, and the next request after a disconnect reopens it. Responses arrive in request
+ * order, so a late response blocks all later ones; a timeout therefore closes the connection and
+ * fails every request in flight. With a {@link SaslDialer}, requests wait while the connection
+ * authenticates. Owned by one shard.
  */
 public final class PeerConnection implements AutoCloseable {
   private final Dialer dialer;
@@ -305,7 +306,10 @@ public final class PeerConnection implements AutoCloseable {
       }
     }
 
-    /** Requests sent before a re-authentication get their responses before it does. */
+    /**
+     * Passes a frame to the oldest request or to the SASL exchange. Requests written before a
+     * re-authentication get their responses first.
+     */
     private void onResponse(ByteBuffer frame) {
       Consumer<ByteBuffer> sasl = onSaslResponse;
       InFlightRequest oldest = inFlight.peek();
@@ -373,7 +377,7 @@ public final class PeerConnection implements AutoCloseable {
 
     @Override
     public void onDrained(Connection from) {
-      // Requests are small, and few are in flight.
+      // No backpressure is needed: requests are small, and few are in flight.
     }
 
     @Override

@@ -71,8 +71,8 @@ final class PlainRecords {
       if (at != recordEnd) {
         return false;
       }
-      // Same value, but available earlier: the CPU reads the next record before it has added these
-      // sizes.
+      // The values are equal, but recordEnd is known earlier, so the CPU can start on the next
+      // record before it has summed the field sizes.
       at = recordEnd;
     }
     oldestMs = oldest;
@@ -82,7 +82,7 @@ final class PlainRecords {
 
   /**
    * Decodes a record's length, attributes, timestamp delta and offset delta from its first eight
-   * bytes, if each varint takes at most two. The result packs, from the high bits down, the
+   * bytes, if each varint takes at most two bytes. The result packs, from the high bits down, the
    * record's size, the encoded timestamp delta and the number of bytes consumed.
    */
   private static long usualHead(long bigEndian, int index) {
@@ -116,7 +116,8 @@ final class PlainRecords {
   }
 
   /**
-   * Decodes the same fields of any record, byte by byte. Returns the position after them, or -1.
+   * The slow path for records that {@link #usualHead} cannot decode: reads the same fields byte by
+   * byte. Returns the position after them, or -1.
    */
   private int readHead(ByteBuffer buffer, int start, int end, int index) {
     long read = varint(buffer, start);
@@ -154,7 +155,10 @@ final class PlainRecords {
     return keyEnd < 0 ? -1 : skipSized(buffer, keyEnd, end);
   }
 
-  /** Returns the position after a size-prefixed field, or -1. At least one byte follows a size. */
+  /**
+   * Returns the position after a size-prefixed field, or -1. Reading two bytes at once is safe,
+   * since in a valid record at least one byte follows the size.
+   */
   private static int skipSized(ByteBuffer buffer, int at, int end) {
     int two = Short.reverseBytes(buffer.getShort(at));
     if ((two & 0x8081) == 0x80) { // the usual size: two bytes, not negative

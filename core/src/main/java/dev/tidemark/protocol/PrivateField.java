@@ -206,8 +206,9 @@ public enum PrivateField {
   final Release since;
 
   /**
-   * The structs that may have the field, separated by spaces: a message, then the path to a nested
-   * struct in the names of Kafka's schema. Not classes, which would all be loaded at startup.
+   * The structs that may have the field, separated by spaces. Each is a message name, followed by
+   * the path to a nested struct in Kafka's schema. These are names because class literals would
+   * load all those classes at startup.
    */
   final String locations;
 

@@ -1,9 +1,10 @@
 package dev.tidemark.protocol;
 
 /**
- * The names that have a meaning of Tidemark's own in Kafka's standard fields. They are used where a
- * {@link PrivateField} cannot be: metadata snapshots drop unknown tags, and Kafka's clients send
- * none. The client library repeats its two names, because it does not depend on this module.
+ * Names that carry a Tidemark-specific meaning in Kafka's standard fields. They are used where a
+ * {@link PrivateField} would not work: metadata snapshots drop unknown tags, and Kafka's clients
+ * send none. The client library has its own copies of the two names that it uses, because it does
+ * not depend on this module.
  */
 public enum PrivateName {
   VERSION_FEATURE(

@@ -43,7 +43,8 @@ public record ReadPointField(
   }
 
   /**
-   * The client library cannot send tagged fields, so it requests read points through its client id.
+   * Whether the client id requests read points. The client library uses its client id for this,
+   * since it cannot send tagged fields.
    */
   public static boolean isImpliedBy(@Nullable String clientId) {
     return clientId != null && clientId.endsWith(PrivateName.READ_POINTS_CLIENT.text());

@@ -72,7 +72,10 @@ final class RecordCursor implements AutoCloseable {
         maxDecompressedBytes);
   }
 
-  /** Rejects any record that declares a greater length, before decompressing it. */
+  /**
+   * Makes the cursor reject a record that declares more than {@code maxBytes}, before decompressing
+   * it.
+   */
   void limitRecordBytes(int maxBytes) {
     maxRecordBytes = maxBytes;
   }

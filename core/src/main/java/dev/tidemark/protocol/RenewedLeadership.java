@@ -7,12 +7,12 @@ import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
 
 /**
  * The tagged field of AlterPartition with which a leader requests a new leader epoch, because its
- * log was closed and may have lost unsynced records. Kafka's controllers skip it. With an empty
- * ISR, the request comes from any replica that has lost its records, and removes that replica from
- * the ISR and the ELR.
+ * log was closed and may have lost unsynced records. Kafka's controllers skip the field. A marked
+ * request with an empty ISR is a withdrawal: any replica that has lost its records sends one to
+ * leave the ISR and the ELR.
  *
  * <p>Two more fields qualify the request. A controller that skips them treats the sender's log as
- * incomplete and keeps its followers electable, which is equally safe.
+ * incomplete and keeps the sender's followers electable, which is equally safe.
  */
 public final class RenewedLeadership {
 
@@ -29,8 +29,8 @@ public final class RenewedLeadership {
   }
 
   /**
-   * Marks that no record is known to be lost: for a renewal, the log has reopened complete; for a
-   * withdrawal, it still may.
+   * Marks that the sender is not known to have lost a record. In a renewal, this means that the log
+   * was reopened complete; in a withdrawal, that it may yet be reopened complete.
    */
   public static void markIntact(PartitionData request) {
     PrivateField.LOG_INTACT.putFlag(request);

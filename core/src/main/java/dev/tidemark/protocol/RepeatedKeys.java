@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Applies {@link KeyHashes} and the limit on entries to a request before Kafka's reader sees it.
  */
 final class RepeatedKeys {
-  /** An entry may take four bytes in a request and a hundred in its response. */
+  /**
+   * The most array entries in a request. An entry of four bytes may take a hundred in the response.
+   */
   static final int MAX_ENTRIES = 250_000;
 
   /** The requests whose specification has a {@code mapKey}. */

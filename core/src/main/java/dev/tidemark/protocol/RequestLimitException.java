@@ -56,7 +56,10 @@ public final class RequestLimitException extends InvalidRequestException {
     return response == null ? withResponse(header, asTopLevelError(header)) : this;
   }
 
-  /** Falls back to an error in each entry, and must therefore run in the background. */
+  /**
+   * Like {@link #withResponse(RequestHeader)}, but falls back to an error for each entry if the API
+   * has no top-level error. That is slow, so this must run in the background.
+   */
   RequestLimitException withResponse(RequestHeader header, Supplier<ReceivedRequest> request) {
     ApiMessage error = asTopLevelError(header);
     if (error != null) {

@@ -11,19 +11,28 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param maxEntries the most array entries in a part that cannot be split
  */
 record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
-  /** A new topic takes the controller about 0.1 ms, and four times that before JIT compilation. */
+  /**
+   * Small, because a new topic takes the controller about 0.1 ms, and four times that before JIT
+   * compilation.
+   */
   private static final int CONFIGURED_PER_SLICE = 100;
 
-  /** Each resource's configs are validated, and then applied to existing logs or groups. */
+  /**
+   * Small, because each resource's configs are validated, and then applied to existing logs or
+   * groups.
+   */
   private static final int ALTERED_PER_SLICE = 100;
 
-  /** Each slice is one batch in the offsets topic, so ordinary commits stay atomic. */
+  /**
+   * Large, so that an ordinary commit fits in one slice and stays atomic: each slice is one batch
+   * in the offsets topic.
+   */
   private static final int COMMITTED_PER_SLICE = 4_000;
 
   /** For lists of users, filters, listeners and configs. */
   private static final int DEFAULT_MAX_ENTRIES = 5_000;
 
-  /** The controller derives keys for each credential. */
+  /** Low, because the controller derives keys for each credential. */
   private static final int CREDENTIALS = 2_000;
 
   /** Enough for a consumer that names each of 20,000 topics twice, and one partition of each. */
@@ -73,15 +82,18 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
       // A broker names all partitions that it hosts. FetchHandler has a limit for consumers.
       case FETCH, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS ->
           new RequestShape(0, CountedReadable.MAX_FIELDS);
-      // One slice could allow what the next denies, or revoke the caller's permission to send the
-      // next.
+      // Not sliced: one slice's ACLs could allow what the next slice denies, or revoke the caller's
+      // permission for the next slice.
       case CREATE_ACLS, DELETE_ACLS -> new RequestShape(0, LargeRequests.MAX_CHANGES);
       case ALTER_USER_SCRAM_CREDENTIALS -> new RequestShape(0, CREDENTIALS);
       default -> new RequestShape(0, DEFAULT_MAX_ENTRIES);
     };
   }
 
-  /** True if only the limit on fields applies, so that replication is never blocked. */
+  /**
+   * True for the APIs that brokers send to other nodes. Only the limit on fields applies to them,
+   * so that replication is never blocked.
+   */
   boolean isInterBroker() {
     return maxEntries == CountedReadable.MAX_FIELDS;
   }

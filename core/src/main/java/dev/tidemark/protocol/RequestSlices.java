@@ -48,7 +48,10 @@ public final class RequestSlices {
     }
   }
 
-  /** Throws {@link RequestLimitException}. Only Produce has {@code records}. */
+  /**
+   * Splits the body, or throws {@link RequestLimitException} if the slices would repeat too many
+   * bytes. {@code records} is null except for Produce.
+   */
   static RequestSlices of(RequestHeader header, Outline body, @Nullable DetachedRecords records) {
     List<Piece> slices =
         split(body, RequestShape.of(header.apiKey()).sliceEntries(), header.headerVersion() >= 2);

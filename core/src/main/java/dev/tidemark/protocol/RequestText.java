@@ -29,7 +29,8 @@ public final class RequestText {
   }
 
   /**
-   * An invalid UTF-8 byte is decoded as U+FFFD, which takes three bytes when it is encoded again.
+   * Returns the text, or throws if it would not fit in a string field when encoded again. That can
+   * happen because each invalid UTF-8 byte is decoded as U+FFFD, which encodes as three bytes.
    */
   static String encodable(String text) {
     if (text.indexOf('\uFFFD') >= 0 && !fits(text)) {
@@ -41,9 +42,9 @@ public final class RequestText {
   }
 
   /**
-   * Returns an error if long names or ids would be copied too often, or null. Each is copied once
-   * per nested entry, as a group id is for each offset. Consumes {@code body}, which must be
-   * well-formed.
+   * Returns an error if long names or ids would be copied too often, and null otherwise. A name is
+   * copied once per entry nested under it; for example, a group id is copied for each offset.
+   * Consumes {@code body}, which must be well-formed.
    */
   static @Nullable InvalidRequestException excess(ApiKeys api, short version, ByteBuffer body) {
     RequestText text = new RequestText();
@@ -66,7 +67,7 @@ public final class RequestText {
         }
       } else if (value instanceof String text
           && text.length() > ORDINARY_LENGTH
-          && !field.def.name.endsWith("_regex")) { // stored once, and with limits of its own
+          && !field.def.name.endsWith("_regex")) { // a regex is stored once, and has its own limits
         longChars += text.length();
       }
     }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * they are covered too.
  */
 public final class RequestedKeys {
-  /** Each name takes a few hundred bytes in a response. */
+  /** The most distinct names in a request, since each takes a few hundred bytes in the response. */
   static final int MAX_NAMES = 100_000;
 
   private final BiConsumer<String, List<?>> hashes;
@@ -52,14 +52,20 @@ public final class RequestedKeys {
     this.hashes = hashes;
   }
 
-  /** Throws {@link RequestLimitException}. */
+  /**
+   * Removes the duplicates, and throws {@link RequestLimitException} if the remaining keys exceed a
+   * limit.
+   */
   static void normalize(ApiMessage request) {
     boolean isReserved = request instanceof DescribeTopicPartitionsRequestData;
     KeyHashes hashes = isReserved ? KeyHashes.ofReservedResponse() : KeyHashes.ofResponse();
     new RequestedKeys(hashes::add).normalizeAny(request);
   }
 
-  /** Skips the hash check, since the keys of a sliced request never share one table. */
+  /**
+   * Removes the duplicates from a request that is about to be sliced. Skips the hash check, since
+   * the slices do not share a hash table.
+   */
   static void removeDuplicates(ApiMessage request) {
     new RequestedKeys((array, keys) -> {}).normalizeAny(request);
   }
@@ -128,8 +134,8 @@ public final class RequestedKeys {
   }
 
   /**
-   * Throws {@link RequestLimitException} if a response would have too many entries for topic ids
-   * without a name, which all have the same key.
+   * Throws {@link RequestLimitException} if a response would list too many topics by id alone. Such
+   * entries have no name, so they all collide in the response's hash table.
    */
   public static void checkUnnamed(long topicIds) {
     if (topicIds > KeyHashes.MAX_EQUAL) {
@@ -169,7 +175,10 @@ public final class RequestedKeys {
     }
   }
 
-  /** Uses strings as keys, since a hash map handles their collisions efficiently. */
+  /**
+   * Keeps at most {@code maxCopies} entries per topic. Uses strings as map keys, since HashMap
+   * handles their collisions efficiently.
+   */
   private <T> List<T> topics(
       List<T> topics, int maxCopies, Function<T, @Nullable String> name, Function<T, Uuid> id) {
     Map<String, Integer> copies = new HashMap<>();

@@ -45,7 +45,10 @@ public final class SaslDialer implements Dialer {
     return clock;
   }
 
-  /** Callers retry several times a second, so most failures are not logged. */
+  /**
+   * Logs at most one failure per {@link #LOG_INTERVAL_MS}, since callers retry several times a
+   * second.
+   */
   void logFailure(String host, int port, String reason) {
     if (clock.monotonicMs() >= nextLogMs) {
       nextLogMs = clock.monotonicMs() + LOG_INTERVAL_MS;

@@ -7,11 +7,11 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's release, in a tagged field of the ApiVersions response to a request that has the same
- * tag. Apache Kafka and releases before 0.2.0 ignore it.
+ * The tagged field of an ApiVersions response that reports the node's release. It is sent only if
+ * the request has the same tag. Apache Kafka and releases before 0.2.0 ignore it.
  */
 public final class SoftwareVersionField {
-  /** The version of the build; a test compares the two. */
+  /** This release. A test checks that it equals the build's version. */
   public static final String CURRENT = "0.2.0";
 
   private SoftwareVersionField() {}

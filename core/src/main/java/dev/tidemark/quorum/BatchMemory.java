@@ -5,9 +5,9 @@ import org.apache.kafka.common.memory.MemoryPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory pool for Raft's batches. Raft requests the maximum batch size, 8 MiB, but grows a
- * buffer that is too small by itself. So this pool returns small buffers, and reuses the last one
- * released. Owned by the control shard.
+ * The memory pool for Raft's batches. Raft asks for buffers of the maximum batch size, 8 MiB, but
+ * can grow a smaller buffer when it needs to. So this pool returns small buffers, and reuses the
+ * last one released. Owned by the control shard.
  */
 final class BatchMemory implements MemoryPool {
   private static final int BYTES = 16 << 10;

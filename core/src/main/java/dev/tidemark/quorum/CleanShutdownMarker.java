@@ -17,8 +17,8 @@ final class CleanShutdownMarker {
   private CleanShutdownMarker() {}
 
   /**
-   * How to open a log whose appends were all synced. After a clean shutdown, the end offset is
-   * checked too.
+   * Returns the options for opening a log whose appends were all synced. After a clean shutdown,
+   * they also check the end offset.
    */
   static LogOpenOptions opening(Directory dir) throws IOException {
     if (dir.exists(FILE)) {

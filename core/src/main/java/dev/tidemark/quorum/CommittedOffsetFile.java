@@ -9,11 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lower bound of the metadata log's high watermark that survives a reopen or restart, after which
- * kafka-raft has no high watermark.
+ * Stores a lower bound of the metadata log's high watermark, because kafka-raft has no high
+ * watermark after a reopen or restart.
  *
- * <p>The file holds the offset and its complement. It is overwritten in place and synced only once
- * per opening: an older value is still a lower bound, and a torn one counts as 0.
+ * <p>The file holds the offset and its bitwise complement. It is overwritten in place and synced
+ * only once each time the log is opened: an older value is still a lower bound, and a torn value is
+ * read as 0.
  */
 final class CommittedOffsetFile {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedOffsetFile.class);
@@ -37,7 +38,10 @@ final class CommittedOffsetFile {
     return offset;
   }
 
-  /** A failed write does not fail the log: commits do not depend on this file. */
+  /**
+   * Raises the stored offset. A failed write does not fail the log, since commits do not depend on
+   * this file.
+   */
   void advanceTo(long highWatermark) {
     if (highWatermark <= offset) {
       return;

@@ -42,9 +42,9 @@ final class ElectionStateStore extends NamedQuorumStateStore {
   }
 
   /**
-   * Kafka's client resumes as a candidate if it has voted for itself, and throws if the node has
-   * since been removed from the voters. Such a vote counted only for a candidacy that the restart
-   * has ended, so it is safe to forget.
+   * Drops this node's vote for itself, unless it won that election. Kafka's client would otherwise
+   * resume as a candidate, and throw if the node has since been removed from the voters. Forgetting
+   * the vote is safe, because the restart ended the candidacy.
    */
   private QuorumStateFile.Content withoutFailedCandidacy(QuorumStateFile.Content stored) {
     return stored.votedId() == nodeId && stored.leaderId() != nodeId

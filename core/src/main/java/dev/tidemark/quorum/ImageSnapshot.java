@@ -34,8 +34,9 @@ final class ImageSnapshot implements ImageWriter {
   }
 
   /**
-   * Kafka keeps configs and credentials in maps whose keys hash an enum, so their order differs
-   * between JVMs. They are sorted so that an image always gives the same bytes.
+   * Returns the sort key of a config or credential record, and null for any other record. Kafka
+   * keeps these in maps whose keys hash an enum, so their order differs between JVMs; sorting makes
+   * an image always give the same bytes.
    */
   private static @Nullable String sortKey(ApiMessageAndVersion record) {
     if (record.message() instanceof ConfigRecord config) {

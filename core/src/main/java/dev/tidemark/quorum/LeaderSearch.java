@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Polls all other controllers for the current leader while a Fetch response is overdue.
  *
  * <p>Raft has one request in flight, and after its timeout tries a random bootstrap server, which
- * may be the unresponsive one again. Only voters are notified of an election, so a broker might
- * find the new leader only after its session there has expired.
+ * may be the unresponsive one again. Only voters are notified of an election, so without this
+ * search a broker might find the new active controller only after its session has expired.
  */
 final class LeaderSearch {
   /** The interval between requests to one controller. */

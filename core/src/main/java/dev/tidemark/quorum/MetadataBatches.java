@@ -244,7 +244,7 @@ final class MetadataBatches {
         });
   }
 
-  /** A single voter needs no endpoint. */
+  /** Appends the voter set of a single voter, which needs no endpoint. */
   private static void appendVoter(
       MemoryRecordsBuilder records, int nodeId, Uuid directoryId, long nowMs) {
     appendVoters(records, List.of(new QuorumVoter(nodeId, directoryId, null)), "", nowMs);

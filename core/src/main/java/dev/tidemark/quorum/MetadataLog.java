@@ -66,7 +66,8 @@ public interface MetadataLog extends AutoCloseable {
   void close() throws IOException;
 
   /**
-   * The number of small records that one append is tested to hold. Only the batch size is enforced.
+   * The number of small records that tests show to fit in one append. This count is not enforced;
+   * only the batch size is.
    */
   int MAX_RECORDS = 20_000;
 

@@ -5,8 +5,8 @@ import org.apache.kafka.common.utils.Time;
 
 /**
  * The clock for Raft, which uses one clock for both timeouts and record timestamps. It starts at
- * the wall clock time and then advances with the monotonic clock. A wall clock step therefore
- * triggers no election, but record timestamps are off by that step until a restart.
+ * the wall clock time and then advances with the monotonic clock. A jump of the wall clock
+ * therefore triggers no election, but record timestamps are off by that jump until a restart.
  */
 final class QuorumTime implements Time {
   private final Clock clock;

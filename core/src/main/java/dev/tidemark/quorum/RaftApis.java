@@ -22,8 +22,8 @@ import org.apache.kafka.raft.RaftUtil;
 /** Raft's APIs, the version that a node sends of each, and checks of their responses. */
 final class RaftApis {
   /**
-   * Nodes may run different releases, so a version is raised only in the release after the first
-   * one that supports it.
+   * The version sent for each API. Nodes may run different releases, so a new version is first sent
+   * one release after it is first supported.
    */
   private static final Map<ApiKeys, Short> SENT =
       Map.of(
@@ -130,7 +130,10 @@ final class RaftApis {
     return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
   }
 
-  /** Kafka's messages for these errors list the voters in an order that differs between JVMs. */
+  /**
+   * Replaces Kafka's messages for two voter change errors, because they list the voters in an order
+   * that differs between JVMs.
+   */
   static void stabilizeErrorMessage(ApiMessage request, ApiMessage response) {
     if (request instanceof AddRaftVoterRequestData add
         && response instanceof AddRaftVoterResponseData result

@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft's requests to other nodes. Raft has one request in flight per node, so a new request
- * means that it has abandoned the previous one. The connection is then reopened, or a Vote could
- * wait behind a Fetch that the peer is holding.
+ * means that it has abandoned the previous one. The connection is then reopened, since otherwise a
+ * Vote could wait behind a Fetch that the peer is holding.
  *
  * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A
  * response that names no new leader is therefore delayed by the retry backoff. A Fetch request that
  * gets no response at all starts a {@link LeaderSearch}.
  */
 final class RaftChannel implements NetworkChannel {
-  /** A Fetch response is overdue this long after it could have been sent. */
+  /** A Fetch response is overdue this long after the peer should have sent it. */
   private static final long OVERDUE_MS = 200;
 
   private final Dialer dialer;
@@ -112,7 +112,8 @@ final class RaftChannel implements NetworkChannel {
     cancelSearch();
     Call call = new Call(request, future);
     if (request.data() instanceof FetchRequestData fetch) {
-      // Only the leader holds a Fetch, and a bootstrap server may be the unresponsive node.
+      // Allow for the fetch wait only at the leader. Any other node should respond at once, unless
+      // it is the unresponsive one.
       long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
       call.search(fetch, heldMs + OVERDUE_MS);
     }
@@ -212,7 +213,8 @@ final class RaftChannel implements NetworkChannel {
     }
 
     /**
-     * Without a leader, Raft tries only the bootstrap servers, which may all have been replaced.
+     * Whether no leader is known and some voter is not a bootstrap server. Raft then tries only the
+     * bootstrap servers, which may all have been replaced, so a search is needed.
      */
     private boolean isBeyondBootstrapServers() {
       return search == ownSearch

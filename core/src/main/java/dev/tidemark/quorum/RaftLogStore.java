@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * blocks on syncs.
  */
 final class RaftLogStore implements RaftLog {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.quorum.MetadataRaftLog");
 
   /** Large enough for the largest batch; longer ranges take several reads. */
@@ -115,7 +115,7 @@ final class RaftLogStore implements RaftLog {
     PartitionLog log = PartitionLog.open(SingleVoterLog.LOG_ID, dir, logConfig(), opening, clock);
     try {
       log.flushAndWait(); // a killed process may have left records in the page cache
-      dir.sync(); // and also its last vote
+      dir.sync(); // its last vote may be unsynced too
       unsyncedMarker.delete();
       CleanShutdownMarker.delete(dir);
       MetadataSnapshots files = new MetadataSnapshots(dir);
@@ -317,7 +317,8 @@ final class RaftLogStore implements RaftLog {
     if (end.isUndefined()) {
       return new OffsetAndEpoch(log.logEndOffset(), lastFetchedEpoch());
     }
-    // The log has no epochs below the earliest snapshot, but the snapshot id has its last one.
+    // The log has no epochs from before the earliest snapshot, but that snapshot's id names the
+    // last of them.
     if (end.epoch() == epoch
         && !snapshots.isEmpty()
         && snapshots.first().endOffset() == end.endOffsetExclusive()) {

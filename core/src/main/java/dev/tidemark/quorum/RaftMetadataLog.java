@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class RaftMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataLog.class);
 
-  /** A larger batch is written and replayed in a separate event from its decision. */
+  /**
+   * A batch with more records is written and replayed in a later event than the one that decided
+   * it.
+   */
   private static final int MAX_RECORDS_IN_ONE_EVENT = 1_000;
 
   /** Opening reads the whole log, so a failing disk is retried at most this often. */
@@ -288,8 +291,9 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     /**
-     * Also rethrows a failure from a separate event, which stops the node. The caller may be a
-     * peer's request; failing only that would leave the controller with a half-applied change.
+     * Runs a listener callback. If it throws, the exception is also rethrown in a separate event,
+     * which stops the node. The current event may be a peer's request, and failing only that
+     * request would leave the controller with a half-applied change.
      */
     private void applyOrStop(Runnable change) {
       try {

@@ -56,8 +56,8 @@ final class RaftNode {
   private static final int MAX_POLLS = 64;
 
   /**
-   * Raft requests an immediate poll after a state change, but also continually in states where it
-   * can only wait for a response. After this many idle polls, the node backs off.
+   * Raft asks for an immediate poll after a state change, but also keeps asking in states where it
+   * can only wait for a response. After this many polls without work, the node backs off.
    */
   private static final int MAX_IDLE_POLLS = 8;
 
@@ -299,8 +299,8 @@ final class RaftNode {
   }
 
   /**
-   * Writes the static voters to the log once each has reported its directory id. From then on an
-   * emptied disk cannot vote, and voters can be changed (KIP-853).
+   * Writes the static voters to the log once each has reported its directory id. From then on a
+   * voter whose disk was wiped cannot vote, and voters can be changed (KIP-853).
    */
   private void storeStaticVoters() {
     LeaderAndEpoch current = client.leaderAndEpoch();
@@ -492,8 +492,9 @@ final class RaftNode {
   }
 
   /**
-   * Kafka's client resigns only if its removal commits before that request times out. A removed
-   * node that stayed leader could never be added again, since it does not fetch.
+   * Resigns if this leader has been removed from the voters. Kafka's client does so only if the
+   * removal commits before the RemoveRaftVoter request times out. A removed node that stayed leader
+   * could never be added again, since it does not fetch.
    */
   private void resignIfRemoved() {
     int self = config.nodeId();

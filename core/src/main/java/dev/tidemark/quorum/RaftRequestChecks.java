@@ -42,7 +42,10 @@ record RaftRequestChecks(
     return true;
   }
 
-  /** If a request has no endpoints, Raft uses those of the voter set. */
+  /**
+   * Whether the leader's endpoints are valid and include this node's listener. An empty list
+   * passes, since Raft then uses the endpoints in the voter set.
+   */
   private boolean areReachable(Stream<String> listenerNames) {
     List<String> names = listenerNames.toList();
     return areValid(names.stream())
@@ -54,7 +57,10 @@ record RaftRequestChecks(
     return names.size() <= MAX_ENDPOINTS && names.stream().noneMatch(String::isBlank);
   }
 
-  /** Raft itself rejects an earlier epoch. */
+  /**
+   * Whether Raft can handle a request that names this leader. An earlier epoch passes, since Raft
+   * rejects that itself.
+   */
   private boolean mayLead(int leaderId, int epoch, boolean hasEndpoints) {
     if (epoch < known.epoch()) {
       return true;

@@ -141,8 +141,8 @@ public final class SingleVoterLog implements MetadataLog {
   }
 
   /**
-   * A node that led a quorum's log on its own would lose what the other voters have committed
-   * without it.
+   * Rejects a log that belongs to another voter set. Leading a quorum's log alone would lose what
+   * the other voters have committed without this node.
    */
   private void requireSingleVoter() throws IOException {
     List<Integer> named = voters;
@@ -266,7 +266,8 @@ public final class SingleVoterLog implements MetadataLog {
   }
 
   /**
-   * Detects a log failure caused by a snapshot. A failed log rejects writes until it is reopened.
+   * Detects that the log has failed outside an append, as when a snapshot is taken. A failed log
+   * rejects writes until it is reopened.
    */
   private void checkForFailure(PartitionLog current) {
     String reason = current.failure();

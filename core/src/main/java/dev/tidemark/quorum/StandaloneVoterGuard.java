@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a voter that was reformatted with {@code --standalone} apart from its former quorum. Such a
  * node elects itself, and kafka-raft follows any leader with the right cluster id and a higher
- * epoch. So a single voter adds its directory id to its responses, and peers that have another
- * directory id for that voter drop them.
+ * epoch. So a node that is its quorum's only voter adds its directory id to its responses, and a
+ * peer that knows that voter under another directory id drops those responses.
  */
 final class StandaloneVoterGuard {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneVoterGuard.class);
@@ -82,8 +82,8 @@ final class StandaloneVoterGuard {
   }
 
   /**
-   * Whether the request refers to an election that cannot have happened without this node, the only
-   * voter. Raft would resign because of it, or use up the last epoch.
+   * Whether this node is the only voter and the request refers to an election that cannot have
+   * happened without it. Such a request would make Raft resign, or raise the epoch to its maximum.
    */
   boolean isImpossible(ApiMessage request) {
     if (!SeededRaftClient.isOnlyVoter(client)) {
@@ -101,14 +101,18 @@ final class StandaloneVoterGuard {
           .flatMap(topic -> topic.partitions().stream())
           .anyMatch(partition -> partition.leaderEpoch() > epoch);
     }
-    // A voter that was just removed may still stand for election, and needs a later epoch then.
+    // Tolerate a slightly later epoch in a Vote: a voter that was just removed may still stand for
+    // election.
     return request instanceof VoteRequestData vote
         && vote.topics().stream()
             .flatMap(topic -> topic.partitions().stream())
             .anyMatch(partition -> partition.replicaEpoch() - (long) epoch > MAX_EPOCHS_AHEAD);
   }
 
-  /** The partition data of a leader that has another directory id for this node; otherwise null. */
+  /**
+   * Returns the request's partition data if its sender knows this node under another directory id,
+   * and null otherwise.
+   */
   private BeginQuorumEpochRequestData.@Nullable PartitionData foreignClaim(
       BeginQuorumEpochRequestData begin) {
     if (!config.clusterId().equals(begin.clusterId()) || begin.voterId() != config.nodeId()) {
@@ -122,9 +126,9 @@ final class StandaloneVoterGuard {
   }
 
   /**
-   * Verifies an impossible request that suggests that this node is the reformatted voter. Any peer
-   * could have sent it, so this polls the configured bootstrap servers, and calls {@code stop} if
-   * one of them leads in that epoch.
+   * Checks a request that {@link #isImpossible} rejected, if it suggests that this node is the
+   * reformatted voter. Any peer could have sent the request, so this polls the configured bootstrap
+   * servers, and calls {@code stop} if one of them leads in the request's epoch.
    */
   void investigate(
       ApiMessage request, RaftChannel channel, Consumer<QuorumConflictException> stop) {
@@ -158,7 +162,10 @@ final class StandaloneVoterGuard {
         });
   }
 
-  /** Only a leader serves a Fetch. This node may be among the servers under another name. */
+  /**
+   * Whether another node served the Fetch, which only a leader does. The leader id is checked
+   * because this node may itself be a bootstrap server under another host name.
+   */
   private boolean isFromAnotherLeader(ApiMessage response) {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()

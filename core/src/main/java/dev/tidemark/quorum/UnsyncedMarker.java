@@ -45,8 +45,8 @@ final class UnsyncedMarker {
   }
 
   /**
-   * Deletes the marker once the log is synced. If a power loss restores it, the next start is only
-   * less strict.
+   * Deletes the marker once the log is synced. The deletion need not be durable: if a power loss
+   * restores the marker, the next start is only more tolerant of damage.
    */
   void delete() throws IOException {
     if (exists) {

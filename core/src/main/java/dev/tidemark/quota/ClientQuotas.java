@@ -17,21 +17,24 @@ import org.jspecify.annotations.Nullable;
  * A broker's client quotas (KIP-13, KIP-55, KIP-124). Each data shard has an instance, and all
  * share the buckets.
  *
- * <p>Each group of clients has a token bucket that holds one window of its rate. A request is
- * always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka
- * averages over all windows instead, which makes clients alternate between ten-second bursts and
- * pauses.
+ * <p>Each group of clients has a token bucket whose capacity is its rate times one quota window. A
+ * request is always served and may overdraw the bucket; its client then waits until the debt is
+ * paid. Kafka averages over all windows instead, which makes clients alternate between ten-second
+ * bursts and pauses.
  */
 public final class ClientQuotas {
-  /** Clients choose their ids, so the least recently used bucket is evicted beyond this number. */
+  /**
+   * Beyond this many buckets, the least recently used one is evicted, since clients can choose any
+   * number of ids.
+   */
   static final int MAX_BUCKETS = 10_000;
 
   /** Ids can have 32,767 bytes; those with the same prefix of this length share a bucket. */
   private static final int MAX_ID_CHARS = 255;
 
   /**
-   * Each throttle costs the shard wake-ups that no client is charged for, so small debts accumulate
-   * first.
+   * The shortest throttle time for the request quota. Smaller debts accumulate first, because each
+   * throttle costs the shard wake-ups that no client is charged for.
    */
   private static final double MIN_REQUEST_WAIT_S = 0.1;
 
@@ -85,7 +88,7 @@ public final class ClientQuotas {
     return new ClientQuotas(shardImage, clock, windowSeconds, windows, buckets);
   }
 
-  /** The configured quotas. Each change creates a new instance. */
+  /** The configured quotas. Each change creates a new image. */
   public ClientQuotasImage image() {
     return image.get();
   }
@@ -151,9 +154,9 @@ public final class ClientQuotas {
   }
 
   /**
-   * Lets one new connection start regardless of the debt, because another has waited for its share.
-   * Otherwise many busy connections, which together always owe more than {@link #maxHoldMs}, would
-   * lock out new ones.
+   * Allows one new connection to start regardless of the debt. Called when an existing connection
+   * has waited out its throttle and starts a request. Otherwise many busy connections, whose
+   * combined debt always exceeds {@link #maxHoldMs}, would lock out new ones.
    */
   public void offerTurn(Quota quota) {
     synchronized (buckets) {
@@ -164,7 +167,7 @@ public final class ClientQuotas {
     }
   }
 
-  /** True once after {@link #offerTurn}. */
+  /** Takes the turn that {@link #offerTurn} offered, and returns false if there is none. */
   public boolean takeTurn(Quota quota) {
     synchronized (buckets) {
       Bucket bucket = buckets.get(quota.group());
@@ -176,7 +179,10 @@ public final class ClientQuotas {
     }
   }
 
-  /** True once each time the debt has grown beyond {@link #maxHoldMs}. */
+  /**
+   * Returns true for the first call after the debt has grown beyond {@link #maxHoldMs}, and false
+   * until the debt has dropped below it again.
+   */
   public boolean takeGrace(Quota quota) {
     synchronized (buckets) {
       Bucket bucket = buckets.get(quota.group());

@@ -8,7 +8,7 @@ public enum QuotaType {
   PRODUCE("producer_byte_rate", 1),
   /** Bytes of Fetch responses. */
   FETCH("consumer_byte_rate", 1),
-  /** Nanoseconds on the data shard; one percent is 10 ms in a second. */
+  /** Nanoseconds spent on the data shard; one percent is 10 ms per second. */
   REQUEST("request_percentage", 10_000_000);
 
   private final String key;

@@ -5,10 +5,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue of pending acknowledgements, each waiting for the log to be safe up to an offset.
+ * A FIFO queue of pending acknowledgements, each waiting for the log to be committed or synced up
+ * to an offset.
  */
 final class Acknowledgements {
-  private @Nullable ArrayDeque<Waiting> waiting; // most partitions never need one
+  // Created on demand, since most partitions never need it.
+  private @Nullable ArrayDeque<Waiting> waiting;
 
   private record Waiting(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {}
 

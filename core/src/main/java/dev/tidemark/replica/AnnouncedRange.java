@@ -7,19 +7,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The leader's description of the batches in a Fetch response, which lets the follower check the
- * two header fields that no CRC covers.
+ * The leader's description of the batches in a Fetch response. It lets the follower check the two
+ * header fields that the CRC does not cover: the leader epoch and the base offset.
  *
  * <p>A response holds file slices, which are read only as the follower receives them. If the leader
- * was deposed and has truncated meanwhile, they hold its successor's batches, with valid checksums
- * (KAFKA-18723). Appending one would hide the divergence below it. Its epoch need not be above the
- * response's, so the leader announces the epochs whenever they are not all the current one.
+ * is deposed and truncates its log meanwhile, the slices may contain the new leader's batches, with
+ * valid checksums (KAFKA-18723). Appending such a batch would hide that the logs diverge below it.
+ * Comparing its epoch with the response's leader epoch is not enough, since it need not be higher.
+ * The leader therefore announces the batches' epochs unless they all have the current epoch.
  *
- * <p>A base offset that disk damage has raised looks like a gap left by compaction. The next batch
- * contradicts it; for the last batch of a response, only the announced end offset does.
+ * <p>A base offset that is too high because of disk damage looks like a gap left by compaction. The
+ * next batch normally reveals the damage; for the last batch of a response, only the announced end
+ * offset can.
  *
  * @param epochs the leader epochs of the batches; empty if the follower knows them
- * @param endOffset no batch reaches this offset
+ * @param endOffset all batches end below this offset
  */
 public record AnnouncedRange(List<EpochStart> epochs, long endOffset) {
   /** For a response without records, or from a leader that announces nothing. */
@@ -51,7 +53,7 @@ public record AnnouncedRange(List<EpochStart> epochs, long endOffset) {
     for (int at = batches.position(); batches.limit() - at >= BatchHeader.SIZE; ) {
       long size = batch.wrap(batches, at).sizeInBytes();
       if (size < BatchHeader.SIZE || size > batches.limit() - at) {
-        break; // the log does not append it either
+        break; // an incomplete batch, which the log ignores too
       }
       while (next < epochs.size() && epochs.get(next).startOffset() <= batch.lastOffset()) {
         lowest = epochs.get(next++).epoch();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A replica's access to the checkpoint of its log directory. */
 @FunctionalInterface
 public interface Checkpoints {
-  /** For owners that keep no checkpoint. */
+  /** For replicas that have no checkpoint. */
   Checkpoints NONE = (log, endOffset, done) -> done.accept(null);
 
   /**
@@ -25,8 +25,8 @@ public interface Checkpoints {
   default void restore(PartitionLog log, ReplicaMarks marks) {}
 
   /**
-   * Runs {@code done} on the shard once the log's current start offset survives a crash. The
-   * default is for owners that keep no checkpoint.
+   * Runs {@code done} on the shard once the log's current start offset is durable. The default is
+   * for replicas that have no checkpoint.
    */
   default void persistLogStart(PartitionLog log, Runnable done) {
     done.run();

@@ -10,15 +10,21 @@ import org.jspecify.annotations.Nullable;
  * A leader's side of quorum commit, for one leader epoch. It keeps the invariant that at most
  * {@code slack} members of the electorate (ISR and ELR) lack a committed record.
  *
- * <p>The leader may count more members than the controller has, but never fewer: a replica counts
- * from the time it is proposed until the metadata drops it. See
- * docs/decisions/0029-quorum-commit.md.
+ * <p>The leader's view of the electorate may have more members than the controller's, but never
+ * fewer: the leader counts a replica from the time it proposes it for the ISR until the metadata
+ * removes it from the electorate. See docs/decisions/0029-quorum-commit.md.
  */
 final class CommitQuorum {
-  /** The longest that a joining replica holds the high watermark back, once per lag check. */
+  /**
+   * The longest time for which the high watermark waits for a joining replica. It waits at most
+   * once per lag check.
+   */
   static final long JOIN_HOLD_MS = 500;
 
-  /** A replica joins from below the high watermark only if it was caught up this recently. */
+  /**
+   * A replica that is below the high watermark may join the ISR only if it was last caught up
+   * within this time.
+   */
   private static final long JOIN_LAG_MS = 2_000;
 
   private final int slack;
@@ -43,8 +49,8 @@ final class CommitQuorum {
   }
 
   /**
-   * Replaces the electorate; {@link #onIsr} must follow. Only metadata triggers this, because an
-   * AlterPartition response has no ELR.
+   * Resets the electorate to the ELR; {@link #onIsr} must follow to add the ISR. Called only for
+   * metadata updates, because an AlterPartition response has no ELR.
    */
   void onElr(List<Integer> elr) {
     electorate.clear();

@@ -33,7 +33,10 @@ final class DurableLogStart {
         });
   }
 
-  /** A truncation lowers the checkpoint, including one that is being written. */
+  /**
+   * Resets the tracked offset, since a truncation lowers the checkpoint, even one that is still
+   * being written.
+   */
   void onTruncated() {
     truncations++;
     offset = 0;

@@ -34,14 +34,15 @@ public final class ElectionLoss {
         previousLeader.logEndOffset() < 0 ? UNKNOWN : clock.monotonicMs() - previousLeader.seenMs();
     this.electedEndOffset = electedEndOffset;
     this.atMs = clock.wallMs();
-    // A handover has one epoch without a leader. After more, another broker may have led.
+    // A planned handover raises the leader epoch by at most 2, since it passes through one epoch
+    // without a leader. After a larger jump, another broker may have led in between.
     boolean handedOver = previousLeader.copiedAll() && newLeaderEpoch <= oldLeaderEpoch + 2;
     this.certainty = handedOver ? State.EXACT : State.UNCONFIRMED;
     this.startOffset = electedEndOffset;
     this.endOffset = Math.max(previousLeader.logEndOffset(), electedEndOffset);
   }
 
-  /** Restores a listed loss from an election in an earlier incarnation of this broker. */
+  /** Restores a loss that this broker recorded for an election before it restarted. */
   public ElectionLoss(LostTailEntry listed) {
     this.oldLeaderId = listed.ofBroker();
     this.oldLeaderEpoch = listed.lastEpoch();
@@ -55,10 +56,10 @@ public final class ElectionLoss {
   }
 
   /**
-   * Updates the estimate from a Fetch request of the old leader. The first request shows its log
-   * end offset. It then truncates, possibly in several steps, until a request no longer diverges.
-   * If the first request does not diverge but is below the known end offset, the old leader lost
-   * its log in some other way.
+   * Updates the estimate from a Fetch request of the old leader. The first request shows the old
+   * leader's log end offset. The old leader then truncates, possibly in several steps, until a
+   * request no longer diverges. If the first request does not diverge but is below the last known
+   * end offset, the old leader has lost its log in some other way.
    */
   void onFetch(int replicaId, long fetchOffset, @Nullable EpochEnd diverging) {
     if (replicaId != oldLeaderId || certainty != State.UNCONFIRMED) {
@@ -75,7 +76,10 @@ public final class ElectionLoss {
     }
   }
 
-  /** Once this is exact, the old leader's own list of lost tails has the full details. */
+  /**
+   * How certain the estimate is. Once it is exact, the old leader's own list of lost tails has the
+   * full details.
+   */
   public State certainty() {
     return certainty;
   }
@@ -108,7 +112,7 @@ public final class ElectionLoss {
     return endOffset - startOffset;
   }
 
-  /** The entry under which the elected broker lists this loss. */
+  /** This loss as an entry in the new leader's list of lost tails. */
   public LostTailEntry entry(LogId id) {
     return new LostTailEntry(
         id.topic(),

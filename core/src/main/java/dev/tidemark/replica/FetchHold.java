@@ -1,6 +1,6 @@
 package dev.tidemark.replica;
 
-/** Whether a follower may fetch. Only the controls of a development cluster hold one. */
+/** Whether a follower's fetching is paused. Only the controls of a development cluster pause it. */
 public enum FetchHold {
   NONE,
   HELD,

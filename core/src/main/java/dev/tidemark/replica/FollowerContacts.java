@@ -12,20 +12,24 @@ import java.util.stream.Stream;
 
 /**
  * Tracks when each fetcher of a follower broker last sent this shard a Fetch request, for any
- * partition. An incremental session omits a partition for as long as the follower is caught up on
- * it, so any request shows that it is still caught up. A follower has one fetcher per shard, and
- * one live fetcher proves nothing about the others. Owned by the shard.
+ * partition. An incremental fetch session omits a partition for as long as the follower is caught
+ * up on it, so any request shows that the follower is still caught up on the omitted partitions. A
+ * follower has one fetcher per shard, and each is tracked separately, since one may stall while the
+ * others keep fetching. Owned by the shard.
  */
 public final class FollowerContacts {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /** A follower that is slower than this falls back to the usual long poll. */
+  /**
+   * How long a follower's Fetch requests are completed early while an update from it is expected.
+   * After that, the usual long poll applies again.
+   */
   private static final long UPDATE_TIMEOUT_MS = 1_000;
 
   private final Map<Integer, Follower> followers = new HashMap<>();
 
   private static final class Fetcher {
-    /** The partitions for which it is about to report a new position. */
+    /** The partitions for which the leader expects this fetcher to report a new position. */
     private final Set<LogId> expected = new LinkedHashSet<>();
 
     private long deadlineMs;
@@ -47,7 +51,10 @@ public final class FollowerContacts {
     return followers.computeIfAbsent(brokerId, id -> new Follower(ShardPlacement.SINGLE));
   }
 
-  /** A follower's number of shards is learned from its requests, and changes with its restarts. */
+  /**
+   * The follower's fetcher that owns {@code share}. The leader learns a follower's number of shards
+   * from its requests, and that number may change when the follower restarts.
+   */
   private Fetcher fetcher(int brokerId, Share share) {
     Follower known = follower(brokerId);
     if (known.placement.equals(share.placement())) {
@@ -79,9 +86,10 @@ public final class FollowerContacts {
   }
 
   /**
-   * Runs {@code listener} now and whenever a leader waits for an update from this fetcher, such as
-   * its first fetch in a new epoch. A follower cannot send one while its previous Fetch request is
-   * parked. Replaces the fetcher's earlier listener.
+   * Registers a listener that runs whenever a leader starts waiting for an update from this
+   * fetcher, such as its first fetch in a new epoch. It runs immediately if a leader is already
+   * waiting. The listener is needed because a follower cannot send an update while its previous
+   * Fetch request is parked. Replaces the fetcher's earlier listener.
    */
   public void whenUpdateExpected(int brokerId, Share share, long nowMs, Runnable listener) {
     Fetcher fetcher = fetcher(brokerId, share);

@@ -25,7 +25,7 @@ final class FollowerMeter {
     sentBytes = read.length();
   }
 
-  /** A fetch from a higher offset confirms the last response. */
+  /** Counts the last response as applied if the follower now fetches from a higher offset. */
   void onFetch(long fetchOffset, long nowMs) {
     if (sentFromOffset >= 0 && fetchOffset > sentFromOffset) {
       applied.add(fetchOffset - sentFromOffset, sentBytes, nowMs);
@@ -38,12 +38,13 @@ final class FollowerMeter {
   }
 
   /**
-   * Returns the log's size from {@code offset} on; {@code writtenBytes} counts this epoch's
-   * appends.
+   * Returns the log's size from {@code offset} on. {@code writtenBytes} is the number of bytes
+   * appended in this leader epoch.
    */
   long bytesFrom(PartitionLog log, long offset, long writtenBytes) {
     long size = log.sizeInBytes();
-    long unwrittenBytes = size - writtenBytes; // retention and compaction change this
+    // Changes only through retention or compaction, which invalidate the cache.
+    long unwrittenBytes = size - writtenBytes;
     if (offset != lookupOffset || unwrittenBytes != lookupUnwrittenBytes) {
       try {
         bytesBelowOffset =

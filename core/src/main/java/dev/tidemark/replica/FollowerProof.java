@@ -1,8 +1,9 @@
 package dev.tidemark.replica;
 
 /**
- * What a leader knows about whether one follower's log matches its own. It lasts for one leader
- * epoch, and ends earlier if the follower restarts or truncates. Owned by the leader's shard.
+ * What a leader knows about whether one follower's log matches its own. This knowledge is discarded
+ * when the leader epoch ends, and when the follower restarts or truncates. Owned by the leader's
+ * shard.
  */
 public final class FollowerProof {
   private enum State {
@@ -29,7 +30,10 @@ public final class FollowerProof {
     return brokerId;
   }
 
-  /** False until the follower has fetched, and if its release has no digests. */
+  /**
+   * False until the follower has fetched, and always false if the follower runs a release without
+   * digests.
+   */
   public boolean isComparable() {
     return verifiedOffset >= 0;
   }

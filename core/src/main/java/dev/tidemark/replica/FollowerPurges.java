@@ -15,7 +15,10 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
   private static final long ADOPT_RETRY_MS = 1_000;
 
-  /** This log may hold records whose tombstones or abort markers the leader has already removed. */
+  /**
+   * Handles a leader's notice that it has removed tombstones or abort markers that this log never
+   * received. This log may therefore still hold the records that they delete or abort.
+   */
   FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset) throws IOException {
     if (follower.log().sizeInBytes() == 0) {
       adoptPurgeMark(purged.mark());
@@ -31,7 +34,8 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
           follower.leaderId(),
           purged.mark().endOffset());
       if (follower.marks().differs()) {
-        truncation.truncateTo(follower.log().logStartOffset()); // it may be the only correct copy
+        // Saves the log as a lost tail, since it may be the only correct copy.
+        truncation.truncateTo(follower.log().logStartOffset());
       } else {
         truncation.truncateFullyAndStartAt(leaderStartOffset);
       }
@@ -40,8 +44,8 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
   }
 
   /**
-   * Persists the leader's purge mark. This replica lacks what the leader purged, which matters if
-   * it becomes leader.
+   * Persists the leader's purge mark as this replica's own. This replica will lack the same
+   * tombstones and markers, and needs the mark for its own followers if it becomes leader.
    */
   void adoptPurgeMark(PurgeMark mark) {
     follower.beginAdoptingMark();

@@ -49,7 +49,11 @@ final class FollowerReads {
     }
   }
 
-  /** An empty log accepts a first batch that starts below its end, as after DeleteRecords. */
+  /**
+   * Whether the follower's log may be empty. An empty log accepts a first batch that starts below
+   * its end offset, as needed after DeleteRecords, so it would not notice a base offset that is too
+   * low.
+   */
   private static boolean mayBeEmpty(FollowerFetch fetch) {
     return fetch.lastFetchedEpoch() < 0 || fetch.fetchOffset() <= fetch.logStartOffset();
   }
@@ -93,7 +97,8 @@ final class FollowerReads {
       // The follower has newer metadata than this broker, and will retry.
       return Errors.UNKNOWN_LEADER_EPOCH;
     }
-    // The registration overrides the last fetched broker epoch, which any Fetch request can claim.
+    // A broker epoch that matches the registration is accepted even if an earlier Fetch had a
+    // higher one, since a request can claim any epoch.
     if (fetch.brokerEpoch() < follower.brokerEpoch()
         && !leader.context().brokers().isEligible(fetch.replicaId(), fetch.brokerEpoch())) {
       Probe.FETCH_OF_EARLIER_RUN.reached();

@@ -130,19 +130,20 @@ final class FollowerTruncation {
   }
 
   /**
-   * A leader knows few epochs below its log start offset (DeleteRecords), and none if its log
-   * started there. It may therefore be unable to check a follower log that ends at that offset.
-   * Such a log must be emptied, or its records could reappear when a crash rolls back its log start
-   * offset.
+   * Whether the leader may be unable to check this log for divergence, because it ends at the
+   * leader's log start offset. A leader keeps only a few epochs below that offset (after
+   * DeleteRecords), and none if its log started there. Such a log must be emptied, or its unchecked
+   * records could reappear when a crash rolls back its log start offset.
    */
   boolean cannotBeCompared(long leaderStartOffset) {
     return follower.log().logEndOffset() == leaderStartOffset && follower.log().sizeInBytes() > 0;
   }
 
   /**
-   * The leader's log start offset may be inside a batch (DeleteRecords), and this log cannot append
-   * only part of a batch. If this whole log is below that offset, it can be emptied, and an empty
-   * log accepts the whole batch (KAFKA-6975).
+   * Whether this log must be emptied before it can accept the fetched records. After DeleteRecords,
+   * the leader's log start offset may be inside a batch, and a log cannot append only part of a
+   * batch. If this log ends at that offset it can be emptied, and an empty log accepts the whole
+   * batch (KAFKA-6975).
    */
   boolean isAllBelow(long leaderStartOffset, ByteBuffer records) {
     long end = follower.log().logEndOffset();

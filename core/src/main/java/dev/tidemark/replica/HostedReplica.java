@@ -63,9 +63,9 @@ public final class HostedReplica {
   }
 
   /**
-   * Returns what a cleaner pass may purge. A purge forces every follower below the purge mark to
-   * start over, so nothing is purged while such a follower is fetching. Brokers that are down do
-   * not delay a purge.
+   * Returns which tombstones and markers a cleaner pass may purge. A purge forces every follower
+   * that is below the purge mark to copy the log again, so nothing is purged while such a follower
+   * is fetching. Brokers that are down do not delay a purge.
    */
   public Purge startCompaction() throws IOException {
     marks.onCompaction(highWatermark());
@@ -84,7 +84,10 @@ public final class HostedReplica {
     return leader;
   }
 
-  /** The high watermark, exclusive. Without a role, it is the last role's. */
+  /**
+   * The high watermark, exclusive. While the replica has no role, this is the value at which its
+   * last role ended.
+   */
   public long highWatermark() {
     return role == null ? highWatermark : role.highWatermark();
   }
@@ -147,7 +150,7 @@ public final class HostedReplica {
     }
     if (current instanceof PartitionFollower follower
         && follower.defersUntilTruncated(() -> apply(committed, minInSyncReplicas))) {
-      return follower; // as if the metadata had arrived later
+      return follower; // the metadata is applied once the truncation ends
     }
     return leads
         ? transitionToLeader(committed, minInSyncReplicas)
@@ -162,7 +165,8 @@ public final class HostedReplica {
         new PartitionLeader(marks, committed, highWatermark, minInSyncReplicas, before, context);
     leader = next;
     startRole(next);
-    // A startup may make this broker the leader of thousands of single-replica partitions.
+    // Logs single-replica partitions at DEBUG, since a startup may make this broker the leader of
+    // thousands of them.
     LOG.atLevel(committed.replicas().size() > 1 ? Level.INFO : Level.DEBUG)
         .log(
             "[Partition {}] Became leader in leader epoch {} at offset {} with high watermark {}, ISR {}, replicas {}",

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * metadata arrives.
  */
 final class IsrState {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.replica.InSyncSet");
   private static final ReplicaProgress[] NO_FOLLOWERS = {};
 
@@ -32,7 +32,7 @@ final class IsrState {
   /** How long to wait for newer metadata before resending the proposal. */
   static final long METADATA_WAIT_MS = 5_000;
 
-  /** How long no follower is proposed for the ISR after a rejected proposal. */
+  /** After a rejected proposal, no follower is proposed for the ISR for this long. */
   static final long REJECTED_BACKOFF_MS = 500;
 
   /** The partition's leader. */
@@ -58,7 +58,8 @@ final class IsrState {
   private int minIsrCap;
 
   /**
-   * The partition epoch of the newest metadata; a response can raise {@link #partitionEpoch} first.
+   * The partition epoch of the newest metadata. It lags behind {@link #partitionEpoch} when an
+   * AlterPartition response arrives before the metadata.
    */
   private int metadataPartitionEpoch;
 
@@ -108,7 +109,8 @@ final class IsrState {
       return false;
     }
     if (proposed != null && state.isr().equals(committed) && state.replicas().equals(replicas)) {
-      // A rejection raises the partition epoch, and that may arrive before the response.
+      // This is probably a rejection: the controller raises the partition epoch when it rejects a
+      // proposal, and that metadata may arrive before the response.
       backoffUntilMs = nowMs + REJECTED_BACKOFF_MS;
     }
     markRemovedByController(state.isr());
@@ -117,8 +119,10 @@ final class IsrState {
   }
 
   /**
-   * The controller fences a broker after it has removed it from all ISRs, which can take several
-   * metadata batches. Proposing it again meanwhile would make the high watermark wait for it.
+   * Marks the followers that the controller itself removed from the ISR, since their brokers are
+   * probably about to be fenced. The controller fences a broker only after removing it from all
+   * ISRs, which can take several metadata batches. Proposing such a follower again meanwhile would
+   * make the high watermark wait for it.
    */
   private void markRemovedByController(List<Integer> isr) {
     for (ReplicaProgress follower : followers) {
@@ -139,7 +143,8 @@ final class IsrState {
   }
 
   /**
-   * Only the metadata shows that a reassignment has completed; an AlterPartition response does not.
+   * Takes the min ISR cap from the metadata. The cap changes when a reassignment completes, which
+   * an AlterPartition response does not show.
    */
   private void updateMinIsrCap(CommittedPartition state) {
     metadataPartitionEpoch = state.partitionEpoch();
@@ -258,7 +263,7 @@ final class IsrState {
 
   /**
    * The number of replicas, excluding those that a reassignment adds, as in Kafka's metrics. It
-   * exceeds the ISR size while there is an ELR, whose members have left the ISR.
+   * exceeds the ISR size whenever there is an ELR, since ELR members have left the ISR.
    */
   int replicationFactor() {
     return Math.min(minIsrCap, replicas.size());
@@ -282,7 +287,8 @@ final class IsrState {
       return end;
     }
     end = quorum.endOffset(end, Math.min(minIsr, minIsrCap));
-    // Until the epoch marker commits, a log without the older records can still win an election.
+    // Nothing commits before this epoch's marker does. Until then, a replica that lacks the records
+    // from earlier epochs can still win an election.
     return end > epochStartOffset ? end : ReplicaProgress.UNKNOWN;
   }
 
@@ -293,8 +299,8 @@ final class IsrState {
 
   /**
    * The lowest end offset of the replicas that the high watermark waits for. These are the maximal
-   * ISR, and eligible followers outside it that are caught up, so that those need not chase the
-   * high watermark to join.
+   * ISR, plus the eligible followers outside it that are caught up; waiting for them lets them
+   * reach the high watermark and join.
    *
    * @param ownEndOffset the leader's stored end offset
    * @param leaderEndOffset the leader's log end offset, against which follower lag is measured
@@ -311,8 +317,9 @@ final class IsrState {
 
   /**
    * The lowest log start offset of the leader and its followers on live brokers; -1 while one of
-   * them has not reported its own. Electable followers count even when they are down; under min ISR
-   * any follower may be in the ELR.
+   * them has not reported its own. Followers that could be elected are included even when they are
+   * down. While the partition is under min ISR that means all followers, since any of them may be
+   * in the ELR.
    */
   long minLogStartOffset(long ownStartOffset, boolean underMinIsr) {
     long smallest = ownStartOffset;
@@ -329,8 +336,8 @@ final class IsrState {
   }
 
   /**
-   * A follower with a lower log start offset stays out of the ISR: as leader it would serve deleted
-   * records.
+   * Keeps followers whose log start offset is below {@code offset} from joining the ISR, since as
+   * leaders they would serve deleted records.
    */
   void requireLogStart(long offset) {
     requiredLogStart = offset;
@@ -407,7 +414,10 @@ final class IsrState {
         && quorum.admitsOrAwaits(follower, highWatermark);
   }
 
-  /** Starts a comparison if the follower's log is not yet proven to match. */
+  /**
+   * Whether the follower may join without a comparison of its log with the leader's. If not, starts
+   * that comparison.
+   */
   private boolean isProven(ReplicaProgress follower) {
     return follower.proof().admits(follower.endOffset())
         || !owner.compareBeforeJoining(follower.proof());
@@ -518,7 +528,8 @@ final class IsrState {
   }
 
   private void onAccepted(long number, @Nullable CommittedIsr state) {
-    // A response that skips partition epochs would hide their changes, such as a new replica.
+    // Ignores a response that skips partition epochs. Applying it would make the metadata for the
+    // skipped epochs look stale, and their changes, such as a new replica, would be missed.
     if (state == null
         || state.leaderEpoch() != leaderEpoch
         || state.partitionEpoch() < partitionEpoch

@@ -15,7 +15,7 @@ enum IsrVerdict {
 
   /**
    * The controller's partition state differs from the leader's, and newer metadata will resolve
-   * that. Until then, the proposal may be or have been the ISR.
+   * that. Until then, the leader must assume that the proposal may have been committed.
    */
   AWAIT_METADATA;
 

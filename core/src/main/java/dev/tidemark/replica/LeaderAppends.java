@@ -48,7 +48,8 @@ final class LeaderAppends {
   }
 
   /**
-   * Lets inherited records commit without waiting for a producer. A new partition inherits none.
+   * Appends a marker for the new leader epoch, so that records from earlier epochs can commit
+   * without waiting for a producer. A new partition has no such records, and gets no marker.
    */
   static void appendEpochMarker(PartitionLeader leader) {
     PartitionLog log = leader.log();
@@ -62,7 +63,8 @@ final class LeaderAppends {
               EpochMarker.of(leader.context().brokerId(), epoch), epoch, AppendOrigin.COORDINATOR);
       leader.syncIfDue();
     } catch (AppendRejectedException | IOException e) {
-      // The log has failed, so the replica withdraws. Until then the high watermark stays.
+      // The log has failed, so the replica will withdraw. Until then the high watermark does not
+      // advance.
       LOG.warn(
           "[Partition {}] Failed to append the marker for leader epoch {}: {}",
           log.id(),

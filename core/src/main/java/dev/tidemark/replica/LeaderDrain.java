@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's wait for its possible successors to hold its whole log and to know that it is
- * complete. Owned by the shard.
+ * During a leadership handover, waits until the possible successors have the leader's whole log and
+ * know that nothing more will be appended. Owned by the shard.
  */
 public final class LeaderDrain {
   private final PartitionLeader leader;

@@ -35,7 +35,8 @@ final class LeaderMeters {
     if (leader.highWatermark() >= endOffsetBefore) {
       waitingSinceMs = nowMs;
     }
-    // Batches that commit immediately would hide the others in the broker's quantiles.
+    // Batches that commit immediately are not timed, since they would dominate the broker's commit
+    // latency quantiles.
     if (!leader.isSingleReplica() || leader.syncsBeforeAcknowledging()) {
       commits.onAppended(endOffset, nowNs);
     }

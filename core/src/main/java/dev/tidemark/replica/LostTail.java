@@ -8,8 +8,8 @@ import dev.tidemark.log.RemovedTail;
  * @param leaderEpoch the epoch of the leader that made this replica truncate
  * @param atMs the wall-clock time of the truncation
  * @param removed a summary of the removed records
- * @param file the file in the partition directory that keeps the first removed batches; there is
- *     none if {@link RemovedTail#keptBytes} is 0
+ * @param file the file in the partition directory that holds the removed batches, up to a size
+ *     limit; it does not exist if {@link RemovedTail#keptBytes} is 0
  */
 public record LostTail(int leaderEpoch, long atMs, RemovedTail removed, String file) {
   /** A name that is unique within the partition. */
@@ -17,7 +17,7 @@ public record LostTail(int leaderEpoch, long atMs, RemovedTail removed, String f
     return removed.firstOffset() + "-" + leaderEpoch;
   }
 
-  /** The entry under which the broker that truncated lists this tail. */
+  /** This tail as an entry in the lost tail list of the broker that truncated it. */
   public LostTailEntry entry(String topic, int partition, int brokerId) {
     return new LostTailEntry(
         topic,

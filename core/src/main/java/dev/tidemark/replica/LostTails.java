@@ -80,7 +80,9 @@ public final class LostTails {
    * @return null if there was nothing to keep
    */
   @Nullable LostTail keep(TailCopy copy, int leaderEpoch, long nowMs) throws IOException {
-    // A crash just before the truncation lowers the high watermark, and with it this copy's limit.
+    // Skips the copy if an earlier tail already has its records. After a crash just before the
+    // truncation, the high watermark may be lower, so this copy may be subject to the size limit
+    // and must not replace the complete one.
     for (LostTail earlier : all()) {
       if (earlier.hasCommittedRecords() && copy.isContainedIn(earlier.removed())) {
         copy.abandon();
@@ -99,7 +101,8 @@ public final class LostTails {
   private void add(LostTail tail) throws IOException {
     List<LostTail> all = all();
     List<String> obsoleteFiles = new ArrayList<>();
-    // After a crash before the truncation the same records are removed once more.
+    // Replaces a tail with the same records, which exists if the broker crashed between saving it
+    // and truncating.
     for (LostTail same : all.stream().filter(tail::hasSameRecords).toList()) {
       all.remove(same);
       obsoleteFiles.add(same.file());

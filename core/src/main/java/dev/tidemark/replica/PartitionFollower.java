@@ -106,7 +106,10 @@ public final class PartitionFollower extends PartitionReplica {
     state = next;
   }
 
-  /** Syncs any unsynced records, which do not count on a topic that syncs before acknowledging. */
+  /**
+   * Syncs any unsynced records if the topic syncs before acknowledging, since only synced records
+   * may be reported to the leader.
+   */
   private void syncUnsynced() {
     if (syncsBeforeAcknowledging() && log().syncedEndOffset() < log().logEndOffset()) {
       startFlush();
@@ -168,7 +171,7 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  /** Applies a high watermark of the current leader epoch that came with a read point. */
+  /** Applies the leader's high watermark from a read point of the current leader epoch. */
   public void onLeaderHighWatermark(long offset) {
     if (isPrefixOfLeader && log().failure() == null) {
       leaderHighWatermark = Math.max(leaderHighWatermark, offset);
@@ -227,7 +230,10 @@ public final class PartitionFollower extends PartitionReplica {
     return hold;
   }
 
-  /** Holds, steps or releases this follower. To the leader, a held follower is a slow one. */
+  /**
+   * Pauses this follower's fetching, allows a single fetch, or resumes it. To the leader, a paused
+   * follower just looks slow.
+   */
   public void hold(FetchHold next) {
     hold = next;
     stepListener.run();
@@ -280,8 +286,8 @@ public final class PartitionFollower extends PartitionReplica {
     }
     EpochEnd diverging = response.diverging();
     if (response.error() == Errors.OFFSET_OUT_OF_RANGE && diverging != null) {
-      // First truncate the records that the leader never had, as a lost tail. It had the others and
-      // deleted them.
+      // First truncate the records that the leader never had, saving them as a lost tail. The rest
+      // of this log is not lost data: the leader had those records and has deleted them.
       return onDiverging(requested, diverging);
     }
     if (response.error() != Errors.NONE) {
@@ -327,13 +333,13 @@ public final class PartitionFollower extends PartitionReplica {
       return new FollowerPurges(this, truncation).onMissedPurge(purged, leaderStart);
     }
     if (purged == null && marks().takeEmptied() && !marks().purgeMark().equals(PurgeMark.NONE)) {
-      // The mark referred to records that are gone.
+      // Resets the purge mark, since a truncation has removed all the records that it referred to.
       new FollowerPurges(this, truncation).adoptPurgeMark(PurgeMark.NONE);
       return step();
     }
     if ((!isPrefixOfLeader && !response.epochVerified() && truncation.cannotBeCompared(leaderStart))
         || (hasRecords && truncation.isAllBelow(leaderStart, requireNonNull(records)))) {
-      truncation.truncateFullyAndStartAt(leaderStart); // and then fetches these records again
+      truncation.truncateFullyAndStartAt(leaderStart); // the records are fetched again afterwards
       return step();
     }
     isPrefixOfLeader = true;
@@ -381,8 +387,8 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   /**
-   * The leader completes DeleteRecords by the reported log start offset, so only a durable one is
-   * reported.
+   * Checkpoints the log start offset if it has advanced. Only a durable log start offset is
+   * reported to the leader, because the leader relies on it to complete DeleteRecords requests.
    */
   private void persistLogStart() {
     if (log().logStartOffset() > durableStart.offset()) {
@@ -405,8 +411,9 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   /**
-   * Follows the leader's high watermark, one response behind and capped at the stored end offset. A
-   * new leader's high watermark may be below this replica's, but only a truncation lowers this one.
+   * Advances to the leader's high watermark from the last response, capped at the stored end
+   * offset. A new leader's high watermark may be lower than this replica's, which never decreases
+   * except in a truncation.
    */
   private void advanceHighWatermark() {
     long offset =
@@ -501,7 +508,8 @@ public final class PartitionFollower extends PartitionReplica {
     } else if (endOffset < log().logEndOffset()) {
       truncation.truncateDiverged(endOffset);
     } else {
-      // The offset is in range by now. If not, the backoff prevents a request storm.
+      // The fetch offset should be in range now. If it is still rejected, the backoff prevents a
+      // request storm.
       return FollowerStep.BACK_OFF;
     }
     return step();

@@ -125,7 +125,10 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  /** Applies state and min ISR of one metadata image together; mixing two images is unsafe. */
+  /**
+   * Applies the partition state and min ISR of the same metadata image together. Combining values
+   * from different images would be unsafe.
+   */
   void onCommitted(CommittedPartition committed, int minIsr) {
     if (committed.partitionEpoch() > isrState.partitionEpoch()) {
       minInSyncReplicas = minIsr;
@@ -135,20 +138,21 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** Applies a changed {@code min.insync.replicas}. */
   public void onMinInSyncReplicas(int newMinIsr) {
-    // A draining leader keeps an outdated ISR, which a lower min ISR must not make sufficient.
+    // A draining leader's ISR is outdated, so a lower min ISR is ignored: it could let that ISR
+    // commit records.
     minInSyncReplicas = isDraining() ? Math.max(minInSyncReplicas, newMinIsr) : newMinIsr;
     onIsrChanged();
   }
 
   /**
-   * Shrinks the ISR by lagging followers and expands it by caught-up ones. Must be called at least
-   * every half of {@code replica.lag.time.max.ms}.
+   * Proposes to remove lagging followers from the ISR and to add caught-up ones. Must be called at
+   * least twice per {@code replica.lag.time.max.ms}.
    */
   public void checkIsr() {
     if (!isStopped() && !isrState.isSingleReplica() && !keepsLaggards) {
       isrState.maybeShrink(log().logEndOffset(), context().clock().monotonicMs());
       isrState.stopAwaitingFencing();
-      advanceHighWatermark(); // a follower outside the ISR may have stopped holding it back
+      advanceHighWatermark(); // it may no longer have to wait for a follower outside the ISR
       maybeExpandIsr();
     }
   }
@@ -309,8 +313,8 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
-   * No live or electable replica has records below it, even after a crash (KIP-107); -1 while one
-   * of them has not reported its log start offset.
+   * The offset below which no live or electable replica has records, even after a crash (KIP-107);
+   * -1 while one of them has not reported its log start offset.
    */
   public long lowWatermark() {
     return logStart.lowWatermark(isUnderMinIsr());
@@ -492,7 +496,10 @@ public final class PartitionLeader extends PartitionReplica {
     return Errors.NONE;
   }
 
-  /** Responds to a follower's Fetch request even if idle, which shows it that the logs match. */
+  /**
+   * Responds to a follower's Fetch request even if there is nothing new, so that the follower
+   * learns that its log matches the leader's.
+   */
   public void respondTo(int followerId) {
     observers.onResponseRequested(followerId);
   }
@@ -541,7 +548,10 @@ public final class PartitionLeader extends PartitionReplica {
     return meters.status(isrState);
   }
 
-  /** Suspends {@link #checkIsr}, so that a guided tour can proceed at its reader's pace. */
+  /**
+   * Suspends {@link #checkIsr}, so that lagging followers stay in the ISR while a user steps
+   * through a guided tour.
+   */
   public void keepLaggards(boolean keep) {
     keepsLaggards = keep;
   }

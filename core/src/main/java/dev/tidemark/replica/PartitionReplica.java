@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * The base class of a partition's leader and follower roles on this broker. A role lasts from its
  * construction until {@link #stop()}; the next role takes over the log. Owned by one shard.
  *
- * <p>On a topic that syncs before acknowledging ({@code flush.messages=1}), only synced records
- * count, both here and in the fetch offset that a follower reports. Records appended during a sync
- * share the next one (group commit).
+ * <p>On a topic that syncs before acknowledging ({@code flush.messages=1}), a replica treats only
+ * synced records as stored, and a follower reports only those in its fetch offset. Records appended
+ * during a sync are all covered by the next sync (group commit).
  */
 public abstract sealed class PartitionReplica implements AutoCloseable
     permits PartitionLeader, PartitionFollower {
@@ -60,7 +60,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return context.brokerId();
   }
 
-  /** Runs {@code action} once the current marks survive a crash. */
+  /** Runs {@code action} once the current {@link ReplicaMarks} have been checkpointed. */
   public final void afterCheckpoint(Runnable action) {
     context.checkpoints().persistLogStart(log, action);
   }
@@ -193,7 +193,8 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   final void setHighWatermark(long offset) {
     highWatermark = offset;
     log.producers()
-        .removeEndedBelow(offset); // or they would accumulate on a replica without readers
+        // Otherwise ended transactions would accumulate on a replica without readers.
+        .removeEndedBelow(offset);
   }
 
   /** Clamps an offset to the range from the log start offset to the log end offset. */
@@ -208,8 +209,8 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   }
 
   /**
-   * The end offset that counts for acknowledgements, exclusive: the synced end offset if the topic
-   * syncs before acknowledging, otherwise the log end offset.
+   * The end offset of the records that may be acknowledged, exclusive: the synced end offset if the
+   * topic syncs before acknowledging, otherwise the log end offset.
    */
   public final long storedEndOffset() {
 
@@ -262,8 +263,8 @@ public abstract sealed class PartitionReplica implements AutoCloseable
       onSyncFailed();
       return;
     }
-    // A running sync of the previous role may cover all records. An empty sync queued behind it
-    // then signals that everything is synced.
+    // Even an empty task is queued if a sync from the previous role is still running. That sync may
+    // cover all records, and the empty task behind it signals its completion.
     if (!task.isEmpty() || log.isFlushing()) {
       flushing = true;
       context.background().run(SYNCS, task, (done, failure) -> onFlushed(task, done, failure));

@@ -6,7 +6,10 @@ package dev.tidemark.replica;
 final class RateMeter {
   private static final long WINDOW_MS = 5_000;
 
-  /** Keeps the first batch from counting as an enormous rate. */
+  /**
+   * The minimum period over which a rate is computed, so that the first batch does not produce an
+   * enormous rate.
+   */
   private static final long MIN_SPAN_MS = 1_000;
 
   private final long createdMs;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A leader's response to a {@link FollowerFetch}. All offsets are taken at the same moment. The
  * receiver must release the slice of {@code read}.
  *
- * @param highWatermark the leader's high watermark; with an error, this and the next two are -1
+ * @param highWatermark the leader's high watermark; with an error, this and the log start and end
+ *     offsets are -1
  * @param logEndOffset the leader's log end offset
  * @param diverging where the follower's last fetched epoch ends in the leader's log, if that is
  *     below the fetch offset; the response then has no records. Also set with OFFSET_OUT_OF_RANGE

@@ -19,7 +19,7 @@ public final class ReplicaMarks {
   private int generation;
   private boolean isEmptied;
 
-  /** The offsets that digests of this generation have spanned. */
+  /** The offset range covered by the digests that were computed in the current generation. */
   private long digestsStartOffset = Long.MAX_VALUE;
 
   private long digestsEndOffset;
@@ -32,7 +32,10 @@ public final class ReplicaMarks {
     return log;
   }
 
-  /** The first call reads the mark's file, so use this only where the log is opened anyway. */
+  /**
+   * The log's purge mark. The first call reads a file, so call this only where the log's files are
+   * accessed anyway.
+   */
   public PurgeMark purgeMark() throws IOException {
     if (purgeMark == null) {
       purgeMark = PurgeMark.read(log.dir(), log.logEndOffset());
@@ -45,7 +48,7 @@ public final class ReplicaMarks {
     purgeMark = written;
   }
 
-  /** The log has matched another replica's below this offset. */
+  /** The offset below which the log was found to match another replica's log. */
   public long verifiedOffset() {
     return Math.max(verifiedOffset, expectedStartOffset());
   }
@@ -55,7 +58,10 @@ public final class ReplicaMarks {
     return Math.min(lostStartOffset, log.logStartOffset());
   }
 
-  /** The log started at {@code offset} when it was closed, and starts higher now. */
+  /**
+   * Records that the log's first segments are missing: it started at {@code offset} when it was
+   * closed, and starts higher now.
+   */
   public void onStartLost(long offset) {
     lostStartOffset = offset;
   }
@@ -66,20 +72,26 @@ public final class ReplicaMarks {
     differenceOffset = difference < log.logEndOffset() ? difference : Long.MAX_VALUE;
   }
 
-  /** Whether a comparison has found records here that other replicas do not have. */
+  /**
+   * Whether a comparison has found that this log differs from another replica's at an offset that
+   * is still in the log.
+   */
   public boolean differs() {
     return differenceOffset >= expectedStartOffset() && differenceOffset < log.logEndOffset();
   }
 
   /**
-   * Increases with every truncation and every request for one, so that a late request has no
-   * effect.
+   * A counter that increases with every truncation and every request to truncate, so that a delayed
+   * request can be recognized and ignored.
    */
   public int generation() {
     return generation;
   }
 
-  /** The cleaner has used nothing at or above this offset since the log was opened. */
+  /**
+   * The offset below which compaction has worked since the log was opened. No record at or above it
+   * has caused an older record to be removed.
+   */
   public long compactionHorizon() {
     return compactionHorizon;
   }
@@ -95,7 +107,8 @@ public final class ReplicaMarks {
   }
 
   /**
-   * Applies a comparison's result, unless its digests were of a log that has since been replaced.
+   * Applies a comparison's result, unless the log has been truncated since the comparison's digests
+   * were computed.
    */
   public void onMatch(MatchedRange range) {
     boolean isOfThisLog =
@@ -116,7 +129,8 @@ public final class ReplicaMarks {
   /** The log differs from another replica's at {@code offset}. */
   public void onDifference(long offset) {
     differenceOffset = Math.min(differenceOffset, offset);
-    // Recopied records may lack tombstones for older records, so those are compared again too.
+    // In a compacted log, the records that are copied again may lack tombstones for older records,
+    // so the whole log must be compared again.
     verifiedOffset = log.config().compact() ? 0 : Math.min(verifiedOffset, offset);
   }
 
@@ -133,7 +147,7 @@ public final class ReplicaMarks {
       lostStartOffset = Long.MAX_VALUE;
     }
     if (log.config().compact() && verifiedOffset > log.logEndOffset()) {
-      verifiedOffset = 0; // the cleaner may have used the truncated records
+      verifiedOffset = 0; // the truncated records may have caused older ones to be compacted away
     }
     compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());
     verifiedOffset = Math.min(verifiedOffset, log.logEndOffset());

@@ -88,10 +88,10 @@ final class ReplicaProgress {
   }
 
   /**
-   * Records a fetch that did not diverge. A fetch that reaches the leader's log end offset makes
-   * the follower caught up as of now. A fetch that reaches the leader's log end offset at the
-   * previous fetch makes it caught up as of that fetch; otherwise no follower would stay in sync
-   * under steady writes.
+   * Records a fetch that did not diverge. If the fetch offset has reached the leader's log end
+   * offset, the follower is caught up as of now. If it has reached the log end offset that the
+   * leader had at the previous fetch, the follower was caught up as of that fetch. Without this
+   * second rule, no follower would stay in sync under steady writes.
    */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     awaitsFencing = false;
@@ -115,8 +115,8 @@ final class ReplicaProgress {
   }
 
   /**
-   * Called after an append. A follower that had the whole log before it was caught up as of its
-   * broker's last Fetch request.
+   * Called after an append. If the follower had the whole log before the append, it is considered
+   * caught up as of its broker's last Fetch request.
    */
   void onLeaderAppend(long endOffsetBefore, long lastContactMs) {
     if (endOffset == endOffsetBefore) {

@@ -3,8 +3,8 @@ package dev.tidemark.replica;
 import dev.tidemark.log.LogId;
 
 /**
- * Notified on the shard of the leader that a replica follows, so that a fetcher can be assigned.
- * Called at the end of each {@link HostedReplica#apply} that results in a follower, and when the
+ * Receives notice of which leader a replica follows, so that a fetcher can be assigned. Called on
+ * the shard at the end of each {@link HostedReplica#apply} that results in a follower, and when the
  * follower role ends.
  */
 public interface RoleListener {

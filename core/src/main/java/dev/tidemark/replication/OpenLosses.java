@@ -28,14 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The elections that this broker won and whose losses are not yet confirmed. An entry is settled
- * when the old leader fetches from this broker without diverging; its own list then has the records
- * that it truncated. If another broker leads by then, the entry is settled once the old leader
- * rejoins the ISR, unless it returned without its log.
+ * The possible losses of records in the elections that this broker won, for as long as they are
+ * unconfirmed. An entry is settled when the old leader fetches from this broker without diverging;
+ * the old leader's own list of lost tails then has the records that it truncated. If another broker
+ * leads by then, the entry is settled once the old leader rejoins the ISR, unless it returned
+ * without its log.
  *
  * <p>The entries are kept in one file, which is written in the background soon after each change.
- * An election therefore never waits for the disk, and the entry of one just before a crash is lost.
- * Owned by the data shard.
+ * An election therefore never waits for the disk, but the entry for an election just before a crash
+ * is lost. Owned by the data shard.
  */
 public final class OpenLosses implements MetadataListener {
   /**
@@ -69,8 +70,8 @@ public final class OpenLosses implements MetadataListener {
   private boolean stopped;
 
   /**
-   * An open loss, with the directory id of the old leader's log; {@code LOST} once that replica was
-   * removed.
+   * An open loss. {@code dir} is the directory id of the old leader's log, or {@code LOST} once
+   * that replica has been removed.
    */
   private static final class Open {
     private final ElectionLoss loss;
@@ -204,8 +205,8 @@ public final class OpenLosses implements MetadataListener {
   }
 
   /**
-   * An old leader whose replica is removed or recreated in another log directory returns without
-   * its log.
+   * Detects old leaders whose replica was removed or recreated in another log directory, since they
+   * will return without their logs.
    */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
@@ -220,7 +221,9 @@ public final class OpenLosses implements MetadataListener {
     for (Open one : losses) {
       if (one.loss.certainty() == State.GONE && one.recordedState != State.GONE) {
         one.recordedState =
-            State.GONE; // or after a restart its return to the ISR would look like a truncation
+            // Persist this, or after a restart the old leader's return to the ISR would look like a
+            // truncation.
+            State.GONE;
         changed = true;
       }
       if (state != null && !one.hasItsLog(state) && !one.dir.equals(DirectoryId.LOST)) {
@@ -274,7 +277,9 @@ public final class OpenLosses implements MetadataListener {
     if (state == null || loss.certainty() == State.EXACT) {
       return true;
     }
-    // No leader role watches the old leader's fetches for an entry that was read from the file.
+    // This broker sees the old leader's fetches only while it is the leader, and not for an entry
+    // that was restored from the file. Otherwise the old leader's return to the ISR settles the
+    // entry.
     boolean unwatched =
         (state.leader != nodeId || one.restored) && state.leaderEpoch > loss.newLeaderEpoch();
     return loss.certainty() == State.UNCONFIRMED
@@ -323,7 +328,10 @@ public final class OpenLosses implements MetadataListener {
     return kept.toString();
   }
 
-  /** Formatted in the background, since a failover leaves thousands. */
+  /**
+   * One line of the file. It is formatted in the background, since a failover can produce thousands
+   * of entries.
+   */
   private record Line(Uuid topicId, Uuid dir, LostTailEntry entry) {
     void appendTo(StringBuilder file) {
       file.append(topicId).append(':').append(dir).append(' ');

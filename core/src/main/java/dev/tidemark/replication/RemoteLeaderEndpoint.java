@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   /**
-   * Each request uses a fixed version, which is raised one release after the first that supports
-   * it.
+   * Each request type uses a fixed version. That version is raised only one release after brokers
+   * start to support the higher one.
    */
   static final short FETCH_VERSION = 18;
 

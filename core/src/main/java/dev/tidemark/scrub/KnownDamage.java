@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /** The damaged ranges that await repair. Owned by the data shard. */
 final class KnownDamage {
-  /** Further ranges are found again by a later pass. */
+  /** The limit on tracked ranges. Ranges beyond it are dropped, and found again by a later pass. */
   private static final int MAX_RANGES = 1_000;
 
   /** One partition must not crowd out the others. */

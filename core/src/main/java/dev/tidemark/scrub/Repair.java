@@ -33,7 +33,10 @@ final class Repair {
   private final boolean mayCopy;
   private final Consumer<Outcome> callback;
 
-  /** Retrying a patch will not help: the damage is too large, or intact batches did not fit. */
+  /**
+   * True if retrying a patch will not help: the damage is too large, or another replica's intact
+   * batches did not fit.
+   */
   private boolean needsCopy;
 
   Repair(
@@ -65,15 +68,17 @@ final class Repair {
   }
 
   /**
-   * May take several scans: each ends with its segment, and the other replica may have rolled at
-   * other offsets.
+   * Collects the batches of the damaged range from one broker, and patches the log with them. This
+   * may take several scans, since each scan stops at the end of a segment and the other replica may
+   * have rolled at different offsets.
    */
   private void collect(int broker, long offset, byte[] before, Runnable fallback) {
     scanPeer(
         broker,
         new CheckQuery(id.topic(), id.partition(), offset, damage.endOffset(), true),
         check -> {
-          // A range that another replica has deleted is about to be deleted here too.
+          // Falls back if that replica is unavailable or has deleted the range. A deleted range is
+          // about to be deleted here too.
           if (check == null || check.logStartOffset() >= damage.endOffset()) {
             fallback.run();
             return;

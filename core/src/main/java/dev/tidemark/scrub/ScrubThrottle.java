@@ -4,7 +4,10 @@ import dev.tidemark.env.Timers;
 
 /** Throttles the scrubber's reads. No task runs after {@link #stop}. Owned by the data shard. */
 final class ScrubThrottle {
-  /** The minimum size charged for a scan, so that many small partitions are throttled too. */
+  /**
+   * The minimum number of bytes charged for each scan, so that scanning many small partitions is
+   * throttled too.
+   */
   private static final long MIN_BYTES = 64 << 10;
 
   private final Timers timers;

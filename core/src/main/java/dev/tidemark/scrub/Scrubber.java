@@ -118,7 +118,8 @@ public final class Scrubber {
     LogId id = scanned.log().id();
     Damage damage = scanned.check().damage();
     long intactTo = damage == null ? scanned.check().nextOffset() : damage.startOffset();
-    // A scan that starts inside a known range may have skipped its damaged bytes.
+    // Clears only the known ranges that start within the intact part of this scan. A scan that
+    // starts inside a known range may have skipped its damaged bytes.
     known.removeIf(
         one ->
             one.id().equals(id)
@@ -220,8 +221,9 @@ public final class Scrubber {
   private void repair(LocalChecks.Scanned scanned, Damage damage, Runnable next) {
     LogId id = scanned.log().id();
     int attempt = Math.max(0, known.attempts(id, damage)) + 1;
-    // Not on the first attempt, since a read error may be transient. Then with exponential backoff,
-    // since the check reads whole replicas.
+    // Copying the whole replica is allowed only on attempts 2, 4, 8 and so on. The first read error
+    // may be transient, and the check before a copy is expensive, since it reads the other replicas
+    // in full.
     boolean mayCopy = attempt > 1 && Integer.bitCount(attempt) == 1;
     Consumer<Repair.Outcome> onDone =
         outcome -> {

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 /**
  * The callback for an asynchronous call that returns a value or fails. Exactly one method is
- * called, once. The method that takes a reply says on which shard.
+ * called, once. Each method that accepts a reply documents the shard on which the reply is called.
  */
 public interface Reply<T> {
   void succeed(T result);

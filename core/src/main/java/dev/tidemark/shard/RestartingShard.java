@@ -8,8 +8,8 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 
 /**
- * A component's view of its shard, which restarts the component when one of its events throws. That
- * suits a component that is one chain of events and keeps no state that it cannot derive again.
+ * A wrapper around a shard that restarts a component when one of the component's events throws. It
+ * suits a component that runs as a single chain of events and can rebuild all of its state.
  */
 public final class RestartingShard implements Shard, Timers, Background {
   private final Shard shard;

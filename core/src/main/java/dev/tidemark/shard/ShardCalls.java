@@ -10,7 +10,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls from one data shard to an object of which each shard has its own instance.
+ * Calls from one data shard to an object that exists once per shard.
  *
  * <p>A call to the caller's own shard is a plain method call. Any other call runs as an event of
  * the target shard, and its callbacks run as events of the calling shard. Calls from one shard to
@@ -41,10 +41,10 @@ public final class ShardCalls<T> {
   }
 
   /**
-   * Creates the calls of one shard.
+   * Creates the instance through which one shard makes its calls.
    *
    * @param here the index of the calling shard
-   * @param instances by shard index; each instance is looked up only on its own shard
+   * @param instances the target objects by shard index; each is looked up only on its own shard
    */
   public ShardCalls(List<Shard> shards, int here, IntFunction<T> instances) {
     this.shards = List.copyOf(shards);
@@ -53,12 +53,12 @@ public final class ShardCalls<T> {
     this.placement = new ShardPlacement(shards.size());
   }
 
-  /** Returns calls between the same shards that target a part of each instance. */
+  /** Returns calls between the same shards whose target is {@code part} of each current target. */
   public <U> ShardCalls<U> map(Function<T, U> part) {
     return new ShardCalls<>(shards, here, index -> part.apply(instances.apply(index)));
   }
 
-  /** Returns calls between the same shards that target other objects. */
+  /** Returns calls between the same shards whose targets are {@code others}, by shard index. */
   public <U> ShardCalls<U> with(IntFunction<U> others) {
     return new ShardCalls<>(shards, here, others);
   }
@@ -158,7 +158,7 @@ public final class ShardCalls<T> {
             (target, done) -> done.accept(target), all -> action.run(), ShardCalls::rethrow);
   }
 
-  /** For calls whose failure is a failure of the caller's shard. */
+  /** A failure callback that rethrows the exception on the caller's shard. */
   public static void rethrow(RuntimeException failure) {
     throw failure;
   }

@@ -20,8 +20,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches work for other brokers, with one connection and one request in flight for each. Owned by
- * the data shard.
+ * Batches work for other brokers, with one connection and at most one request in flight per broker.
+ * Owned by the data shard.
  *
  * @param <T> the type of the queued items
  */
@@ -33,7 +33,10 @@ final class BrokerQueues<T> implements MetadataListener {
   interface Codec<T> {
     ApiMessage request(List<T> batch);
 
-    /** {@code response} is null if none arrived; the request may still have taken effect. */
+    /**
+     * Handles the response to a batch. {@code response} is null if no response arrived; the request
+     * may still have taken effect.
+     */
     void onResponse(List<T> batch, @Nullable ApiMessage response);
 
     /** Two items with the same key never share a request. */
@@ -57,12 +60,16 @@ final class BrokerQueues<T> implements MetadataListener {
     Destination destination = destinations.computeIfAbsent(brokerId, Destination::new);
     destination.queued.add(item);
     if (!destination.busy) {
-      peers.shard().execute(destination::send); // after the rest of this event's items
+      // The delay lets the rest of this event's items join the batch.
+      peers.shard().execute(destination::send);
       destination.busy = true;
     }
   }
 
-  /** A request to a fenced broker fails now, not after its timeout: its partitions have moved. */
+  /**
+   * Fails a request to a fenced broker without waiting for its timeout, because that broker's
+   * partitions have new leaders.
+   */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (delta.clusterDelta() != null) {
@@ -147,8 +154,8 @@ final class BrokerQueues<T> implements MetadataListener {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      // A timeout fails the whole queue, or items with the same key would each wait out a timeout.
-      // Their senders retry.
+      // A timeout fails the whole queue; otherwise items with the same key would time out one after
+      // another. The callers retry the failed items.
       List<T> overdue = List.of();
       if (failure == PeerConnection.Failure.TIMED_OUT) {
         overdue = List.copyOf(queued);

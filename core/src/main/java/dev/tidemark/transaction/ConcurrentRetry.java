@@ -7,11 +7,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Repeats one verification while its coordinator returns CONCURRENT_TRANSACTIONS. It waits here,
- * outside the one request that a leader has in flight to that broker, so it delays no other id.
+ * Retries one verification while the transaction coordinator returns CONCURRENT_TRANSACTIONS. A
+ * partition leader has only one request in flight to each coordinator, so waiting here rather than
+ * inside that request avoids delaying other transactional ids.
  */
 final class ConcurrentRetry {
-  /** The backoff is the wait so far divided by this, which bounds the delay that it adds. */
+  /**
+   * Each backoff is the time waited so far divided by this, so backing off adds at most a quarter
+   * to the total wait.
+   */
   private static final int BACKOFF_DIVISOR = 4;
 
   private final Shard shard;

@@ -6,7 +6,7 @@ import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 import java.util.function.BooleanSupplier;
 
-/** What all partitions of one broker's transaction coordinator share. */
+/** The state and services shared by all partitions of one broker's transaction coordinator. */
 record CoordinatorContext(
     TransactionConfig config,
     Shard shard,

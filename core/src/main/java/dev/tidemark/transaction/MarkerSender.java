@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the markers of decided transactions to their partitions' leaders. It retries until each is
- * committed or the coordinator resigns. Owned by the data shard.
+ * Sends the markers of decided transactions to the leaders of their partitions. Retries until each
+ * marker is committed or the coordinator resigns. Owned by the data shard.
  */
 public final class MarkerSender {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerSender.class);
@@ -98,8 +98,8 @@ public final class MarkerSender {
       }
       PartitionRegistration state = TopicPartitions.find(peers.view().image(), partition);
       if (state == null) {
-        // The partition was deleted. It cannot be newer than this broker's metadata, since any
-        // topic that an earlier coordinator knew predates this election.
+        // The partition was deleted. It cannot just be too new for this broker's metadata: any
+        // topic that an earlier coordinator knew was created before this coordinator's election.
         countDown();
         return;
       }

@@ -9,7 +9,10 @@ final class Operation {
   /** Receives the result. */
   @FunctionalInterface
   interface Callback {
-    /** {@code record} is the state after the request, or null if it failed. */
+    /**
+     * Receives the error and {@code record}, the state after the request. The record is null if the
+     * request failed.
+     */
     void onResult(Errors error, @Nullable TransactionRecord record);
   }
 
@@ -34,7 +37,7 @@ final class Operation {
     return rule.decide(current, newProducerId, nowMs);
   }
 
-  /** Offers an unused producer id to the next decision; -1 withdraws it. */
+  /** Gives the next call of {@link #decide} an unused producer id; -1 clears it. */
   void offerProducerId(long id) {
     newProducerId = id;
   }
@@ -47,7 +50,10 @@ final class Operation {
     timer = next;
   }
 
-  /** Whether the results of other transactional ids wait for this one's. */
+  /**
+   * Whether this operation shares a response with other transactional ids, so that their results
+   * wait for it.
+   */
   boolean sharesResponse() {
     return sharesResponse;
   }
@@ -60,7 +66,7 @@ final class Operation {
     complete(error, null);
   }
 
-  /** Has no effect after the first result. */
+  /** Reports the result to the callback. Later calls have no effect. */
   void complete(Errors error, @Nullable TransactionRecord record) {
     if (!done) {
       done = true;

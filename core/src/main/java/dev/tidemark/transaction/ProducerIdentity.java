@@ -3,14 +3,18 @@ package dev.tidemark.transaction;
 /**
  * The producer id and epoch that own a transactional id.
  *
- * @param lastEpoch the epoch before the last bump, by which a retry is recognized (KIP-360); or -1
- * @param previousId the id before the epochs ran out, for the same purpose; or -1
- * @param nextId the id that takes over once the markers are written; or -1
+ * @param lastEpoch the epoch before the last bump, used to recognize a retry (KIP-360); or -1
+ * @param previousId the producer id that was replaced when its epochs ran out, also used to
+ *     recognize a retry; or -1
+ * @param nextId the producer id that takes over once the markers are written; or -1
  */
 record ProducerIdentity(long id, short epoch, short lastEpoch, long previousId, long nextId) {
   static final short NONE = -1;
 
-  /** The last epoch that a producer gets. The one above it is kept for markers that fence it. */
+  /**
+   * The highest epoch that a producer gets. The epoch above it is reserved for the markers that
+   * fence that producer.
+   */
   static final short LAST_USABLE_EPOCH = Short.MAX_VALUE - 1;
 
   static ProducerIdentity first(long id) {
@@ -21,7 +25,10 @@ record ProducerIdentity(long id, short epoch, short lastEpoch, long previousId, 
     return epoch >= LAST_USABLE_EPOCH;
   }
 
-  /** The next epoch; with {@code retriable}, a request in the current one counts as a retry. */
+  /**
+   * Returns this identity with the next epoch. If {@code retriable}, a later request with the old
+   * epoch is treated as a retry.
+   */
   ProducerIdentity bumped(boolean retriable) {
     short next = (short) Math.min(epoch + 1, Short.MAX_VALUE);
     return new ProducerIdentity(id, next, retriable ? epoch : NONE, NONE, NONE);
@@ -35,7 +42,10 @@ record ProducerIdentity(long id, short epoch, short lastEpoch, long previousId, 
     return new ProducerIdentity(id, epoch, lastEpoch, previousId, newId);
   }
 
-  /** The producer has used this identity, so no retry with an older one can follow. */
+  /**
+   * Returns this identity without the previous id and epoch. Once the producer has used this
+   * identity, it cannot retry with an older one.
+   */
   ProducerIdentity inUse() {
     return new ProducerIdentity(id, epoch, NONE, NONE, NONE);
   }
@@ -44,7 +54,7 @@ record ProducerIdentity(long id, short epoch, short lastEpoch, long previousId, 
     return nextId == NONE ? this : new ProducerIdentity(nextId, (short) 0, lastEpoch, id, NONE);
   }
 
-  /** Whether these are the id and epoch that ran out. */
+  /** Whether this identity directly replaced the given producer id, whose epochs ran out. */
   boolean replaces(long oldId, short oldEpoch) {
     return previousId == oldId && oldId != id && oldEpoch >= LAST_USABLE_EPOCH && epoch == 0;
   }

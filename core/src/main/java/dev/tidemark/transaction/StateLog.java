@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One leadership of a partition of {@code __transaction_state}: its reads, appends and commits. */
+/**
+ * Reads and appends to a partition of {@code __transaction_state}, and waits for commits, during
+ * one period of leadership.
+ */
 final class StateLog implements HighWatermarkListener {
   private static final Logger LOG = LoggerFactory.getLogger(StateLog.class);
 
@@ -52,8 +55,8 @@ final class StateLog implements HighWatermarkListener {
   }
 
   /**
-   * Replays the whole log, and runs {@code done} once all of it is committed. Acting earlier could
-   * send markers for a decision that the next failover loses.
+   * Replays the whole log, and runs {@code done} once all of it is committed. A coordinator that
+   * acted earlier could send markers for a decision that is then lost in a failover.
    */
   void load(BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
     shard.execute(() -> loadFrom(0, replay, done));
@@ -98,7 +101,7 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
-  /** Returns {@code NONE}, or a retriable error if the append failed. */
+  /** Appends the batch and returns {@code NONE}, or a retriable error if the append failed. */
   Errors append(ByteBuffer batch) {
     if (isStopped()) {
       return Errors.NOT_COORDINATOR;

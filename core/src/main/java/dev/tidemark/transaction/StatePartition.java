@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transactional ids of one partition of {@code __transaction_state}, for one leadership: loads
- * them, aborts transactions that time out and expires unused ids.
+ * The transactional ids of one partition of {@code __transaction_state}, during one period of
+ * leadership. Loads the ids, aborts transactions that time out, and expires unused ids.
  */
 final class StatePartition {
   private static final Logger LOG = LoggerFactory.getLogger(StatePartition.class);
@@ -115,8 +115,9 @@ final class StatePartition {
   }
 
   /**
-   * If this wall clock is behind the one that started the transaction, the deadline is at most one
-   * timeout from now.
+   * Sets the deadline of an open transaction, or clears it once the transaction has ended. The
+   * deadline is at most one timeout from now, even if this broker's wall clock is behind the clock
+   * that recorded the start.
    */
   void trackTimeout(TransactionalId id, TransactionRecord record) {
     if (record.isOngoing()) {
@@ -153,7 +154,10 @@ final class StatePartition {
     }
   }
 
-  /** If a failover loses the tombstones, the next coordinator expires the same ids again. */
+  /**
+   * Writes tombstones for expired ids, without waiting for their commit. If a failover loses the
+   * tombstones, the next coordinator expires the same ids again.
+   */
   void expireIds() {
     if (availability() != Errors.NONE) {
       return;

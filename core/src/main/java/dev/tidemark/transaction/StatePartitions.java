@@ -79,7 +79,10 @@ final class StatePartitions implements MetadataListener {
     }
   }
 
-  /** Loads without waiting for a request, because a predecessor may have left markers unsent. */
+  /**
+   * Starts loading each partition that this broker now leads. It does not wait for a request,
+   * because the previous coordinator may have left markers unsent.
+   */
   void followLeadership() {
     TopicImage topic = context.view().image().topics().getTopic(TOPIC);
     if (topic == null || stopped) {
@@ -111,7 +114,8 @@ final class StatePartitions implements MetadataListener {
         () -> {
           if (!stopped) {
             every(intervalMs, check);
-            followLeadership(); // a reopened log gets a new role without new metadata
+            // A reopened log gets a new leader object without any metadata change.
+            followLeadership();
             all().forEach(check);
           }
         };

@@ -10,7 +10,7 @@ package dev.tidemark.transaction;
  *     transaction.remove.expired.transaction.cleanup.interval.ms}
  * @param concurrentWaitMs {@code add.partitions.to.txn.retry.backoff.max.ms}: how long a request
  *     waits for the previous transaction before it gets CONCURRENT_TRANSACTIONS
- * @param maxHeapBytes new transactional ids are rejected once the known ones take this much
+ * @param maxHeapBytes new transactional ids are rejected once the known ids use this much heap
  */
 public record TransactionConfig(
     int maxTimeoutMs,

@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
  * The transaction coordinator for the partitions of {@code __transaction_state} that this broker
  * leads. Owned by the data shard.
  *
- * <p>A callback runs once, before the method returns or in a later event. Errors are those of the
- * newest request versions.
+ * <p>Each callback runs once, either before the method returns or in a later event. It receives the
+ * error codes of the newest request versions.
  */
 public final class TransactionCoordinator {
   private final CoordinatorContext context;
   private final StatePartitions partitions;
 
-  /** The result of InitProducerId or EndTxn: the identity to use next, or -1 with an error. */
+  /**
+   * The result of InitProducerId or EndTxn: the producer id and epoch to use next. Both are -1 if
+   * there is an error.
+   */
   public record Result(Errors error, long producerId, short producerEpoch) {
     public static Result failed(Errors error) {
       return new Result(error, ProducerIdentity.NONE, ProducerIdentity.NONE);
@@ -78,8 +81,8 @@ public final class TransactionCoordinator {
   }
 
   /**
-   * Adds partitions to a transaction or, with {@code verifyOnly}, checks that they are in it. If
-   * one of them does not exist, none is added.
+   * Adds partitions to a transaction or, with {@code verifyOnly}, checks that they are already in
+   * it. If any of the partitions does not exist, none is added.
    */
   public void addPartitions(
       AddPartitionsToTxnTransaction request,
@@ -89,15 +92,16 @@ public final class TransactionCoordinator {
   }
 
   /**
-   * The same for one of the transactions in another broker's request. So as not to delay the
-   * others, it returns CONCURRENT_TRANSACTIONS instead of waiting for the id or for a slow commit.
+   * Adds or verifies the partitions of one transaction from another broker's batched request. To
+   * avoid delaying the rest of the batch, it returns CONCURRENT_TRANSACTIONS instead of waiting for
+   * a busy transactional id or a slow commit.
    */
   public void addPartitionsInBatch(
       AddPartitionsToTxnTransaction request, Consumer<Map<TopicPartition, Errors>> done) {
     addPartitions(request, true, true, done);
   }
 
-  /** How long a request may wait for the previous one of its transactional id. */
+  /** How long a request may wait behind an earlier request for the same transactional id. */
   int concurrentWaitMs() {
     return context.config().concurrentWaitMs();
   }
@@ -159,7 +163,10 @@ public final class TransactionCoordinator {
         (error, record) -> done.accept(error));
   }
 
-  /** Responds once the decision is committed; the markers follow. */
+  /**
+   * Commits or aborts a transaction. Responds once the decision is committed to the transaction
+   * log; the markers are written afterwards.
+   */
   public void endTransaction(EndTxnRequestData request, boolean version2, Consumer<Result> done) {
     long id = request.producerId();
     short epoch = request.producerEpoch();
@@ -222,7 +229,10 @@ public final class TransactionCoordinator {
     context.markers().hold(hold);
   }
 
-  /** Stops loading and the periodic checks. Requests fail as the leaders stop. */
+  /**
+   * Stops loading partitions and stops the periodic checks. Pending requests fail when their
+   * partition's leader stops.
+   */
   public void stop() {
     partitions.stop();
   }

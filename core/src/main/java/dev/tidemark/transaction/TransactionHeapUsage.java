@@ -34,7 +34,10 @@ final class TransactionHeapUsage {
     return ID_BYTES + 2L * id.length();
   }
 
-  /** The InitProducerId response has no error message, so the reason for a rejection is logged. */
+  /**
+   * Whether the heap limit allows a new transactional id. A rejection is logged, because the
+   * InitProducerId response has no error message.
+   */
   boolean admitsNewId() {
     if (usedBytes >= maxBytes && clock.monotonicMs() >= nextWarningMs) {
       nextWarningMs = clock.monotonicMs() + WARNING_INTERVAL_MS;

@@ -21,15 +21,19 @@ import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.Pa
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's records of {@code __transaction_state}. One tagged field is added, which Kafka's tools
- * skip: the last epoch. Without it, a new coordinator would fence a retried InitProducerId.
+ * Encodes and decodes Kafka's records of {@code __transaction_state}. Tidemark adds one tagged
+ * field, which Kafka's tools skip: the producer's previous epoch. Without it, a new coordinator
+ * would fence a producer that retries InitProducerId.
  */
 final class TransactionLogFormat {
   private static final short VERSION_2 = 2;
 
   private TransactionLogFormat() {}
 
-  /** A batch of one record; {@code flexible} from {@code transaction.version} 1 on. */
+  /**
+   * Encodes a batch of one record. {@code flexible} is true if {@code transaction.version} is at
+   * least 1.
+   */
   static ByteBuffer batch(String id, TransactionRecord record, boolean flexible, long nowMs) {
     byte[] value = encode(record, flexible || record.bumpsEpoch());
     return batchOf(new SimpleRecord(nowMs, TransactionLog.keyToBytes(id), value));
@@ -75,8 +79,8 @@ final class TransactionLogFormat {
   }
 
   /**
-   * Passes each record of whole batches to {@code replay}, a tombstone as null. Keys of other types
-   * are skipped, as in Kafka.
+   * Passes each record in the complete batches to {@code replay}, with null for a tombstone.
+   * Records with other key types are skipped, as in Kafka.
    */
   static void read(ByteBuffer batches, BiConsumer<String, @Nullable TransactionRecord> replay) {
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {

@@ -9,11 +9,12 @@ import org.apache.kafka.coordinator.transaction.TransactionState;
 
 /**
  * The state of one transactional id, as stored in a record of {@code __transaction_state}. The
- * methods return the next state; {@link TransactionRules} decides which of them is allowed.
+ * methods return the next state; {@link TransactionRules} decides which transitions are allowed.
  *
  * @param partitions the partitions in the current transaction, sorted
- * @param startMs when the transaction started, on the wall clock; -1 before the first
- * @param bumpsEpoch whether the transaction follows version 2, whose end raises the epoch
+ * @param startMs when the transaction started, on the wall clock; -1 before the first transaction
+ * @param bumpsEpoch whether the transaction uses transaction version 2, in which ending it bumps
+ *     the producer epoch
  */
 record TransactionRecord(
     ProducerIdentity producer,
@@ -64,7 +65,10 @@ record TransactionRecord(
         version2);
   }
 
-  /** The decision; {@code marker} is the identity that the markers carry. */
+  /**
+   * The state after the decision to commit or abort. {@code marker} is the identity that the
+   * markers carry.
+   */
   TransactionRecord prepared(
       boolean commit, ProducerIdentity marker, boolean version2, long nowMs) {
     return new TransactionRecord(

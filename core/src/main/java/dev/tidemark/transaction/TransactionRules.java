@@ -32,7 +32,10 @@ final class TransactionRules {
 
   private TransactionRules() {}
 
-  /** InitProducerId. A new producer sends -1 for id and epoch; one that recovers sends its own. */
+  /**
+   * InitProducerId. A new producer sends -1 for the id and epoch; a recovering producer sends its
+   * current ones.
+   */
   static Rule init(long id, short epoch, int timeoutMs, boolean clusterBumpsEpochs) {
     return (current, newId, nowMs) -> {
       if (current == null) {
@@ -64,7 +67,7 @@ final class TransactionRules {
     };
   }
 
-  /** Changes nothing, but fails for any producer except the owner. */
+  /** Changes nothing, and fails unless the given producer id and epoch own the transactional id. */
   static Rule verify(long id, short epoch) {
     return (current, newId, nowMs) -> checkOwner(current, id, epoch);
   }
@@ -82,7 +85,7 @@ final class TransactionRules {
     };
   }
 
-  /** EndTxn before version 5, where the epoch stays. */
+  /** EndTxn before version 5, which does not bump the producer epoch. */
   static Rule end(long id, short epoch, boolean commit) {
     return (current, newId, nowMs) -> {
       Transition checked = checkOwner(current, id, epoch);
@@ -95,14 +98,18 @@ final class TransactionRules {
     };
   }
 
-  /** EndTxn from version 5 on. The new epoch keeps late requests out of the next transaction. */
+  /**
+   * EndTxn from version 5 on, which bumps the producer epoch to keep late requests out of the next
+   * transaction.
+   */
   static Rule endAndBump(long id, short epoch, boolean commit) {
     return (current, newId, nowMs) -> {
       if (current == null) {
         return WRONG_ID;
       }
       ProducerIdentity owner = current.producer();
-      // After an end without a bump, the previous epoch is that of a fenced producer.
+      // The previous epoch indicates a retry only if ending the transaction bumped the epoch.
+      // Otherwise that epoch belongs to a fenced producer.
       boolean ended = !current.isOngoing() && current.bumpsEpoch();
       if (ended
           && ((id == owner.id() && epoch + 1 == owner.epoch()) || owner.replaces(id, epoch))) {
@@ -120,13 +127,19 @@ final class TransactionRules {
     };
   }
 
-  /** Aborts a transaction that has timed out, unless another record has replaced it by then. */
+  /**
+   * Aborts a transaction that has timed out, unless its state has changed by the time the rule
+   * runs.
+   */
   static Rule timeOut(TransactionRecord open, boolean clusterBumpsEpochs) {
     return (current, newId, nowMs) ->
         open.equals(current) ? fence(open, clusterBumpsEpochs, newId, nowMs) : Transition.UNCHANGED;
   }
 
-  /** The markers carry a new epoch, so partitions reject the producer's later writes. */
+  /**
+   * Aborts the open transaction and fences its producer: the markers carry a new epoch, so
+   * partitions reject the producer's later writes.
+   */
   private static Transition fence(
       TransactionRecord open, boolean version2, long newId, long nowMs) {
     return version2

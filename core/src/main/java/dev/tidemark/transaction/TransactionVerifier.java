@@ -20,14 +20,14 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies with a producer's coordinator that a partition is in the transaction, before the first
- * transactional write to it (KIP-890). Otherwise its marker might never be written. Owned by the
- * data shard.
+ * Before the first transactional write to a partition, verifies with the producer's coordinator
+ * that the partition is in the transaction (KIP-890). Otherwise the partition might never get the
+ * transaction's marker. Owned by the data shard.
  */
 public final class TransactionVerifier implements WriteVerifier {
   private static final short REQUEST_VERSION = 5;
 
-  /** What a client's request version allows. */
+  /** How a write is checked, which depends on the client's request version. */
   public enum Mode {
     /** Verify, for a client that does not know TRANSACTION_ABORTABLE. */
     VERIFY_LEGACY,
@@ -106,7 +106,10 @@ public final class TransactionVerifier implements WriteVerifier {
     return state == null ? -1 : state.leader;
   }
 
-  /** Every producer retries NOT_ENOUGH_REPLICAS, so Kafka uses it for coordinator errors. */
+  /**
+   * Maps the coordinator's error to the error for the client. As in Kafka, an unavailable
+   * coordinator becomes NOT_ENOUGH_REPLICAS, because every producer retries that error.
+   */
   private static Errors forClient(@Nullable Errors error, Mode mode) {
     if (error == null) {
       return Errors.NOT_ENOUGH_REPLICAS;

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the requests of one transactional id, one at a time.
  *
- * <p>A record stays pending until it commits or the leadership ends, even if its request has timed
- * out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while
- * markers are written, wait here in order instead of being retried after a backoff. The exception
- * is a request that shares a response with other ids: its sender retries it ({@link
- * ConcurrentRetry}).
+ * <p>An appended record stays pending until it commits or the leadership ends, even if its request
+ * has timed out. So the state in memory never disagrees with the log. Requests that arrive while a
+ * record is pending, or while markers are being written, wait here in order, so that clients need
+ * not retry after a backoff. The exception is a request that shares a response with other ids: it
+ * fails at once, and its sender retries it ({@link ConcurrentRetry}).
  */
 final class TransactionalId {
   private static final long COMMIT_TIMEOUT_MS = 5_000;
@@ -33,7 +33,8 @@ final class TransactionalId {
   private final StatePartition partition;
   private @Nullable TransactionRecord record;
   private @Nullable Operation running;
-  private @Nullable ArrayDeque<Operation> waiting; // most ids are idle
+  // Null unless requests are waiting, since most ids are idle.
+  private @Nullable ArrayDeque<Operation> waiting;
 
   TransactionalId(String name, StatePartition partition) {
     this.name = name;
@@ -96,7 +97,8 @@ final class TransactionalId {
   }
 
   private void run(Operation operation) {
-    // Without the lease, a successor may have ended the transaction that is open here.
+    // Without the lease, a new coordinator may already have ended the transaction that still looks
+    // open here.
     if (partition.log().isStopped() || !context().holdsLease().getAsBoolean()) {
       operation.fail(Errors.NOT_COORDINATOR);
       return;
@@ -191,7 +193,10 @@ final class TransactionalId {
     proceed();
   }
 
-  /** Acts on a record that has committed, here or under an earlier coordinator. */
+  /**
+   * Continues from the last committed record, which this or an earlier coordinator wrote: sends its
+   * markers if it is a decision, and otherwise runs the waiting requests.
+   */
   void resume() {
     TransactionRecord current = requireNonNull(record);
     partition.trackTimeout(this, current);
@@ -204,9 +209,9 @@ final class TransactionalId {
   }
 
   /**
-   * Appends the completion record without waiting for its commit. If it is lost, the next
-   * coordinator repeats the markers. That is harmless, because no later transaction can start
-   * without a record that commits after this one.
+   * Appends the completion record without waiting for its commit. If the record is lost, the next
+   * coordinator sends the markers again. That is harmless: a later transaction can start only by
+   * committing a later record, which commits this one too.
    */
   private void complete(TransactionRecord prepared) {
     TransactionRecord completed = prepared.completed(context().clock().wallMs());

@@ -20,13 +20,13 @@ sealed interface Transition {
   record NeedsProducerId() implements Transition {}
 
   /**
-   * The rule for one request. It is never evaluated while a write or the markers of its id are
-   * pending.
+   * The rule for one request. It is never evaluated while its transactional id has a pending write
+   * or pending markers.
    */
   @FunctionalInterface
   interface Rule {
     /**
-     * Decides on the committed state.
+     * Decides what to do with the request, given the committed state.
      *
      * @param current null if the transactional id is unknown
      * @param newProducerId -1 until the rule has requested one

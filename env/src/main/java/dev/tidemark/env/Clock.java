@@ -1,8 +1,8 @@
 package dev.tidemark.env;
 
 /**
- * The core's source of time. The wall clock supplies timestamps for records and people, and may
- * jump. The monotonic clock measures durations; it never goes backwards, and its origin is
+ * The core's source of time. The wall clock supplies timestamps for records and for display, and
+ * may jump. The monotonic clock measures durations; it never goes backwards, and its origin is
  * arbitrary.
  */
 public interface Clock {

@@ -21,20 +21,21 @@ public interface Connection {
   /**
    * Kafka's name for the listener's protocol: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The
    * transport completes the TLS handshake before it reports the connection, but does not handle
-   * SASL. A dialed connection is PLAINTEXT or SSL.
+   * SASL. An outgoing connection reports PLAINTEXT or SSL.
    */
   String securityProtocol();
 
   /**
-   * The name in the client's verified certificate after {@code ssl.principal.mapping.rules}; empty
-   * without TLS, without a client certificate and for a dialed connection.
+   * The principal in the client's verified certificate, mapped by {@code
+   * ssl.principal.mapping.rules}. Empty without TLS, without a client certificate, or for an
+   * outgoing connection.
    */
   Optional<String> tlsPrincipal();
 
   /**
-   * Limits the size of later frames. If the peer announces a larger one, the connection closes
-   * before memory is allocated for it. The transport's own limit still applies; {@link
-   * Integer#MAX_VALUE} restores it.
+   * Limits the size of later inbound frames. If the peer announces a larger frame, the connection
+   * closes before memory is allocated for it. The transport's own limit always applies, and is the
+   * only one left after a call with {@link Integer#MAX_VALUE}.
    */
   void limitFrameBytes(int maxBytes);
 

@@ -19,7 +19,7 @@ public interface ConnectionBounds {
   /** Sets the limit on new connections per second, if the transport supports one. */
   default void maxConnectionCreationRate(int perSecond) {}
 
-  /** For a process without a transport. */
+  /** An implementation that does nothing, for a process without a transport. */
   static ConnectionBounds none() {
     return new ConnectionBounds() {
       @Override

@@ -23,8 +23,8 @@ public interface Dialer {
     void onUnreachable(String reason);
 
     /**
-     * False once the caller has given up. The dialer may then keep the connection for another
-     * attempt.
+     * False once the caller has given up on this attempt. The dialer may then keep the connection
+     * for another attempt.
      */
     default boolean isWanted() {
       return true;

@@ -35,8 +35,8 @@ public interface Directory {
   long lastModifiedMs(String name) throws IOException;
 
   /**
-   * A value that identifies an unmodified file across reboots, and differs for a copy of it. Empty
-   * if the file system provides none.
+   * A value that stays the same for an unmodified file across reboots, and differs for a copy of
+   * the file. Empty if the file system provides no such value.
    */
   default String fileIdentity(String name) throws IOException {
     return "";

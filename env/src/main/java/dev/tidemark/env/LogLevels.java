@@ -19,7 +19,7 @@ public interface LogLevels {
   /** Clears a logger's level, so that it inherits its parent's. */
   void unset(String logger);
 
-  /** For a process without loggers. */
+  /** An implementation with no loggers. */
   static LogLevels none() {
     return new LogLevels() {
       @Override

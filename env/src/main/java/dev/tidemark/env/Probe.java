@@ -1,9 +1,9 @@
 package dev.tidemark.env;
 
 /**
- * Counters for rare branches that a simulation must reach before it proves anything about them. A
- * hit costs one increment, and production ignores the counts. They are exact only if one thread
- * runs everything, as in the simulator.
+ * Counters that show whether a simulation has reached rare branches; it proves nothing about a
+ * branch that it never reached. A hit costs one increment, and production ignores the counts. The
+ * counts are exact only if one thread runs everything, as in the simulator.
  */
 public enum Probe {
   /** Recovery truncates a partly written or unsynced tail. */
@@ -23,7 +23,10 @@ public enum Probe {
   COLD_READ,
   /** A log is truncated fully and restarts at another offset. */
   LOG_BEGINS_ANEW,
-  /** A follower is copied again because it has missed tombstones or transaction markers. */
+  /**
+   * A follower copies the leader's log again because it has missed tombstones or transaction
+   * markers.
+   */
   FOLLOWER_MISSED_PURGE,
   /** Compaction has made two logs differ, so their live records are compared. */
   LIVE_RECORDS_COMPARED,
@@ -78,7 +81,10 @@ public enum Probe {
   ELECTED_FROM_ELIGIBLE,
   /** With ISR and ELR empty, the replica with the best log is elected. */
   ELECTED_BY_LOG_COMPARISON,
-  /** A log that opened too short stays offline until it has left ISR and ELR. */
+  /**
+   * A replica whose log was shorter than expected when opened stays offline until it has left the
+   * ISR and the ELR.
+   */
   INCOMPLETE_REPLICA_HELD_BACK,
   /** A partition stays leaderless until the old leader has certainly stopped. */
   OLD_LEADER_AWAITED,
@@ -89,7 +95,7 @@ public enum Probe {
 
   /** A request arrives while the leader's lease is expired. */
   LEASE_LAPSED,
-  /** A request waited for the lease, and it was renewed. */
+  /** A request waited for the lease, which was renewed in time. */
   LEASE_RENEWED_IN_TIME,
   /** A response is withheld because the lease expired before it was sent. */
   ANSWER_WITHOUT_LEASE,
@@ -102,13 +108,13 @@ public enum Probe {
   TXN_PARTITIONS_APPENDED,
   /** A coordinator has appended the decision to commit or abort. */
   TXN_DECISION_APPENDED,
-  /** The decision is replicated, and its markers are sent. */
+  /** The commit or abort decision is replicated, and the transaction's markers are sent. */
   TXN_DECISION_COMMITTED,
   /** A leader has appended a marker. */
   TXN_MARKER_APPENDED,
   /** A marker failed, and is sent again. */
   TXN_MARKER_RETRIED,
-  /** All markers are replicated, and the coordinator has appended that. */
+  /** All markers are replicated, and the coordinator has appended the transaction's completion. */
   TXN_COMPLETED,
   /** A new coordinator finds a decided transaction that is not complete. */
   TXN_DECISION_INHERITED,
@@ -116,7 +122,10 @@ public enum Probe {
   TXN_TIMES_OUT,
   /** InitProducerId aborts an open transaction. */
   TXN_ABORTED_BY_INIT,
-  /** A leader has the coordinator's verdict on a first write. */
+  /**
+   * A leader receives the coordinator's verification result for a transaction's first write to the
+   * partition.
+   */
   TXN_VERIFIED,
   /** A marker was appended between a verification and the verified append. */
   TXN_VERIFICATION_OUTDATED,
@@ -128,7 +137,7 @@ public enum Probe {
   @SuppressWarnings("ImmutableEnumChecker") // the count is mutable by design
   private long count;
 
-  /** Whether only a transaction reaches it. */
+  /** Whether only runs with transactions can reach this probe. */
   public boolean isTransactional() {
     return name().startsWith("TXN_");
   }

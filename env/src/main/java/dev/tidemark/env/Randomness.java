@@ -14,6 +14,9 @@ public interface Randomness {
   /** Fills {@code bytes}. */
   void nextBytes(byte[] bytes);
 
-  /** A new stream that is determined by this stream's origin and {@code label} alone. */
+  /**
+   * A new stream that depends only on this stream's seed and {@code label}, not on the values drawn
+   * so far.
+   */
   Randomness fork(String label);
 }

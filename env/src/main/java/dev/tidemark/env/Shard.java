@@ -34,8 +34,8 @@ public interface Shard {
   Randomness randomness();
 
   /**
-   * This shard with application time, which governs record age, group sessions and producer
-   * expiration. It equals the shard's time unless a test advances it.
+   * A view of this shard that uses application time, which governs record age, group sessions and
+   * producer expiration. Application time equals the shard's time unless a test advances it.
    */
   default Shard inApplicationTime() {
     return this;

@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A resource whose exhaustion makes file operations fail on a healthy disk. Java reports the error
- * number only as the C library's message.
+ * A resource whose exhaustion makes file operations fail on a healthy disk. It is recognized by the
+ * exception's text, because Java exposes only the C library's message and not the errno.
  */
 public enum Shortage {
   /** ENOSPC, EDQUOT or EFBIG. */

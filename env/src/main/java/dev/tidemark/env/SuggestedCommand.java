@@ -1,12 +1,18 @@
 package dev.tidemark.env;
 
-/** A command line that a message suggests, built so that a topic's name stays an operand. */
+/**
+ * Builds a command line for a message to suggest, such that the topic name cannot be parsed as an
+ * option.
+ */
 public final class SuggestedCommand {
   private static final String END_OF_OPTIONS = " -- ";
 
   private SuggestedCommand() {}
 
-  /** A topic may be named {@code --dry-run}; such a name goes last, after {@code --}. */
+  /**
+   * Builds the command. A topic name that looks like an option, such as {@code --dry-run}, goes
+   * last, after {@code --}.
+   */
   public static String of(String subcommand, String topic, String options) {
     String rest = options.isEmpty() ? "" : " " + options;
     return "tidemark "

@@ -43,7 +43,7 @@ final class Adaption {
     return WRAPPERS.get(primitive);
   }
 
-  /** The JVM represents the small primitives as ints. */
+  /** Maps byte and short to int, which is how the JVM represents them on the stack. */
   static Type onStack(Type primitive) {
     return primitive.equals(Type.BYTE_TYPE) || primitive.equals(Type.SHORT_TYPE)
         ? Type.INT_TYPE

@@ -24,7 +24,7 @@ public final class EnginePack {
   private static final String FILE = "start.classes";
   private static final Pattern LOADED = Pattern.compile("\\] ([\\w.$]+) source: (jrt:/java)?");
 
-  /** Bouncy Castle's protocols, which reading a key does not touch. */
+  /** The Bouncy Castle packages that are not needed to read a private key. */
   private static final Pattern UNUSED =
       Pattern.compile("org/bouncycastle/(cades|cbor|cmc|cms|dvcs|eac|est|its|mime|oer|pkix|tsp)/");
 
@@ -63,7 +63,8 @@ public final class EnginePack {
   }
 
   /**
-   * Writes the file that RareClasses reads. A later build finds that file instead of the directory.
+   * Moves the Bouncy Castle classes into the file that RareClasses reads. Does nothing if an
+   * earlier build has already moved them.
    */
   private static void gatherRare(Path engine) throws IOException {
     Path library = engine.resolve("org/bouncycastle");
@@ -112,7 +113,9 @@ public final class EnginePack {
     Files.write(file, writer.toByteArray());
   }
 
-  /** Writes the file that StartClasses reads, with the classes in a JVM's class loading log. */
+  /**
+   * Writes the file that StartClasses reads, from the classes listed in a JVM's class loading log.
+   */
   public static void packLoaded(Path classes, Path log) throws IOException {
     Path engine = classes.resolve(ENGINE);
     Map<String, byte[]> loaded = new LinkedHashMap<>();

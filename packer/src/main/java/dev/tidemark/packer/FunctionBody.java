@@ -47,7 +47,8 @@ final class FunctionBody {
       Type from = given.get(i);
       method.visitVarInsn(from.getOpcode(Opcodes.ILOAD), slot);
       slot += from.getSize();
-      boolean asIs = i < captured.size(); // its type is exact, and a cast may hide it
+      // A captured value has its exact type, which a cast could lose.
+      boolean asIs = i < captured.size();
       if (!(asIs && !Adaption.isPrimitive(from) && !Adaption.isPrimitive(wanted.get(i)))
           && !Adaption.add(method, from, really.get(i), wanted.get(i))) {
         return null;

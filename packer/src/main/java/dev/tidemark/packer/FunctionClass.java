@@ -11,8 +11,8 @@ import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * One class for all lambdas of a class that have the same interface and captured types. A number
- * field selects the lambda.
+ * One generated class that implements all lambdas of a host class that have the same interface and
+ * captured types. A number field selects which lambda an instance runs.
  */
 final class FunctionClass {
   private static final String NUMBER = "number";
@@ -32,7 +32,10 @@ final class FunctionClass {
     this.captured = Type.getArgumentTypes(site.desc);
   }
 
-  /** Returns the call that creates an instance from the call site's stack. */
+  /**
+   * Adds a lambda, and returns the instruction that creates its instance from the captured values
+   * on the stack.
+   */
   MethodInsnNode add(InvokeDynamicInsnNode site, MethodInsnNode body) {
     int number = bodies.size();
     bodies.add(body);

@@ -12,10 +12,10 @@ import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * Builds one class with the schemas of all of Kafka's messages. Kafka's API table takes them from
- * the message classes, so a JVM loads and verifies hundreds of classes, of which a test uses a few.
- * Their static initializers only build schemas. Here each initializer becomes a method, and the
- * table reads the results.
+ * Builds one class with the schemas of all of Kafka's messages. Kafka's API table reads each schema
+ * from its message class, so a JVM loads and verifies hundreds of classes, although a test uses
+ * only a few. The static initializers of those classes only build schemas, so each is copied into
+ * the new class as a method, and the table reads the schemas from there.
  */
 final class MessageSchemas {
   private static final String PACKAGE = "org/apache/kafka/common/message/";
@@ -41,8 +41,8 @@ final class MessageSchemas {
   }
 
   /**
-   * Rewrites the table and returns the class that it then needs, or none if it was already
-   * rewritten.
+   * Rewrites the table, and returns the generated class that it now needs. Returns an empty list if
+   * the table was already rewritten.
    *
    * @param classes reads a fresh copy of a class by its internal name
    */
@@ -68,7 +68,10 @@ final class MessageSchemas {
     }
   }
 
-  /** Copies a message's initializer, which runs after those of the schemas that it contains. */
+  /**
+   * Copies a message class's static initializer, and arranges for it to run after the initializers
+   * of the schemas that it refers to.
+   */
   private void copy(String message) {
     if (copied.add(message)) {
       MethodNode method = initialiser(classes.apply(message));

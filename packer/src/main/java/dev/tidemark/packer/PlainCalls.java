@@ -63,8 +63,9 @@ final class PlainCalls {
   }
 
   /**
-   * Other classes of the package call the method too. An interface has only public or private
-   * methods.
+   * Adds the method to the host class, and returns a call to it. The generated classes in the same
+   * package call it too, so it is package-private, or public in an interface, which has no
+   * package-private methods.
    */
   private MethodInsnNode callTo(MethodNode method) {
     method.access =

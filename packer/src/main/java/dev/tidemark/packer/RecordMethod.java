@@ -7,9 +7,10 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** {@code equals}, {@code hashCode} or {@code toString} of a record, written out. */
+/** Generates a record's {@code equals}, {@code hashCode} or {@code toString} as plain bytecode. */
 final class RecordMethod {
-  private static final int FIRST_COMPONENT = 2; // after the class and the names
+  // The first two bootstrap arguments are the class and the names.
+  private static final int FIRST_COMPONENT = 2;
   private static final int HASH_FACTOR = 31;
   private static final String BUILDER = "java/lang/StringBuilder";
 

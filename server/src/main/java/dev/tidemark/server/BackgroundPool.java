@@ -21,7 +21,8 @@ public final class BackgroundPool {
   private static final long THREAD_IDLE_MS = 10_000;
 
   /**
-   * Shutdown stops waiting when no task has completed for this long. A busy disk stays below it.
+   * Shutdown stops waiting when no task has completed for this long. Even a busy disk completes a
+   * task sooner.
    */
   private static final long MAX_STOP_MS = 30_000;
 

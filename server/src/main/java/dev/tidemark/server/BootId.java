@@ -20,8 +20,8 @@ public final class BootId {
   private BootId() {}
 
   /**
-   * Extends a boot id by the mounts that hold the log directories: a volume that is detached and
-   * mounted again loses its page cache without a reboot.
+   * Appends a hash of the log directories' mounts to a boot id, because a volume that is detached
+   * and mounted again loses its page cache without a reboot.
    */
   public static String withMounts(String bootId, List<String> logDirs) {
     if (bootId.isEmpty() || !Files.exists(MOUNTS)) {
@@ -41,7 +41,10 @@ public final class BootId {
     }
   }
 
-  /** Mount id and device of the innermost mount above a path, from the lines of mountinfo. */
+  /**
+   * Returns the mount id and device of the innermost mount that contains the path, given the lines
+   * of mountinfo.
+   */
   static String mountOf(Path path, List<String> mounts) {
     String found = "";
     int longest = 0;

@@ -48,7 +48,7 @@ public interface Embedding {
     return dialer;
   }
 
-  /** Wraps the acceptor of a listener's connections on a shard. */
+  /** Wraps the acceptor that receives a listener's connections on the given shard. */
   default Connection.Acceptor wrapAcceptor(Shard on, Connection.Acceptor acceptor) {
     return acceptor;
   }

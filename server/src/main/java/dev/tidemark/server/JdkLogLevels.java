@@ -16,7 +16,10 @@ public final class JdkLogLevels implements LogLevels {
 
   private final LogManager manager = LogManager.getLogManager();
 
-  /** Held because the JDK holds loggers weakly and the levels that were set would be lost. */
+  /**
+   * Strong references to the changed loggers. The JDK references loggers weakly, so their levels
+   * would otherwise be lost.
+   */
   private final Map<String, Logger> held = new HashMap<>();
 
   @Override

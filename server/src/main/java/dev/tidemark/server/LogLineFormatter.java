@@ -66,7 +66,7 @@ final class LogLineFormatter extends Formatter {
   }
 
   /**
-   * Escapes each line of a stack trace. An exception's message is always printed within one line.
+   * Escapes each line of a stack trace, so that an exception's message always stays on one line.
    */
   private static final class EscapedLines extends PrintWriter {
     private final StringBuilder lines;

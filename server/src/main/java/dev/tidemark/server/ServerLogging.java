@@ -17,37 +17,42 @@ public final class ServerLogging {
   /** The system property with the level. */
   public static final String LEVEL_PROPERTY = "tidemark.log.level";
 
-  /** Held because the JDK holds loggers weakly and their levels would be lost. */
+  /**
+   * Strong references to the configured loggers. The JDK references loggers weakly, so their levels
+   * would otherwise be lost.
+   */
   private static final List<Logger> HELD = new ArrayList<>();
 
   private ServerLogging() {}
 
-  /** For a broker. */
+  /** Sets up logging for a broker. */
   public static void server() {
     install(level(Level.INFO));
     // Kafka's client classes log their version and configs, which is noise in a broker's log.
     limit("org.apache.kafka.common", Level.WARNING);
     limit("io.netty", Level.WARNING);
-    // Logs two lines per offsets topic partition at each startup; the broker logs one for all.
+    // This package logs two lines per offsets partition at each startup; the broker logs a single
+    // summary instead.
     limit("org.apache.kafka.coordinator.common.runtime", Level.WARNING);
     // kafka-raft dumps its whole state at each transition; RaftMetadataLog logs the outcome.
     if (level(Level.INFO).equals(Level.INFO)) {
       limit("org.apache.kafka.raft", Level.WARNING);
-      // Logs a stack trace for each join with an unparsable subscription, which any client can
-      // send.
+      // This class logs a stack trace for each JoinGroup with an unparsable subscription, which any
+      // client can send.
       limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);
       omitWarningTraces("org.apache.kafka.coordinator.group.GroupMetadataManager");
     }
   }
 
   /**
-   * For a development broker, which prints its status on standard output: warnings and errors only.
+   * Sets up logging for a development broker: only warnings and errors, since it prints its status
+   * on standard output.
    */
   public static void dev() {
     install(level(Level.WARNING));
   }
 
-  /** For commands, which report their own errors. */
+  /** Turns logging off by default, for commands that report their own errors. */
   public static void quiet() {
     install(level(Level.OFF));
   }
@@ -57,8 +62,8 @@ public final class ServerLogging {
     LogManager manager = LogManager.getLogManager();
     manager.reset();
     Logger root = Logger.getLogger("");
-    // After the first call, reset() keeps the handlers, and a second handler would duplicate each
-    // line.
+    // If logging was installed before, reset() has kept the old handler, and a second handler would
+    // duplicate each line.
     for (Handler earlier : root.getHandlers()) {
       root.removeHandler(earlier);
     }
@@ -104,8 +109,8 @@ public final class ServerLogging {
   }
 
   /**
-   * Keeps logging during shutdown. The JDK's manager closes its handlers as soon as the JVM starts
-   * to exit.
+   * A log manager that keeps logging during shutdown. The JDK's own manager closes its handlers as
+   * soon as the JVM starts to exit.
    */
   public static final class LastingLogManager extends LogManager {
     private volatile boolean installed;

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Syncs a whole volume with one syncfs(2) call, through the {@code sync -f} command. For thousands
- * of files that is much faster than syncing each. It is used only where that command exists, and
- * only since Linux 5.8, because older kernels do not report failed writes.
+ * of files, that is much faster than syncing each file. It is used only where the command exists,
+ * and only on Linux 5.8 or later, because older kernels do not report failed writes.
  */
 final class VolumeSync {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSync.class);
@@ -21,8 +21,8 @@ final class VolumeSync {
   private static final int FIRST_MINOR = 8;
 
   /**
-   * Other programs' writes to the volume may take long; after this timeout, files are synced one by
-   * one.
+   * The sync also flushes other programs' writes to the volume, which may take long. After this
+   * timeout, files are synced one by one instead.
    */
   private static final long TIMEOUT_MS = 10_000;
 

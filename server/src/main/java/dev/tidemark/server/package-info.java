@@ -1,5 +1,5 @@
 /**
- * Threads, clocks, logging and other facts of the process that all packages of the server share.
+ * Threads, clocks, logging and other process-wide services that all packages of the server share.
  */
 @NullMarked
 package dev.tidemark.server;

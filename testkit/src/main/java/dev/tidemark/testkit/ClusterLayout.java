@@ -139,7 +139,7 @@ final class ClusterLayout {
     // A follower may see a new partition before its leader does, and would then back off for a
     // second.
     all.put("replica.fetch.backoff.ms", "10");
-    // Tests advance time by these values, and a test JVM has longer pauses than a server.
+    // Tests that advance time rely on these values, and a test JVM has longer pauses than a server.
     all.put("broker.session.timeout.ms", "9000");
     all.put("broker.heartbeat.interval.ms", "2000");
     all.put("transaction.state.log.num.partitions", "3");
@@ -167,7 +167,10 @@ final class ClusterLayout {
     return all;
   }
 
-  /** Keeps all sockets open until the last port is chosen, so that the ports are distinct. */
+  /**
+   * Finds free ports. Keeps all sockets open until the last port is chosen, so that the ports are
+   * distinct.
+   */
   private static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     try {

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNodes {
   private static final int ABORT_TIMEOUT_SECONDS = 60;
 
-  /** Far below any timeout between nodes, so that healthy nodes respond in time. */
+  /**
+   * The step by which the control clocks advance. It is far below any timeout between nodes, so
+   * that healthy nodes respond in time.
+   */
   private static final long CONTROL_STEP_MS = 10;
 
   static final String CONTROLLER = "CONTROLLER";
@@ -224,8 +227,8 @@ final class ClusterNodes {
   }
 
   /**
-   * Kills a broker and deletes its log directory except for {@code meta.properties}. Without its
-   * old directory id, the broker would wait for the disk that has its replicas.
+   * Kills a broker and deletes its log directory except for {@code meta.properties}. That file
+   * keeps the directory id, without which the broker would wait for its old disk to return.
    */
   void loseDisk(Member broker) throws IOException, InterruptedException {
     if (broker.controllerPort() != 0) {
@@ -250,7 +253,8 @@ final class ClusterNodes {
    * data is deleted, the nodes are killed instead of shut down.
    */
   void close() throws IOException, InterruptedException {
-    if (deletesRoot) { // all at once, or the remaining nodes would log the loss of the others
+    // Crash all nodes at once, or the surviving ones would log the loss of the others.
+    if (deletesRoot) {
       brokers.values().forEach(Member::crash);
       controllers.forEach(Member::crash);
     }

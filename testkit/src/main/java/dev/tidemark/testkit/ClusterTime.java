@@ -18,8 +18,8 @@ public final class ClusterTime {
   }
 
   /**
-   * Returns the brokers' application time. Segments roll by record timestamps, so use it as the
-   * timestamp of records that must count as new after {@link #advance}.
+   * Returns the brokers' application time. After {@link #advance}, use it as the timestamp of
+   * records that the brokers should treat as new, because segments roll by record timestamps.
    */
   public Instant now() {
     return Instant.now().plusMillis(cluster.aheadMs());
@@ -29,15 +29,15 @@ public final class ClusterTime {
    * Advances application time on all brokers, as if no client had sent anything meanwhile. Returns
    * when the work that became due is done: group members whose sessions expired are removed, and
    * segments past their retention are deleted. Compaction and the abort of timed-out transactions
-   * are only started; await them.
+   * may still be running, so a test must wait for their results.
    */
   public void advance(Duration by) {
     cluster.advanceTime(toForwardMs(by));
   }
 
   /**
-   * Adds this much lag to the followers that are behind. Beyond {@code replica.lag.time.max.ms} (30
-   * s) they leave the ISR. Caught-up followers stay in it.
+   * Adds this much lag to the followers that are behind. A follower whose lag exceeds {@code
+   * replica.lag.time.max.ms} (30 s) leaves the ISR. Caught-up followers stay in the ISR.
    */
   public void advanceReplicaLag(Duration by) {
     cluster.advanceReplicaLag(toForwardMs(by));

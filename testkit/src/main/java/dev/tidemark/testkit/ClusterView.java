@@ -158,7 +158,7 @@ final class ClusterView {
     return id == PartitionState.NOBODY ? null : nodes.broker(id).awake();
   }
 
-  /** Like {@link #coordinatorId}, but creates the offsets topic if no group has done so. */
+  /** Like {@link #coordinatorId}, but first creates the offsets topic if it does not exist yet. */
   int findCoordinator(String groupId) throws IOException {
     nodes.any().findCoordinator(groupId, false);
     return coordinatorId(groupId);

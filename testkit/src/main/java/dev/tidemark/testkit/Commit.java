@@ -13,14 +13,17 @@ import java.util.Map;
 public final class Commit {
   private Commit() {}
 
-  /** A record commits when more than half of {@code replicas}, at least 3, have it. */
+  /**
+   * Returns configs under which a record is committed once more than half of the topic's {@code
+   * replicas} have it. {@code replicas} must be at least 3.
+   */
   public static Map<String, String> majority(int replicas) {
     return any(replicas / 2, replicas);
   }
 
   /**
-   * A record commits when the leader and any {@code followers} of the topic's {@code replicas} have
-   * it.
+   * Returns configs under which a record is committed once the leader and any {@code followers}
+   * followers have it, in a topic with {@code replicas} replicas.
    *
    * @throws IllegalArgumentException unless {@code followers} is from 1 to {@code replicas - 2}
    */

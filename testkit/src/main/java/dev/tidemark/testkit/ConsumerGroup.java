@@ -43,7 +43,10 @@ public final class ConsumerGroup {
         "the coordinator of group " + groupId);
   }
 
-  /** The group's committed offset, or -1. Offsets of an unfinished transaction do not count. */
+  /**
+   * Returns the group's committed offset, or -1 if it has none. Offsets sent in an unfinished
+   * transaction are ignored.
+   */
   public long committedOffset(String topic, int partition) {
     PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
     cluster.transactions().awaitMarkers();
@@ -80,8 +83,8 @@ public final class ConsumerGroup {
   /**
    * Triggers a rebalance without changing the members, by adding and immediately removing a member.
    * With the classic protocol, the members rejoin after their next heartbeat. With {@code
-   * group.protocol=consumer} (KIP-848), the group epoch is bumped, and members are notified only if
-   * partitions move, which is unusual.
+   * group.protocol=consumer} (KIP-848), the group epoch is bumped, but members are notified only if
+   * their partitions change, which they usually do not.
    *
    * <p>Waits for the group to be stable first, but not for the rebalance to finish.
    *

@@ -177,10 +177,11 @@ final class Disruptions {
     }
   }
 
-  /** Applies everything to a node that has just started. */
+  /** Applies the current faults, histories and clock offset to a node that has just started. */
   void onStarted(Member broker) throws IOException, InterruptedException {
     appliedAheadMs.remove(broker.id());
-    // It may have sent markers while it started, so a renewed hold would be a race.
+    // End the marker holds on this broker. It may have sent markers during startup, so holding it
+    // again would be a race.
     markerHolds.forEach(hold -> hold.endOn(broker));
     applyTo(broker);
   }

@@ -105,8 +105,8 @@ final class EngineLoader extends ClassLoader {
   }
 
   /**
-   * Covers most classes. The parent loader has none of them, and would throw a costly exception for
-   * each.
+   * Whether the name has one of the prefixes that most engine classes have. These skip the parent
+   * loader, which has none of them and would throw a costly exception for each.
    */
   private static boolean isEngineClass(String name) {
     return name.startsWith("org.apache.kafka.")

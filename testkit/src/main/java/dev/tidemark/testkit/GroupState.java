@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * A snapshot of a consumer group.
  *
- * @param state the coordinator's name for it, such as {@code Stable}, {@code PreparingRebalance} or
- *     {@code Empty}; {@code Dead} if the group does not exist
- * @param members in the order in which the coordinator lists them
+ * @param state the state as the coordinator reports it, such as {@code Stable}, {@code
+ *     PreparingRebalance} or {@code Empty}; {@code Dead} if the group does not exist
+ * @param members the members, in the order in which the coordinator lists them
  */
 public record GroupState(String groupId, String state, List<Member> members) {
   /**

@@ -23,7 +23,10 @@ public final class History implements AutoCloseable {
   private final Disruptions disruptions;
   private final List<Write> writes = new ArrayList<>();
 
-  /** By identity: writes of different bytes can decode to the same text. */
+  /**
+   * Keyed by identity, because writes of different bytes can decode to the same text and thus be
+   * equal.
+   */
   private final IdentityHashMap<Write, RecordContent> contents = new IdentityHashMap<>();
 
   private boolean hasOverflowed;
@@ -65,7 +68,8 @@ public final class History implements AutoCloseable {
   /**
    * Returns the acknowledged writes that cannot be read at their offsets, whether because of an
    * election, retention or compaction. Waits until each partition has a leader that has committed
-   * its whole log. A write of an open or {@linkplain #aborted aborted} transaction is not gone.
+   * its whole log. Being part of an open or {@linkplain #aborted aborted} transaction does not make
+   * a write gone.
    */
   public List<Write> gone() {
     List<Write> gone = new ArrayList<>();
@@ -81,9 +85,9 @@ public final class History implements AutoCloseable {
   }
 
   /**
-   * Returns the acknowledged writes whose key and value also appear in the same partition at an
-   * offset that this history has no acknowledgment for. Aborted records do not count. Waits as
-   * {@link #gone} does.
+   * Returns the acknowledged writes that are duplicated: their key and value also appear in the
+   * same partition at an offset for which this history has no acknowledgment. Aborted records are
+   * ignored. Waits as {@link #gone} does.
    */
   public List<Write> repeated() {
     List<Write> repeated = new ArrayList<>();
@@ -134,7 +138,10 @@ public final class History implements AutoCloseable {
                 Collectors.toList()));
   }
 
-  /** Waits for the high watermark first: a new leader's records above it are not gone. */
+  /**
+   * Reads the leader's log once its high watermark has reached the log end. Otherwise a new
+   * leader's records above the high watermark would look lost.
+   */
   private LeaderLog log(Partition partition) {
     PartitionState unused =
         cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
@@ -148,7 +155,7 @@ public final class History implements AutoCloseable {
   }
 
   /**
-   * The bytes and headers that a write carried, by which {@link #gone} compares it.
+   * Returns the bytes and headers of a write, which {@link #gone} compares with the log.
    *
    * @throws IllegalArgumentException if this history did not return the write
    */

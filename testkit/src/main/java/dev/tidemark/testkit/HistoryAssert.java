@@ -13,10 +13,11 @@ public final class HistoryAssert {
   /**
    * Asserts that every acknowledged record is readable exactly once: none is {@linkplain
    * History#gone gone}, and none {@linkplain History#repeated repeated}. Fails if no write was
-   * acknowledged, since that proves nothing.
+   * acknowledged, since the assertion would then prove nothing.
    *
-   * <p>A record that the application sends twice, and that is acknowledged twice, is two writes and
-   * passes. {@link ClusterAssert#hasEachOnce} finds such duplicates.
+   * <p>If the application sends a record twice and both sends are acknowledged, they are two
+   * separate writes, and the assertion passes. {@link ClusterAssert#hasEachOnce} finds such
+   * duplicates.
    */
   public HistoryAssert hasEachAcknowledgedOnce() {
     if (history.acknowledged().isEmpty()) {

@@ -81,7 +81,10 @@ final class InjectedClients implements Store.CloseableResource, AutoCloseable {
     }
   }
 
-  /** Fails on use, not on injection, because any key type works for records without keys. */
+  /**
+   * A serde that accepts only null. It fails on use rather than on injection, because any key type
+   * works for records without keys.
+   */
   private static Serde<Object> onlyNulls(Class<?> type) {
     UnaryOperator<@Nullable Object> requireNull =
         data -> {

@@ -8,7 +8,10 @@ import java.util.Optional;
 
 /** A leader's records below its high watermark, and the outcome of their transactions. */
 record LeaderLog(List<WithContent<StoredRecord>> records, TransactionIndex transactions) {
-  /** Waits for a leader, and for the markers of decided transactions that are not held. */
+  /**
+   * Reads the log, after waiting for a leader and for the markers of decided transactions, unless
+   * those markers are held.
+   */
   static LeaderLog read(TidemarkCluster cluster, ClusterView view, String topic, int partition) {
     LeaderLog log = readNow(cluster, view, topic, partition);
     if (log.transactions.lastStableOffset() == log.transactions.highWatermark()) {

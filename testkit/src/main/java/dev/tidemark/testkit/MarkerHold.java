@@ -10,7 +10,10 @@ import java.util.Set;
 final class MarkerHold {
   private final Set<Member> brokers = new HashSet<>();
 
-  /** An id has at most one held transaction, since its next one cannot start. */
+  /**
+   * The transactional ids seen held so far. Each has at most one held transaction, since its next
+   * transaction cannot start.
+   */
   private final Set<String> heldIds = new HashSet<>();
 
   void start(List<Member> all) {
@@ -31,8 +34,8 @@ final class MarkerHold {
   }
 
   /**
-   * Counts the transactions held so far. Only a running coordinator lists them, so call this before
-   * one stops.
+   * Counts the transactions held so far. Only a running coordinator can list them, so also call
+   * this before a broker stops.
    */
   int count() throws IOException {
     for (Member broker : brokers) {

@@ -49,7 +49,7 @@ public record PartitionState(
             .allMatch(replica -> replica.logEndOffset() < replica(leader).logEndOffset());
   }
 
-  /** Whether all replicas have all records, and the leader has not committed the last of them. */
+  /** Whether all replicas have all records, but the leader has not committed all of them yet. */
   public boolean isCopiedButUncommitted() {
     return hasLeader()
         && !isCommitted()
@@ -59,8 +59,8 @@ public record PartitionState(
   }
 
   /**
-   * Whether the leader's high watermark has reached its log end offset. The followers' may still be
-   * behind.
+   * Whether the leader's high watermark has reached its log end offset. The followers' high
+   * watermarks may still be lower.
    */
   public boolean isCommitted() {
     return hasLeader() && replica(leader).highWatermark() == replica(leader).logEndOffset();

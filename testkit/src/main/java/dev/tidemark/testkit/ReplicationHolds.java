@@ -47,8 +47,8 @@ public final class ReplicationHolds {
 
   /**
    * Keeps leaders' ISR changes from reaching the controller: a lagging follower stays in the ISR,
-   * and a caught-up one stays out. Leaders keep retrying, and each attempt counts in {@link
-   * Fault#times}. The controller still removes a stopped broker from the ISR.
+   * and a caught-up one stays out. Leaders keep retrying, and {@link Fault#times} counts each
+   * attempt. The controller still removes a stopped broker from the ISR.
    */
   public Fault holdIsrChanges() {
     return inject(

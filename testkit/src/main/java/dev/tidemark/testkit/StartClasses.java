@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartClasses {
   /**
-   * The number of classes, then each one's name, length and bytecode. JDK classes have no bytecode.
-   * The build writes the file.
+   * The file has the number of classes, then each class's name, length and bytecode. JDK classes
+   * are listed without bytecode. The build writes the file.
    */
   static final String FILE = "start.classes";
 
@@ -23,11 +23,11 @@ final class StartClasses {
   private StartClasses() {}
 
   /**
-   * Loads the classes on a background thread while the caller starts the cluster. The caller loads
-   * any class that is still missing from the jar. No class is initialized here, so the two threads
-   * cannot deadlock.
+   * Loads the classes on a background thread while the caller starts the cluster. If the caller
+   * needs a class that is not loaded yet, it loads that class from the jar. No class is initialized
+   * here, so the two threads cannot deadlock.
    *
-   * @param file null while the build is creating it
+   * @param file null during the build step that creates the file
    */
   static void loadAhead(@Nullable InputStream file, EngineLoader loader) {
     if (file != null) {

@@ -36,7 +36,7 @@ public @interface Tidemark {
   /** Whether the voters are brokers too; see {@link TidemarkClusterBuilder#combined}. */
   boolean combined() default false;
 
-  /** Topics with a replica on each broker, at most three. */
+  /** The topics to create, each with one replica per broker, up to three replicas. */
   String[] topics() default {};
 
   /** The number of partitions of each of the {@link #topics}. */

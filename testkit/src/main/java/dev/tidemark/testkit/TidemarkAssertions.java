@@ -1,8 +1,8 @@
 package dev.tidemark.testkit;
 
 /**
- * Assertions about clusters, for static import alongside AssertJ's. A failure test uses them to
- * verify that the failure occurred, and where.
+ * Assertions about clusters, for static import alongside AssertJ's. A test that injects a fault can
+ * use them to verify that the fault took effect, and where.
  */
 public final class TidemarkAssertions {
   private TidemarkAssertions() {}

@@ -43,7 +43,7 @@ public final class TidemarkClients {
   }
 
   /**
-   * Polls until at least {@code count} records have arrived, and returns all that have.
+   * Polls until at least {@code count} records have arrived, and returns all records received.
    *
    * @throws AssertionError on timeout, with the number received
    */

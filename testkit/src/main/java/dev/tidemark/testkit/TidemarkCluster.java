@@ -186,8 +186,8 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until a partition has an exact lost tail, which requires the broker that had the records
-   * to rejoin.
+   * Waits until a partition has a lost tail that is {@linkplain LostTail#exact exact}, and returns
+   * it. A lost tail becomes exact when the broker that had the records rejoins.
    */
   public LostTail awaitLostTail(String topic, int partition) {
     List<LostTail> found =
@@ -210,7 +210,9 @@ public final class TidemarkCluster implements AutoCloseable {
     return read(topic, partition, broker).stream().map(WithContent::record).toList();
   }
 
-  /** The bytes and headers of the same {@link #records}, by offset. */
+  /**
+   * Returns the exact bytes and headers of the records that {@link #records} returns, by offset.
+   */
   public SortedMap<Long, RecordContent> contents(String topic, int partition, int broker) {
     SortedMap<Long, RecordContent> contents = new TreeMap<>();
     read(topic, partition, broker)
@@ -263,7 +265,7 @@ public final class TidemarkCluster implements AutoCloseable {
         none -> "a majority of " + controllers() + " must run and reach each other");
   }
 
-  /** Inspects transactions, fences their producers and holds their markers. */
+  /** Returns a handle to inspect transactions, fence their producers and hold their markers. */
   public Transactions transactions() {
     return new Transactions(this, nodes, view, disruptions);
   }
@@ -274,8 +276,8 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Returns each broker's request counts since it started, by API and client, including other
-   * brokers.
+   * Returns each broker's request counts since it started, by API and client. Requests from other
+   * brokers are included.
    */
   public List<ApiTraffic> traffic() {
     return call(view::traffic);
@@ -316,7 +318,8 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Starts several nodes in parallel, which {@code combined()} nodes need when the quorum is lost.
+   * Starts several nodes in parallel. Use this when {@code combined()} nodes have lost their
+   * quorum, since none of them can start until a majority is up.
    */
   public void start(int node, int... others) {
     run(() -> lifecycle.start(IntStream.concat(IntStream.of(node), IntStream.of(others))));
@@ -358,9 +361,9 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Holds the responses from the leaders that a broker follows, so that its replicas stop
-   * advancing. It stays unfenced, and stays in the ISR until {@code replica.lag.time.max.ms} has
-   * passed.
+   * Holds back the responses that a broker gets from its leaders, so that its follower replicas
+   * stop advancing. The broker stays unfenced, and stays in the ISR until {@code
+   * replica.lag.time.max.ms} has passed.
    */
   public void hold(int follower) {
     run(() -> node(follower).holdReplication(true));
@@ -375,8 +378,8 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until a held follower has a response, and delivers one from each leader that has sent
-   * one. It may contain no records.
+   * Waits until a response to a held follower is pending, and delivers one response from each
+   * leader that has sent one. A response may contain no records.
    */
   public void step(int follower) {
     boolean unused =
@@ -432,7 +435,7 @@ public final class TidemarkCluster implements AutoCloseable {
     return requests("PRODUCE").of(clientId).refuseNext(Integer.MAX_VALUE, "PRODUCER_FENCED");
   }
 
-  /** Holds high watermarks and ISR changes. */
+  /** Returns a handle to hold back high watermarks and ISR changes. */
   public ReplicationHolds replication() {
     return new ReplicationHolds(this, disruptions);
   }

@@ -79,7 +79,7 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
-   * Makes the first {@link #voters} brokers the controllers ({@code
+   * Makes the first {@link #voters} brokers also act as controllers ({@code
    * process.roles=broker,controller}), so that a fault of such a node hits both roles.
    */
   public TidemarkClusterBuilder combined() {
@@ -108,7 +108,7 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
-   * Stores the data in memory instead of a {@link #dataDir}: off the heap, in {@code /dev/shm},
+   * Stores the data in memory instead of a {@link #folder}: off the heap, in {@code /dev/shm},
    * which may be as small as 64 MB in a container. The data survives broker restarts and is deleted
    * with the cluster. Without {@code /dev/shm}, the default applies: a temporary directory that is
    * never synced.
@@ -120,8 +120,8 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
-   * Assigns the brokers to these racks round-robin. Replicas are spread over racks, and consumers
-   * with a {@code client.rack} can read from the nearest replica: {@code
+   * Assigns the brokers to these racks round-robin. Replicas are spread over racks. To let
+   * consumers with a {@code client.rack} read from the nearest replica, also call {@code
    * setting("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector")}.
    */
   public TidemarkClusterBuilder racks(String... names) {
@@ -155,8 +155,9 @@ public final class TidemarkClusterBuilder {
 
   /**
    * Requires TLS, a SCRAM-SHA-512 login and ACLs on all listeners. Creates a certificate, the super
-   * user {@code admin}, and these users, who have no ACLs. {@link TidemarkCluster#clientProps} has
-   * their configs; injected clients and {@link TidemarkClients} log in as {@code admin}.
+   * user {@code admin}, and the given users, who start without ACLs. {@link
+   * TidemarkCluster#clientProps} returns each user's client configs; injected clients and {@link
+   * TidemarkClients} log in as {@code admin}.
    */
   public TidemarkClusterBuilder secure(String... userNames) {
     for (String name : userNames) {
@@ -183,7 +184,7 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
-  /** Creates a topic with a replica on each broker, at most three. */
+  /** Creates a topic with one replica per broker, up to three replicas. */
   public TidemarkClusterBuilder topic(String name, int partitions) {
     return topic(name, partitions, 0, Map.of());
   }
@@ -191,7 +192,7 @@ public final class TidemarkClusterBuilder {
   /**
    * Creates a topic.
    *
-   * @param replicas the replication factor; 0 for a replica on each broker, at most three
+   * @param replicas the replication factor; 0 for one replica per broker, up to three
    * @param configs the topic configs, e.g. {@code min.insync.replicas}
    */
   public TidemarkClusterBuilder topic(
@@ -238,7 +239,7 @@ public final class TidemarkClusterBuilder {
               .unknownKeys(nodes.broker(1).properties())
               .forEach(warning -> System.err.println("Tidemark: " + warning));
         }
-        // With the default of 2, both of two brokers would have to be up for each write.
+        // With two brokers, the default min ISR of 2 would require both to be up for every write.
         String minIsr = nodeConfigs.getOrDefault("min.insync.replicas", brokers == 2 ? "1" : "");
         if (!minIsr.isEmpty()) {
           nodes.any().alterClusterConfig("min.insync.replicas", minIsr);

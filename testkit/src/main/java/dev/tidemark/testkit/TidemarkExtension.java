@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, BeforeEachCallback {
   private static final Namespace CLUSTERS = Namespace.create(TidemarkExtension.class);
 
-  /** Class names, because a test need not have kafka-clients. */
+  /** The injectable client types, listed by name because a test need not have kafka-clients. */
   private static final List<String> CLIENTS =
       List.of(
           "org.apache.kafka.clients.admin.Admin",
@@ -68,9 +68,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
   }
 
   /**
-   * Concurrent tests would reset the cluster under each other, so they run one at a time. JUnit
-   * closes a test's store on the test's thread and in reverse order, so its clients are closed
-   * first.
+   * Makes tests that share a cluster run one at a time, so that none resets the cluster while
+   * another uses it. JUnit closes a test's store on the test's thread and in reverse order, so the
+   * test's clients are closed before the lock is released.
    */
   private static void lockUntilTestEnds(Slot slot, ExtensionContext test) {
     Lock lock =

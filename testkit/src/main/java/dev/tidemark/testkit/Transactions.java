@@ -51,16 +51,16 @@ public final class Transactions {
   }
 
   /**
-   * Kafka's name of the id's state: {@code Empty}, {@code Ongoing}, {@code PrepareCommit}, {@code
-   * PrepareAbort}, {@code CompleteCommit}, {@code CompleteAbort}, or {@code Dead} for an unknown
-   * id. Waits for a coordinator.
+   * Returns the state of a transactional id, as Kafka names it: {@code Empty}, {@code Ongoing},
+   * {@code PrepareCommit}, {@code PrepareAbort}, {@code CompleteCommit}, {@code CompleteAbort}, or
+   * {@code Dead} for an unknown id. Waits for a coordinator.
    */
   public String state(String transactionalId) {
     return awaitCoordinator(transactionalId).state;
   }
 
   /**
-   * Waits until the id is in that {@link #state}.
+   * Waits until the transactional id is in the given {@link #state}.
    *
    * @throws AssertionError on timeout, with the last state
    */
@@ -93,7 +93,8 @@ public final class Transactions {
       nodes.any().findCoordinator(id, true);
       return Optional.empty();
     }
-    // Kafka's mapping. Querying every broker instead could find a deposed coordinator.
+    // Map the id to its partition as Kafka does. Querying every broker instead could find a deposed
+    // coordinator.
     int partition = id.hashCode() == Integer.MIN_VALUE ? 0 : Math.abs(id.hashCode() % partitions);
     int leader = leader(partition);
     String state =
@@ -142,10 +143,11 @@ public final class Transactions {
   }
 
   /**
-   * Keeps coordinators from sending markers until the fault is closed. Commits and aborts return,
-   * but stay in PrepareCommit or PrepareAbort: {@code read_committed} consumers stop at their first
-   * record, and the producer's next transaction waits. A broker that takes over as coordinator is
-   * held too; one that restarts is not. {@link Fault#times} counts the held transactions.
+   * Keeps coordinators from sending markers until the fault is closed. The producer's commit or
+   * abort call returns, but the transaction stays in PrepareCommit or PrepareAbort. So {@code
+   * read_committed} consumers stop at the transaction's first record, and the producer's next
+   * transaction waits. The hold also applies to a broker that takes over as coordinator, but not to
+   * a broker that has restarted. {@link Fault#times} counts the held transactions.
    */
   public Fault holdMarkers() {
     MarkerHold hold = new MarkerHold();
@@ -158,8 +160,9 @@ public final class Transactions {
   }
 
   /**
-   * A commit returns before its markers are written. This waits for those of all transactions
-   * decided so far, unless they are held, so that an assertion after a commit does not race.
+   * Waits for the markers of all transactions decided so far, unless they are held. A commit
+   * returns before its markers are written, so an assertion right after it would otherwise race
+   * with them.
    */
   void awaitMarkers() {
     Set<String> pending = new TreeSet<>(awaitPrepared());
@@ -184,7 +187,10 @@ public final class Transactions {
         .orElseThrow();
   }
 
-  /** Empty while a coordinator is missing. */
+  /**
+   * The ids of the prepared transactions whose markers are not held. Returns an empty Optional
+   * while any coordinator is missing or loading.
+   */
   private Optional<Set<String>> preparedAndNotHeld() throws IOException, InterruptedException {
     Set<String> all = new HashSet<>();
     int partitions = view.partitionCount(STATE_TOPIC);

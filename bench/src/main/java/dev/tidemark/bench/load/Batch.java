@@ -45,7 +45,9 @@ public record Batch(MemoryRecords records, int count) {
     return new Batch(MemoryRecords.withRecords(Compression.of(codec).build(), records), count);
   }
 
-  /** Sends this batch to all partitions in one request, and returns the acknowledged ones. */
+  /**
+   * Sends this batch to all the partitions in one request, and returns those that acknowledged it.
+   */
   public Set<TopicPartition> writeTo(Endpoint leader, Collection<TopicPartition> partitions)
       throws Exception {
     Set<TopicPartition> acknowledged = new HashSet<>();

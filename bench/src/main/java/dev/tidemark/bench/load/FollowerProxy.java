@@ -36,7 +36,7 @@ public final class FollowerProxy implements AutoCloseable {
         });
   }
 
-  /** Each of these loops ends with an exception when its socket closes. */
+  /** Runs a loop on another thread. The loop ends with an exception when its socket closes. */
   private static void inBackground(Callable<?> loop) {
     var unused = Tasks.start(loop);
   }

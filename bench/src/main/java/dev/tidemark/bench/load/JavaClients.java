@@ -24,7 +24,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Kafka's Java clients with their defaults, for workloads that need retries or transactions. */
 public record JavaClients(Map<String, Object> config) {
-  /** The outcome of {@link #writeSteadily}; the pause is between two acknowledgments. */
+  /**
+   * The outcome of {@link #writeSteadily}. {@code longestPauseMs} is the longest time between two
+   * acknowledgments.
+   */
   public record Writes(List<Double> latenciesMs, double longestPauseMs) {}
 
   public JavaClients with(String key, Object value) {
@@ -39,7 +42,8 @@ public record JavaClients(Map<String, Object> config) {
 
   /**
    * Sends records of 100 bytes on a fixed schedule while {@code meanwhile} runs, and waits until
-   * all are acknowledged. Each value starts with its index. Latency counts from when it was due.
+   * all are acknowledged. Each value starts with its index. A record's latency is measured from
+   * when it was due to be sent.
    */
   public Writes writeSteadily(Topic topic, int recordsPerSecond, Callable<?> meanwhile)
       throws Exception {
@@ -72,10 +76,13 @@ public record JavaClients(Map<String, Object> config) {
     return new Writes(latenciesMs, longestPauseNs.get() / 1e6);
   }
 
-  /** Reads the topic from its beginning, and throws unless it has at least that many records. */
+  /**
+   * Reads the topic from its beginning, and throws unless it has at least {@code records} records.
+   */
   public void read(Topic topic, long records, Consumer<byte[]> values) throws TimeoutException {
     var bytes = new ByteArrayDeserializer();
-    // Closing waits for the last fetch, which finds no records.
+    // Keep the wait short, because closing the consumer waits for its last fetch, which finds no
+    // records.
     var eager = with("fetch.max.wait.ms", 10);
     try (var consumer = new KafkaConsumer<>(eager.config, bytes, bytes)) {
       consumer.assign(topic.partitions());

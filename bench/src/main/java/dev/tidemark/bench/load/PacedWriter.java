@@ -11,10 +11,11 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 
 /**
- * Writes records of 100 bytes to partition 0 on a fixed schedule. Latency counts from when a record
- * was due, so a stall counts for every record that it delays. As in Kafka's producer, records that
- * fall due while five requests are in flight go out together; otherwise a broker that handles one
- * request at a time would be charged for a backlog that no real client builds.
+ * Writes records of 100 bytes to partition 0 on a fixed schedule. Latency is measured from when a
+ * record was due, so a stall shows in every record that it delays. As in Kafka's producer, records
+ * that become due while five requests are in flight are sent in one batch. Otherwise a broker that
+ * handles one request at a time would be penalized for a backlog of requests that no real client
+ * builds up.
  */
 public final class PacedWriter {
   private static final int MAX_RECORDS = 1 << 20;
@@ -32,7 +33,7 @@ public final class PacedWriter {
   private final long intervalNs;
   private volatile boolean stopping;
 
-  /** Set before the last record is sent. */
+  /** The total number of records, which is set just before the last request is sent. */
   private volatile int total = Integer.MAX_VALUE;
 
   private PacedWriter(Wire wire, String topic, int recordsPerSecond) {

@@ -14,8 +14,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Unthrottled writers and readers, with one thread per connection. They reuse their requests,
- * because Kafka's Java client would take more CPU than the brokers that it measures.
+ * Unthrottled writers and readers, with one thread per connection. They send prebuilt requests,
+ * because Kafka's Java client would use more CPU than the brokers being measured.
  */
 public final class Streams {
   private static final int FETCH_VERSION = 11;
@@ -27,7 +27,10 @@ public final class Streams {
     long run(Wire wire, int partition) throws IOException;
   }
 
-  /** Writes for {@code seconds} or up to {@code maxRecords}; returns the acknowledged records. */
+  /**
+   * Writes for {@code seconds} or up to {@code maxRecords}; returns the number of acknowledged
+   * records.
+   */
   public static long produce(
       Topic topic, Batch batch, int connections, int inFlight, double seconds, long maxRecords)
       throws Exception {
@@ -52,7 +55,10 @@ public final class Streams {
     return sum(topic, connections, seconds, writer);
   }
 
-  /** Reads every partition from offset 0 to its high watermark, and returns the bytes. */
+  /**
+   * Reads every partition from offset 0 to its high watermark, and returns the number of bytes
+   * read.
+   */
   public static long readAll(Topic topic) throws Exception {
     return sum(topic, topic.leaders().size(), 0, (wire, index) -> read(wire, topic.name(), index));
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Runs blocking clients on daemon threads, so that a stuck client cannot hold up the exit. */
 public final class Tasks {
-  /** The longest wait for a broker, after which a client counts as stuck. */
+  /** The longest wait for a broker, after which a client is considered stuck. */
   public static final int TIMEOUT_SECONDS = 90;
 
   private static final ExecutorService THREADS =
@@ -29,7 +29,10 @@ public final class Tasks {
     return THREADS.submit(task);
   }
 
-  /** Runs tasks of about {@code seconds} at once, and returns their results in order. */
+  /**
+   * Runs tasks concurrently, and returns their results in order. {@code seconds} is their expected
+   * duration, which is added to the timeout.
+   */
   public static <T> List<T> all(double seconds, List<Callable<T>> tasks) throws Exception {
     long limit = (long) seconds + TIMEOUT_SECONDS;
     List<T> results = new ArrayList<>();

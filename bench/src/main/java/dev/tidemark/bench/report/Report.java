@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Everything that was measured.
  *
  * @param sides the description of each product, by column title
- * @param runs when each run that contributed results started, and its command
+ * @param runs the command and start time of each run that contributed results
  */
 public record Report(
     String machine,

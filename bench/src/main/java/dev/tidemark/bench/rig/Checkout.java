@@ -8,9 +8,11 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The source tree of this program, which builds the products that are missing. */
+/** The source tree that this program is part of, in which any missing product is built. */
 public record Checkout(Path root) {
-  /** Returns the directory of the release, which the launcher keeps up to date. */
+  /**
+   * Builds the release if it is out of date, by running the launcher, and returns its directory.
+   */
   public Path release(Rig rig) throws IOException, InterruptedException {
     rig.run(root.resolve("bin/tidemark").toString(), "--version");
     return root.resolve("distribution/target/dist");

@@ -88,7 +88,7 @@ public final class Cluster implements AutoCloseable {
       commands.add(() -> rig.run(command));
     }
     if (product instanceof Tidemark) {
-      commands.remove(0).call(); // alone, because the first format may build the class archive
+      commands.remove(0).call(); // runs first and alone, because it may build the class archive
     }
     Tasks.all(0, commands);
   }

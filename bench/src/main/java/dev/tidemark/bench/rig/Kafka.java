@@ -54,7 +54,10 @@ public record Kafka(String classPath, Path logConfig) implements Product {
     return "Apache Kafka " + AppInfoParser.getVersion() + ", `" + String.join(" ", JVM_FLAGS) + "`";
   }
 
-  /** Tidemark derives the same values from the number of brokers. */
+  /**
+   * Sets replication factors and min ISR to the values that Tidemark derives from the number of
+   * brokers.
+   */
   @Override
   public Map<String, String> config(ClusterSpec spec) {
     String replicas = String.valueOf(spec.nodes());

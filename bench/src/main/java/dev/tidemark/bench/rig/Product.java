@@ -18,6 +18,9 @@ public sealed interface Product permits Tidemark, Kafka {
   /** Returns the command that formats a log directory, without the quorum's arguments. */
   List<String> format(Path config);
 
-  /** Returns the command whose process is the node's JVM. */
+  /**
+   * Returns the command that starts a node. The process that it starts must be the node's JVM, not
+   * a wrapper.
+   */
   List<String> server(Path config, Path log);
 }

@@ -17,7 +17,10 @@ import org.apache.kafka.common.utils.Utils;
 public final class Rig implements AutoCloseable {
   private static final int COMMAND_TIMEOUT_MINUTES = 20;
 
-  /** Below Linux's ephemeral range, so that no client takes the port of a node that is down. */
+  /**
+   * Ports are below Linux's ephemeral range, so that no client socket gets the port of a node that
+   * is down.
+   */
   private static final int FIRST_PORT = 20_000;
 
   private static final int PORTS = 12_000;
@@ -34,7 +37,7 @@ public final class Rig implements AutoCloseable {
     this.logs = logs;
   }
 
-  /** Returns a program of the JDK that runs the benchmark and all nodes. */
+  /** Returns the path of a tool in the JDK that runs the benchmark and all nodes. */
   public static String jdkTool(String name) {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }

@@ -21,7 +21,8 @@ public record Tidemark(String launcher, String description) implements Product {
       throw new IOException(
           release + " has no bin/tidemark; name a release's tarball or directory");
     }
-    // Only a shipped archive holds JIT profiles, so two builds differ if just one has it.
+    // Report whether a class archive is shipped: only a shipped one holds JIT profiles, which skews
+    // a comparison if just one build has it.
     String archive = "lib/tidemark-" + System.getProperty("java.version");
     boolean shipped =
         Stream.of(".aot", ".jsa").map(archive::concat).map(home::resolve).anyMatch(Files::exists);

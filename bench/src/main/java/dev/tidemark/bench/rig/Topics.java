@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 
 /**
  * Creates and inspects a cluster's topics. Metadata comes from the node that the caller names as
- * {@code via}, because the Admin client might wait for a frozen one.
+ * {@code via}, because the Admin client might pick a frozen node and wait for it.
  */
 public record Topics(Cluster cluster) {
   /** All topic names start with this. */
@@ -49,7 +49,10 @@ public record Topics(Cluster cluster) {
     return topic;
   }
 
-  /** Creates a topic with a replica on every node. Fixed leaders keep the same JVMs warm. */
+  /**
+   * Creates a topic with a replica on every node. The leaders are assigned explicitly, so that each
+   * round uses the same, already warm JVMs.
+   */
   public Topic createEmpty(int partitions, int firstLeader, Map<String, String> config)
       throws Exception {
     Map<Integer, List<Integer>> replicas = new HashMap<>();
@@ -67,7 +70,10 @@ public record Topics(Cluster cluster) {
     cluster.admin().deleteTopics(List.of(topic.name())).all().get();
   }
 
-  /** Deletes a large topic and waits for its files, whose removal would slow the next round. */
+  /**
+   * Deletes a large topic and waits until its files are gone, since their removal would slow the
+   * next round.
+   */
   public void purge(Topic topic) throws Exception {
     delete(topic);
     for (int polls = 0; polls < 40 && !cluster.directories(topic).isEmpty(); polls++) {
@@ -125,7 +131,7 @@ public record Topics(Cluster cluster) {
     return groups;
   }
 
-  /** Waits until the ISR of every partition has that size. */
+  /** Waits until the ISR of every partition has {@code size} members. */
   public void awaitIsr(Set<TopicPartition> partitions, int via, int size) throws Exception {
     cluster.await(
         size + " in-sync replicas of " + partitions.size() + " partitions",

@@ -57,7 +57,10 @@ public record Usage(
     return seconds;
   }
 
-  /** Adds utime and stime. They follow the name, which may hold spaces and parentheses. */
+  /**
+   * Returns utime plus stime from a stat line. These fields follow the process name, which may
+   * contain spaces and parentheses.
+   */
   static double cpuSeconds(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;

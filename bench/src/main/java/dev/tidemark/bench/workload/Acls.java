@@ -14,11 +14,14 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** What an authorizer with many ACLs costs writers. */
+/** Measures the cost to writers of an authorizer with many ACLs. */
 final class Acls extends Variants {
   private static final int ACLS_PER_REQUEST = 1_000;
 
-  /** Nodes log in at the controller listener only, so clients and followers are not super users. */
+  /**
+   * Nodes authenticate only on the controller listener, so clients and followers are not super
+   * users and their requests are checked against the ACLs.
+   */
   private static final Map<String, String> AUTHORIZER =
       Map.of(
           "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * All workloads, in the order in which they run. Those that share a cluster are adjacent, and those
- * that restart its nodes come last among them, because a restarted JVM is cold.
+ * All workloads, in the order in which they run. Workloads that share a cluster are adjacent.
+ * Within such a group, those that restart nodes come last, because a restarted JVM is cold.
  */
 public final class Catalog {
   private static final ClusterSpec ONE = ClusterSpec.ONE_NODE;

@@ -54,7 +54,10 @@ final class ColdReads extends Workload {
     return bytes;
   }
 
-  /** Java 17 cannot call posix_fadvise, but GNU dd can. */
+  /**
+   * Evicts the topic's segments from the page cache with GNU dd, since Java 17 cannot call
+   * posix_fadvise.
+   */
   private static void evict(Trial trial, Topic topic) throws Exception {
     for (Path directory : trial.cluster().directories(topic)) {
       try (DirectoryStream<Path> segments = Files.newDirectoryStream(directory, "*.log")) {

@@ -32,7 +32,8 @@ final class Latency extends Workload {
     Cluster cluster = trial.cluster();
     WriteLoad.UNBATCHED.warmUp(trial, cluster, WriteLoad.UNBATCHED.title());
     Topic topic = cluster.topics().create(1);
-    // A paced writer takes other paths through the broker than an unthrottled one.
+    // Warm up with a paced writer too, because it exercises other code paths in the broker than an
+    // unthrottled one.
     double[] discardedMs =
         PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, () -> trial.observe(cluster, 3));
     double[] latenciesMs = PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile);

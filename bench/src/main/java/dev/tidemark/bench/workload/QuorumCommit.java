@@ -12,7 +12,10 @@ import dev.tidemark.bench.rig.Topics;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** What a slow or frozen follower costs writers, under the ISR rule and with quorum commit. */
+/**
+ * Measures the cost to writers of a slow or frozen follower, with ISR-based commit and with quorum
+ * commit.
+ */
 final class QuorumCommit extends Workload {
   private static final int RECORDS_PER_SECOND = 500;
 

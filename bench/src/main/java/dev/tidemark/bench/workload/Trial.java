@@ -50,7 +50,8 @@ public final class Trial {
       Future<?> task =
           Tasks.start(
               () -> {
-                rig.run("sync"); // an earlier workload's dirty pages are not part of this one
+                // Keeps the flush of an earlier workload's dirty pages out of the measurement.
+                rig.run("sync");
                 workload.run(this);
                 return null;
               });
@@ -128,7 +129,7 @@ public final class Trial {
     return cluster.usage().since(before);
   }
 
-  /** Returns null, so that a call can be the body of a {@code Callable}. */
+  /** Sleeps. Returns null, so that a call can be the body of a {@code Callable}. */
   static @Nullable Void sleep(double seconds) throws InterruptedException {
     Thread.sleep((long) (seconds * 1000));
     return null;

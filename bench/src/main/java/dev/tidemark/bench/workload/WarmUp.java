@@ -8,20 +8,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** Repeats a load until the JIT compilers have done their work, and notes whether they had. */
+/**
+ * Repeats a load until JIT compilation has settled or the time limit is reached, and notes in the
+ * report which of the two happened.
+ */
 final class WarmUp {
-  /** A rate is steady when two rounds in a row beat no earlier round by more than this factor. */
+  /**
+   * A rate is steady when neither of the last two rounds exceeds the best earlier round by more
+   * than this factor.
+   */
   private static final double MAX_GAIN = 1.05;
 
-  /** The compilers' largest share of the nodes' CPU in a steady round. */
+  /** The largest share of the nodes' CPU time that the JIT compilers may use in a steady round. */
   private static final double MAX_JIT_SHARE = 0.05;
 
   private WarmUp() {}
 
   /**
-   * Warms a cluster up, unless it has already had a load of this name.
+   * Warms a cluster up, unless it has already run a load of this name.
    *
-   * @param secondsPerNode the limit grows with the nodes, because their compilers share the cores
+   * @param secondsPerNode the time limit per node; more nodes need longer, because their JIT
+   *     compilers share the cores
    * @param round runs the load for a few seconds, and returns its rate
    */
   static void untilSteady(

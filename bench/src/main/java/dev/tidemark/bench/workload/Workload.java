@@ -23,7 +23,7 @@ public abstract class Workload {
    * Describes a workload.
    *
    * @param sharedCluster the spec of {@link Trial#cluster}, or null if the workload does not use
-   *     it. Consecutive workloads with equal specs share a cluster, so each leaves it healthy.
+   *     it. Consecutive workloads with equal specs share a cluster, so each must leave it healthy.
    * @param method how the figures are measured, at the default scale
    */
   Workload(String name, Subject subject, @Nullable ClusterSpec sharedCluster, String method) {

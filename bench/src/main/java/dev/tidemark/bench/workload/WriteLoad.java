@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Unthrottled writes from the light load generator. Each round writes to a new topic.
+ * Unthrottled writes from the lightweight load generator. Each round writes to a new topic.
  *
- * @param maxRecords ends a round early, before the kernel throttles writes to the page cache
+ * @param maxRecords the number of records at which a round ends early, before the kernel would
+ *     throttle writes to the page cache
  * @param syncs whether the topic has {@code flush.messages=1}
  */
 record WriteLoad(

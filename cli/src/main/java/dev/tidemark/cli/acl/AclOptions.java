@@ -148,7 +148,8 @@ final class AclOptions {
   }
 
   /**
-   * The authorizer compares addresses as text, in the form of {@link InetAddress#getHostAddress}.
+   * Returns {@code --host} in the form of {@link InetAddress#getHostAddress}, because the
+   * authorizer compares addresses as text.
    */
   private String address() throws CommandException {
     if (host.equals("*") || host.contains("/")) {

@@ -72,8 +72,9 @@ final class BrokerDrainCommand extends AdminCommand {
   }
 
   /**
-   * A failure is only a warning: the admin client sends a broker's configs to that broker, which
-   * may be down, and Tidemark 0.1.0 rejects this config.
+   * Cordons the broker, so that it gets no new partitions. A failure only prints a warning: the
+   * admin client sends this request to the broker itself, which may be down, and Tidemark 0.1.0
+   * rejects the config.
    */
   private void cordon(Admin admin) throws InterruptedException {
     AlterConfigOp set =

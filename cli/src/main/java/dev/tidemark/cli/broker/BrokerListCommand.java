@@ -47,7 +47,10 @@ final class BrokerListCommand extends AdminCommand {
     output.print(documents, () -> printText(documents));
   }
 
-  /** {@code hasController}: the fenced state is current only while a controller is active. */
+  /**
+   * Builds one broker's row. Without an active controller, brokers are not fenced when they fail,
+   * so an unfenced broker's state is shown as unknown.
+   */
   private static Map<String, @Nullable Object> document(
       ClusterState state, Node broker, boolean hasController, NodeVersions versions) {
     int leads = 0;

@@ -1,4 +1,4 @@
-/** {@code broker} and {@code log-dirs}. */
+/** The {@code broker} and {@code log-dirs} commands. */
 @NullMarked
 package dev.tidemark.cli.broker;
 

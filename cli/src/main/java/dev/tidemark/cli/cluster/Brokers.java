@@ -38,7 +38,8 @@ public final class Brokers {
   }
 
   /**
-   * Fails unless all of these brokers are unfenced. A client would wait a minute for a missing one.
+   * Fails unless all of these brokers are unfenced. Without this check, the admin client would wait
+   * a minute for a missing broker.
    */
   public static void requireAll(Admin admin, Collection<Integer> required)
       throws CommandException, InterruptedException {

@@ -32,7 +32,7 @@ public record CommitRule(String name) {
     return !name.equals(ISR);
   }
 
-  /** The configs of a quorum rule for this replication factor. */
+  /** The topic configs that implement this quorum rule for the given replication factor. */
   public Map<String, String> configs(int replicas) throws CommandException {
     boolean isMajority = name.equals(MAJORITY);
     int copies = 1 + (isMajority ? replicas / 2 : Integer.parseInt(name.substring(ANY.length())));

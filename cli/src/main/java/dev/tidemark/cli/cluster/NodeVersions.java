@@ -16,16 +16,22 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 
 /** Finds the release that each node runs. All nodes are queried in parallel, within one timeout. */
 public final class NodeVersions {
-  /** Down, frozen, or without a listener that this command can use. */
+  /** Shown for a node that is down, is frozen, or has no listener that this command can use. */
   private static final String UNREACHABLE = "unreachable";
 
-  /** The version number of both releases that predate the version field. */
+  /**
+   * Shown for a Tidemark node that reports no version. Both releases that predate the version field
+   * have this number.
+   */
   private static final String UNREPORTED_VERSION = "0.1.0";
 
   private static final String NOT_TIDEMARK = "unknown";
   private static final int TIMEOUT_MS = 2_000;
 
-  /** The first version that lists features with a minimum level of 0, such as tidemark.version. */
+  /**
+   * The first ApiVersions version whose response lists features with a minimum level of 0, such as
+   * tidemark.version.
+   */
   private static final int REQUEST_VERSION = 4;
 
   private final Map<Integer, CompletableFuture<String>> versions = new HashMap<>();

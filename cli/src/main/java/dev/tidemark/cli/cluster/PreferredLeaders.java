@@ -20,8 +20,8 @@ final class PreferredLeaders {
   }
 
   /**
-   * Reorders the lists in place. Terminates because each shift lowers the sum of the squared
-   * counts.
+   * Reorders the replica lists in place. The loop terminates because each shift lowers the sum of
+   * the squares of the brokers' leader counts.
    */
   static void spread(Collection<List<Integer>> assignments) {
     boolean shifted;
@@ -40,8 +40,9 @@ final class PreferredLeaders {
   }
 
   /**
-   * Passes one leadership to a broker that has at most {@code maxLeaderships}: directly, or else
-   * through brokers that each take one and pass one on.
+   * Moves one leadership from {@code from} to a broker that has at most {@code maxLeaderships}. The
+   * move is either direct, or goes through a chain of brokers that each gain one leadership and
+   * give up another.
    */
   private boolean shift(int from, int maxLeaderships, Set<Integer> visited) {
     return visited.add(from)

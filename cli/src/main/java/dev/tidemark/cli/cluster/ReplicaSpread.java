@@ -10,8 +10,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Plans replica assignments when brokers are added or removed. As few replicas as possible move,
- * each to the broker with the fewest replicas; ties go to the lowest id. A new replica takes the
- * old one's position in the assignment, so it replaces a preferred leader as preferred leader.
+ * each to the broker with the fewest replicas; ties go to the lowest id. A new replica gets the old
+ * one's position in the assignment, so the replacement of a preferred leader becomes the preferred
+ * leader.
  */
 public final class ReplicaSpread {
   private final Map<TopicPartition, List<Integer>> before;
@@ -55,7 +56,10 @@ public final class ReplicaSpread {
     return true;
   }
 
-  /** Adds replicas until each partition has {@code replicationFactor}, or one on every target. */
+  /**
+   * Adds replicas until each partition has {@code replicationFactor} of them, or a replica on every
+   * target broker.
+   */
   public void raiseTo(int replicationFactor) {
     for (List<Integer> ids : after.values()) {
       while (ids.size() < Math.min(replicationFactor, load.size())) {
@@ -91,7 +95,8 @@ public final class ReplicaSpread {
    * then spreads the preferred leaders.
    */
   public void balance() {
-    int movesLeft = after.values().stream().mapToInt(List::size).sum(); // one move per replica
+    // At most as many moves as there are replicas.
+    int movesLeft = after.values().stream().mapToInt(List::size).sum();
     boolean moved = true;
     while (moved && movesLeft > 0) {
       moved = moveOne();

@@ -54,8 +54,8 @@ public final class BootstrapOptions {
   }
 
   /**
-   * Loads {@code --command-config}, without producer and consumer configs, which would override a
-   * command's own options.
+   * Loads {@code --command-config}. Producer and consumer configs are dropped, because they would
+   * override a command's own options.
    */
   private Map<String, String> configs() throws CommandException {
     if (configs == null) {
@@ -112,7 +112,10 @@ public final class BootstrapOptions {
     return properties;
   }
 
-  /** Returns a sender of direct requests, which starts with the first server that responds. */
+  /**
+   * Returns an object for sending requests directly to the cluster, starting with the first
+   * bootstrap server that responds.
+   */
   public ClusterCalls calls() throws CommandException {
     ServerAddress address = requireBroker(caller());
     return new ClusterCalls(caller(), address.host(), address.port());

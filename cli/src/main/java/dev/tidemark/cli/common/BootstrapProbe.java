@@ -30,7 +30,7 @@ final class BootstrapProbe {
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   /**
-   * No further advertised broker is tried after this time. Each one that hangs costs a connect
+   * After this time, no further advertised broker is tried. Each broker that hangs costs a connect
    * timeout.
    */
   private static final int REACH_TIMEOUT_MS = 2 * CONNECT_TIMEOUT_MS;
@@ -156,8 +156,8 @@ final class BootstrapProbe {
   }
 
   /**
-   * One reachable broker is enough: Metadata also lists brokers that died recently, and without an
-   * active controller they are never fenced.
+   * Fails if none of the advertised brokers is reachable. One is enough, because Metadata also
+   * lists brokers that died recently, and without an active controller those are never fenced.
    */
   private static void requireOneReachable(ServerAddress server, List<ServerAddress> brokers)
       throws CommandException {

@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether the cluster has an active controller. */
 public final class Controllers {
-  /** Longer than an election takes, even after a few split votes. */
+  /**
+   * How long to wait for an active controller; longer than an election takes, even after a few
+   * split votes.
+   */
   private static final int ELECTION_WAIT_MS = 8_000;
 
   /**
-   * The timeout for commands that also work without a controller. An active one responds in
+   * The timeout for commands that also work without a controller. An active controller responds in
    * milliseconds.
    */
   static final int QUICK_CHECK_MS = 1_500;
@@ -20,8 +23,8 @@ public final class Controllers {
   private Controllers() {}
 
   /**
-   * Fails if no controller is active. Otherwise a broker would try to forward the request for 30
-   * seconds, and then fail without naming the cause.
+   * Fails if no controller is active. Without this check, a broker would try to forward the
+   * command's request for 30 seconds, and then fail without naming the cause.
    */
   static void requireActive(Admin admin) throws CommandException, InterruptedException {
     TimeoutException timedOut = probe(admin, ELECTION_WAIT_MS);
@@ -51,7 +54,8 @@ public final class Controllers {
               .get();
       return null;
     } catch (ExecutionException e) {
-      // DescribeQuorum may be unsupported or unauthorized although a controller is active.
+      // Only a timeout means that there is no controller. DescribeQuorum may be unsupported or
+      // unauthorized although one is active.
       return e.getCause() instanceof TimeoutException timeout ? timeout : null;
     }
   }

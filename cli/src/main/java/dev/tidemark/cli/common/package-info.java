@@ -1,4 +1,4 @@
-/** What all commands share: connection options, output, errors and exit codes. */
+/** Code shared by all commands: connection options, output, errors and exit codes. */
 @NullMarked
 package dev.tidemark.cli.common;
 

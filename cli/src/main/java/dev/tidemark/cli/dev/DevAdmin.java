@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The actions that go through the controller. Calls block. */
+/** The dashboard actions that go through the controller. Calls block. */
 record DevAdmin(int port, Map<String, String> security) {
   private static final String TOUR_TOPIC = "tidemark-tour";
   private static final int TIMEOUT_MS = 15_000;

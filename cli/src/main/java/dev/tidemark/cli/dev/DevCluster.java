@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class DevCluster {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.cli.DevCluster");
 
-  /** Each broker needs its own threads and memory. */
+  /** Limited because each broker needs its own threads and memory. */
   static final int MAX_BROKERS = 9;
 
   static final int DEFAULT_BROKERS = 3;
@@ -49,8 +49,8 @@ public final class DevCluster {
   }
 
   /**
-   * Starts the cluster. A null {@code voters} keeps the stored number of voters, or one for a new
-   * cluster.
+   * Starts the cluster. If {@code voters} is null, an existing cluster keeps its number of voters,
+   * and a new cluster gets one voter.
    */
   static BrokerRun start(
       int brokers,
@@ -79,8 +79,8 @@ public final class DevCluster {
   }
 
   /**
-   * Rejects fewer brokers than the cluster has, which would leave partitions under min ISR or
-   * offline.
+   * Rejects starting fewer brokers than the cluster has, which would leave partitions under min ISR
+   * or offline.
    */
   private static void requireAll(int brokers, Path dir) throws CommandException {
     int before = 0;
@@ -118,7 +118,10 @@ public final class DevCluster {
     return nodes;
   }
 
-  /** Reads or creates the cluster id, which brokers that are added later need too. */
+  /**
+   * Reads the cluster id from its file, or creates it. It is stored because brokers that are added
+   * later need it too.
+   */
   private static String clusterId(Path dir) throws IOException {
     Path file = dir.resolve(CLUSTER_ID);
     try {

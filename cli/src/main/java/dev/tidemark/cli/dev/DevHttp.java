@@ -14,8 +14,8 @@ final class DevHttp {
   private DevHttp() {}
 
   /**
-   * Returns the first broker's HTTP port, or 0 for any. A default port that is in use must not fail
-   * startup.
+   * Returns the first broker's HTTP port, or 0 for any free port. If a default port is in use, this
+   * returns 0, so that startup does not fail.
    */
   static int firstPort(DevOptions options) {
     if (options.httpPort() != null) {
@@ -36,7 +36,7 @@ final class DevHttp {
     }
   }
 
-  /** Enables the first broker's controls and prints the addresses. */
+  /** Enables the dashboard's controls on the first broker, and prints the addresses. */
   static void announce(RunningNodes nodes, DevSecurity security) {
     DevActions actions = new DevActions(nodes, security.adminConfigs());
     nodes.all().get(0).enable(actions);

@@ -18,7 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 /** Controls one replica of a development broker. Calls block. */
 record DevReplica(BrokerProcess broker, TopicPartition partition) {
   /**
-   * A leader without new data holds the Fetch, and the step must not stay open for a later record.
+   * How long a step waits for its Fetch. A leader without new data delays the response, and the
+   * step must end rather than pick up a record written much later.
    */
   private static final long STEP_TIMEOUT_MS = 2_000;
 

@@ -28,7 +28,10 @@ public final class DevRun {
   static final String HOST = "127.0.0.1";
   private static final int MAX_PORT = 65_535;
 
-  /** An even number of voters tolerates no more failures than the odd number below it. */
+  /**
+   * The allowed numbers of voters. An even number tolerates no more failures than the odd number
+   * below it.
+   */
   private static final Set<Integer> VOTERS = Set.of(1, 3, 5);
 
   private DevRun() {}
@@ -82,8 +85,8 @@ public final class DevRun {
   }
 
   /**
-   * A standalone broker and a cluster use different directory layouts; neither may hide the other's
-   * data.
+   * Starts a standalone broker or a cluster. They use different directory layouts, so neither is
+   * started in a directory that holds the other's data.
    */
   private static BrokerRun start(
       DevOptions options, Path dir, DevSecurity security, @Nullable EphemeralDirectory tempDir)
@@ -183,7 +186,10 @@ public final class DevRun {
     System.out.flush();
   }
 
-  /** Returns the startup time for the ready line, or nothing if the launcher had to build first. */
+  /**
+   * Returns the startup time for the ready line, or the empty string if the launcher script had to
+   * build first.
+   */
   private static String sinceStart() {
     if (Boolean.getBoolean("tidemark.prepared")) {
       return "";

@@ -35,7 +35,8 @@ final class DevSecurity {
   }
 
   /**
-   * A cluster cannot switch {@code --secure} on or off: its users and ACLs are in its metadata log.
+   * Sets up security, or returns {@link #NONE}. An existing cluster cannot switch {@code --secure}
+   * on or off, because its users and ACLs are in its metadata log.
    */
   static DevSecurity of(boolean secure, Path cluster) throws CommandException {
     Path directory = cluster.resolve(DIRECTORY);

@@ -91,7 +91,10 @@ public final class DevVoters {
     return address.host() + ":" + address.port();
   }
 
-  /** Keeps all sockets open until the last port is chosen, so that the ports are distinct. */
+  /**
+   * Chooses a free port for each voter. Keeps all sockets open until the last port is chosen, so
+   * that the ports are distinct.
+   */
   private static List<QuorumVoter> allocate(int count) throws IOException {
     List<QuorumVoter> voters = new ArrayList<>();
     List<ServerSocket> sockets = new ArrayList<>();

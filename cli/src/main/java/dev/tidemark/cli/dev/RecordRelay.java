@@ -14,15 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Relays a dashboard request to the HTTP API of a broker in this process. The Origin check prevents
- * the page from sending it directly.
+ * Relays a dashboard request to the HTTP API of a broker in this process. The page cannot call that
+ * broker directly, because of the Origin check.
  */
 final class RecordRelay {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private RecordRelay() {}
 
-  /** Completes with {@code {"status", "body"}}, so that a tour can show a redirect or an error. */
+  /**
+   * Sends the request, and completes with the broker's response wrapped as {@code {"status",
+   * "body"}}, so that a dashboard tour can show a redirect or an error.
+   */
   static CompletableFuture<HttpReply> send(
       String method, BrokerProcess broker, Parameters parameters, HttpCall call) {
     TopicPartition partition = parameters.partition();

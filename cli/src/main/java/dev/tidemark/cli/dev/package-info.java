@@ -1,4 +1,4 @@
-/** {@code dev}, and the actions behind its dashboard's buttons and tours. */
+/** The {@code dev} command, and the actions behind its dashboard's buttons and tours. */
 @NullMarked
 package dev.tidemark.cli.dev;
 

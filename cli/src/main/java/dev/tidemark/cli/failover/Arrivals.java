@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which canary records were acknowledged, or read, and when. Thread-safe. */
+/**
+ * Records the sequence numbers and times at which canary records were acknowledged, or at which
+ * they were read. Thread-safe.
+ */
 final class Arrivals {
   static final int BUCKET_MS = 50;
 

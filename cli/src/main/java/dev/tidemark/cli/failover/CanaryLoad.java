@@ -20,8 +20,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A Kafka producer that writes numbered records to one partition at a fixed rate, and a consumer of
- * them.
+ * A Kafka producer that writes numbered records to one partition at a fixed rate, and a consumer
+ * that reads them.
  */
 final class CanaryLoad implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(50);
@@ -127,7 +127,8 @@ final class CanaryLoad implements AutoCloseable {
         new KafkaConsumer<>(configs, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     try {
       consumer.assign(List.of(partition));
-      // The last write is long after the failover, so whatever is missing before it is lost.
+      // Read up to the last acknowledged record. It was written long after the failover, so any
+      // earlier record that is still missing is lost.
       while (!closed && !(writer.isDone() && read.end() >= acknowledged.end())) {
         consumer
             .poll(POLL)
@@ -141,8 +142,8 @@ final class CanaryLoad implements AutoCloseable {
   }
 
   /**
-   * Waits for the producer, whose metadata requests could create the topic again after its
-   * deletion.
+   * Stops both clients and waits for them. Otherwise the producer's metadata requests could
+   * recreate the topic after it is deleted.
    */
   @Override
   public void close() {

@@ -28,7 +28,8 @@ record CanaryTopic(ClusterCalls calls, String name) {
   void create(List<Integer> replicas, Map<String, String> overrides) throws IOException {
 
     Map<String, String> configs = new HashMap<>(overrides);
-    // Loss is counted by what was read, so nothing may remove a record before or after that.
+    // A record that is not read is reported as lost, so retention, compaction and unclean elections
+    // must not remove any.
     configs.putAll(
         Map.of(
             "cleanup.policy",

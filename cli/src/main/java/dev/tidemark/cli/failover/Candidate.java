@@ -12,10 +12,11 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A running replica of a partition without a leader. The losses are lower bounds, because the
- * brokers that are down may have more records than any running broker has seen.
+ * A running replica of a leaderless partition, as a candidate for an unclean election. The losses
+ * are lower bounds, because the brokers that are down may have more records than any running broker
+ * has seen.
  *
- * @param lostOffsetsAtLeast how many offsets its election would lose
+ * @param lostOffsetsAtLeast how many offsets would be lost if this replica were elected
  * @param lostCommittedAtLeast how many of those are known to be committed
  */
 public record Candidate(
@@ -25,7 +26,7 @@ public record Candidate(
     long highWatermark,
     long lostOffsetsAtLeast,
     long lostCommittedAtLeast) {
-  /** Compares the replicas, given by broker, and returns the best first. */
+  /** Ranks the replicas, which are keyed by broker id, with the best candidate first. */
   static List<Candidate> rank(Map<Integer, ReplicaStatus> replicas) {
     Map<Integer, ReplicaReport> logs = new TreeMap<>();
     replicas.forEach(

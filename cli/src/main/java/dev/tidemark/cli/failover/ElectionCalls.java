@@ -44,8 +44,8 @@ final class ElectionCalls {
   }
 
   /**
-   * Requests the elections, and returns the errors of the rejected ones. An election continues
-   * after a timeout.
+   * Requests the elections, and returns the errors of the rejected ones. A timeout is not a
+   * rejection, since the election continues.
    */
   Map<TopicPartition, String> elect(List<Move> moves) throws IOException {
     Move first = moves.get(0);

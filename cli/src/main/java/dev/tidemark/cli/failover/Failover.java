@@ -24,8 +24,9 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Carries out moves and times them. A clean move is a preferred election with the target first in
- * the replica list, so the controller fences and drains the old leader as in any planned handover.
+ * Carries out leadership moves and times them. A clean move puts the target first in the replica
+ * list and runs a preferred election, so the controller fences and drains the old leader as in any
+ * planned handover.
  */
 public final class Failover {
   private static final long MIN_POLL_MS = 5;
@@ -58,7 +59,10 @@ public final class Failover {
     moves.forEach(move -> states.put(move.partition(), new MoveProgress(move)));
   }
 
-  /** Elects the targets. Unless they are to stay preferred, the replica order is restored. */
+  /**
+   * Elects the targets. Afterwards, restores the original replica order unless {@code
+   * makePreferred} is set.
+   */
   public void promote(boolean makePreferred) throws IOException, InterruptedException {
     calls.prefer(survey.broker(moves.get(0).to()));
     try (Cleanup restore = new Cleanup(() -> restoreOrder(makePreferred))) {
@@ -68,14 +72,15 @@ public final class Failover {
       startNs = System.nanoTime();
       rejections = ClusterCalls.async(() -> elections.elect(moves));
       await("the new leader", MoveProgress::awaitsPromotion);
-      // Restoring first would add its own time to that of a quick rejoin.
+      // Wait for the rejoin before restoring the replica order, which would otherwise inflate the
+      // measured time.
       await(
           "the old leader to rejoin",
           state -> state.awaitsRejoin() && survey.isServing(state.move().before().leader()));
     }
   }
 
-  /** Also waits for old leaders that were down or hung. */
+  /** Waits for all old leaders to rejoin the ISR, including those that were down or hung. */
   public void awaitRejoin() throws IOException, InterruptedException {
     await("the old leader to restart and rejoin", MoveProgress::awaitsRejoin);
   }
@@ -85,7 +90,10 @@ public final class Failover {
     return states.values().stream().map(MoveProgress::outcome).toList();
   }
 
-  /** The old leader comes last, so that it is not elected again if the target fails. */
+  /**
+   * The replica order for the election: the target first, and the old leader last so that it is not
+   * elected again if the target fails.
+   */
   private static List<Integer> electionOrder(Move move) {
     return move.before().replicas().stream()
         .sorted(
@@ -99,7 +107,8 @@ public final class Failover {
       return;
     }
     var current = metadata();
-    // Any other list comes from a concurrent reassignment, which must not be undone.
+    // Restore only the replica lists that this failover set or left unchanged. Any other list comes
+    // from a concurrent reassignment, which must not be undone.
     elections.reorder(
         moves.stream()
             .filter(
@@ -169,7 +178,7 @@ public final class Failover {
           .map(ReplicationSnapshot::replicas)
           .orElse(List.of());
     } catch (IOException e) {
-      return List.of(); // if it has died, the metadata will name another leader
+      return List.of(); // if the broker has died, the metadata will name another leader
     }
   }
 

@@ -151,7 +151,7 @@ public final class FailoverCommand implements Callable<Integer> {
         .filter(one -> one.error() != null)
         .forEach(one -> blockers.add(one.partition() + ": " + one.error()));
     if (broker != null) {
-      // Another broker may have failed meanwhile.
+      // Check the blockers again, since another broker may have failed during the failover.
       blockers.addAll(FailoverPlan.ofBroker(after, broker, to).blockers());
     }
     Map<TopicPartition, Integer> oldEpochs =

@@ -14,14 +14,17 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses new leaders, and finds the reasons against a failover. It changes nothing. */
+/**
+ * Chooses new leaders, and finds anything that blocks a failover. It does not change the cluster.
+ */
 public final class FailoverPlan {
   /**
    * One change of leader.
    *
-   * @param onlyTo whether another successor is an error; under quorum commit, the controller may
-   *     find a better one
-   * @param lagOffsets how far the target is behind; null if the leader did not report
+   * @param onlyTo whether it is an error if a broker other than {@code to} is elected; under quorum
+   *     commit, the controller may find a better successor
+   * @param lagOffsets how far the target is behind the leader; null if the leader did not report
+   *     its offsets
    */
   public record Move(
       TopicPartition partition,
@@ -50,7 +53,10 @@ public final class FailoverPlan {
     }
   }
 
-  /** Moves all of a broker's leaderships, and checks that the cluster can do without the broker. */
+  /**
+   * Plans to move all of a broker's leaderships, and checks that the cluster can keep serving
+   * without that broker.
+   */
   public static FailoverPlan ofBroker(Survey survey, int broker, @Nullable Integer to) {
     FailoverPlan plan = new FailoverPlan(survey);
     plan.checkVoters(survey.broker(broker).id());
@@ -71,8 +77,8 @@ public final class FailoverPlan {
   }
 
   /**
-   * Moves one leadership. A partition without a leader gets {@link #candidates} for an unclean
-   * election.
+   * Plans to move one leadership. For a partition without a leader, the plan lists {@link
+   * #candidates} for an unclean election.
    */
   public static FailoverPlan ofPartition(
       Survey survey, TopicPartition partition, @Nullable Integer to) {
@@ -97,7 +103,7 @@ public final class FailoverPlan {
     return survey.controller() == null ? List.of() : moves;
   }
 
-  /** Returns why a partition cannot move, or the broker may not stop. */
+  /** Returns the reasons why a partition cannot move or the broker must not be stopped. */
   public List<String> blockers() {
     return blockers;
   }
@@ -129,8 +135,8 @@ public final class FailoverPlan {
     Map<Integer, Long> ends = new HashMap<>();
     logs.forEach((id, log) -> ends.put(id, log.logEndOffset()));
     if (leader != null && leader.leader() != null) {
-      // The leader's view is of one instant; under load, the followers' own reports are not
-      // comparable.
+      // Prefer the leader's view of its followers, which is from a single instant. The followers'
+      // own reports are from different instants, so under load they are not comparable.
       leader.leader().followers().stream()
           .filter(one -> one.logEndOffset() >= 0)
           .forEach(one -> ends.put(one.brokerId(), one.logEndOffset()));

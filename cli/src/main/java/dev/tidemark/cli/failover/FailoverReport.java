@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of {@code failover}. Component names are JSON fields.
+ * The output of {@code failover}. The component names are JSON fields.
  *
  * @param executed false if the moves are only a plan
- * @param lostTails those that this failover caused, by id
+ * @param lostTails the lost tails that this failover caused, by id
  */
 record FailoverReport(
     boolean executed,

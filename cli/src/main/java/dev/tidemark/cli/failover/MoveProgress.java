@@ -6,17 +6,18 @@ import dev.tidemark.replica.LeaderStatus;
 import dev.tidemark.server.contract.PartitionFacts;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one move through its steps. */
+/** Tracks the progress of one leadership move. */
 public final class MoveProgress {
   /**
-   * A move for the report. Times count from the election request until the step was observed, and
-   * are null for a step that was not.
+   * The result of one move, for the report. Each time is measured from the election request until
+   * the step was observed, and is null if the step was not observed.
    *
-   * @param from -1 if the partition had no leader
-   * @param to the elected broker, or else the planned one
-   * @param fencedMs the old leader epoch has ended in the metadata
-   * @param promotedMs the new leader has taken its role, so the old one has stopped
-   * @param rejoinedMs the old leader has truncated what it had to, and fetches as an ISR member
+   * @param from the old leader; -1 if the partition had no leader
+   * @param to the elected broker, or the planned one if none was elected
+   * @param fencedMs until the old leader epoch ended in the metadata
+   * @param promotedMs until the new leader took over, which implies that the old leader had stopped
+   * @param rejoinedMs until the old leader had truncated its log as needed, and was fetching as an
+   *     ISR member
    */
   public record Outcome(
       String partition,
@@ -50,7 +51,7 @@ public final class MoveProgress {
     return move;
   }
 
-  /** Returns the leader of a later epoch, or -1. */
+  /** Returns the new leader, or -1 if none has been elected since the move started. */
   int successor() {
     return latest.leaderEpoch() > move.before().leaderEpoch() ? latest.leader() : -1;
   }

@@ -100,7 +100,8 @@ public final class Rehearsal {
     Thread.sleep(options.steady().toMillis());
     long electedMs = options.waitForKill() ? awaitKill() : move();
     Survey survey = Survey.take(calls);
-    // A successor lists a lost tail unless the old leader has handed over its whole log.
+    // It was a crash if the new leader lists a lost tail, which it does unless the old leader
+    // handed over its whole log.
     boolean crashed =
         options.waitForKill()
             && lostTails.apply(survey).stream().anyMatch(tail -> tail.topic().equals(topic.name()));

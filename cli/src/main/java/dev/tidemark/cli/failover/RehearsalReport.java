@@ -4,11 +4,12 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The results of a rehearsal. Component names are JSON fields.
+ * The results of a rehearsal. The component names are JSON fields.
  *
  * @param kind {@code planned-move} if the leader handed over its whole log, else {@code crash}
  * @param electedAtMs when the new leader was observed, counted from the start of the timelines
- * @param bucketMs the time between the entries of a timeline, which are running totals
+ * @param bucketMs the time between the entries of a timeline; each entry is a running total of
+ *     records
  */
 public record RehearsalReport(
     String kind,

@@ -107,8 +107,8 @@ final class GroupResetCommand extends AdminCommand {
   }
 
   /**
-   * Returns null unless {@code --to} is a time. At least 0, as ListOffsets gives negative times
-   * other meanings.
+   * Returns the time that {@code --to} names, or null if it is not a time. The result is never
+   * negative, because negative timestamps have special meanings in ListOffsets.
    */
   private @Nullable Long requestedTimeMs() throws CommandException {
     try {
@@ -126,7 +126,7 @@ final class GroupResetCommand extends AdminCommand {
     }
   }
 
-  /** Returns null for earliest, latest and times. */
+  /** Returns the offset that {@code --to} names; null if it is earliest, latest or a time. */
   private @Nullable Long requestedOffset(@Nullable Long timeMs) throws CommandException {
     if (timeMs != null || to.equals("earliest") || to.equals("latest")) {
       return null;

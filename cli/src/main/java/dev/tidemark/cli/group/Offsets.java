@@ -18,8 +18,8 @@ final class Offsets {
   private Offsets() {}
 
   /**
-   * Returns the offset. Without a responsive leader it fails quickly, which {@link
-   * #isWithoutLeader} detects.
+   * Returns the offset. Fails quickly if no leader responds; {@link #isWithoutLeader} recognizes
+   * that failure.
    */
   static long of(Admin admin, TopicPartition partition, OffsetSpec spec)
       throws CommandException, InterruptedException {

@@ -18,8 +18,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Estimates how fast a follower could replicate. An in-sync follower's measured rate is only the
- * write rate.
+ * Estimates how fast a follower could replicate. The measured rate of an in-sync follower does not
+ * show this, since it just equals the write rate.
  */
 public final class ApplyCapacity {
   private static final int MAX_FETCHES = 64;
@@ -35,8 +35,8 @@ public final class ApplyCapacity {
   }
 
   /**
-   * Returns the limit in bytes per second if a throttle covers any of the partitions, else
-   * infinity.
+   * Returns the replication throttle in bytes per second if one covers any of the partitions;
+   * otherwise infinity.
    */
   double throttle(int follower, List<ReplicaStatus> leaders) {
     double limit = Double.POSITIVE_INFINITY;
@@ -47,7 +47,7 @@ public final class ApplyCapacity {
           replica.leaderId(), throttle("leader", replica.leaderId(), replica), Math::min);
     }
     if (byLeader.size() > 1) {
-      byLeader.remove(follower); // the others take over its partitions
+      byLeader.remove(follower); // other brokers take over the partitions that it leads
     }
     return Math.min(limit, byLeader.values().stream().mapToDouble(rate -> rate).sum());
   }

@@ -3,9 +3,10 @@ package dev.tidemark.cli.health;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a follower needs for a backlog while writes continue. Component names are JSON fields.
+ * How long a follower needs to replicate a backlog while writes continue. The component names are
+ * JSON fields.
  *
- * @param broker null for given rates
+ * @param broker null if the rates were given on the command line instead of measured
  * @param seconds null if the follower never catches up
  * @param basis where the apply rate comes from
  */
@@ -16,7 +17,7 @@ public record CatchUp(
     double applyBytesPerSecond,
     @Nullable Double seconds,
     String basis) {
-  /** The backlog shrinks by the difference of the rates. */
+  /** Computes the catch-up time. The backlog shrinks at the apply rate minus the write rate. */
   public static CatchUp of(
       @Nullable Integer broker,
       double backlogBytes,

@@ -19,11 +19,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One broker's replication traffic between two surveys, summed because its partitions share disk,
- * network and throttle.
+ * One broker's replication traffic between two surveys. It is summed over the broker's partitions,
+ * because they share its disk, network and throttle.
  */
 public final class FollowerLoad {
-  /** Below this, an in-sync follower's lag is only the records in flight. */
+  /**
+   * An in-sync follower that lags by less than this is not considered behind, since it lacks only
+   * the records in flight.
+   */
   private static final long BEHIND_MS = 1_000;
 
   private final int broker;
@@ -39,7 +42,10 @@ public final class FollowerLoad {
     this.broker = broker;
   }
 
-  /** Returns the load of each broker with a replica of a replicated partition of these topics. */
+  /**
+   * Returns the load of each broker that hosts a replica of these topics. Partitions with a single
+   * replica are ignored.
+   */
   public static Collection<FollowerLoad> between(
       Survey first, Survey last, Predicate<String> topics) {
     Map<Integer, FollowerLoad> loads = new TreeMap<>();
@@ -98,7 +104,8 @@ public final class FollowerLoad {
   }
 
   /**
-   * Counters restart with each leader epoch; after an election, the broker's own average is used.
+   * The rate between two samples of a counter. Counters restart with each leader epoch, so after an
+   * election the broker's own average is used instead.
    */
   private static double rate(@Nullable Throughput before, Throughput now, double seconds) {
     return before == null || now.totalBytes() < before.totalBytes()
@@ -110,7 +117,10 @@ public final class FollowerLoad {
     return broker;
   }
 
-  /** Predicts the end of the current backlog, at the given apply rate or else the measured one. */
+  /**
+   * Predicts how long the current backlog takes to clear, at the given apply rate or else the
+   * measured one.
+   */
   public CatchUp now(@Nullable Double givenRate) {
     String note = positionUnknown ? "; backlog is a lower bound" : "";
     if (givenRate != null) {
@@ -124,8 +134,8 @@ public final class FollowerLoad {
   }
 
   /**
-   * Predicts the catch-up after an outage, when the broker also follows the partitions it leads
-   * now.
+   * Predicts the catch-up time after an outage of this broker. By then it also has to follow the
+   * partitions that it leads now.
    */
   public CatchUp after(Duration outage, @Nullable Double givenRate, ApplyCapacity capacity)
       throws IOException {

@@ -67,7 +67,7 @@ public final class LostTailCalls {
     throw CommandException.failed("broker " + id.broker() + " has just been fenced; try again");
   }
 
-  /** Lists one broker's lost tails, of one topic or of all for null. */
+  /** Lists one broker's lost tails for one topic, or for all topics if {@code topic} is null. */
   Listed list(Node broker, @Nullable String topic) throws CommandException {
     String text = send(broker, Call.READ, topic == null ? "list" : "list " + topic).text();
     List<String> lines = text.lines().toList();

@@ -75,8 +75,8 @@ public final class LostTailListCommand extends AdminCommand {
   }
 
   /**
-   * Lists one broker's lost tails. A failure is recorded, so that the other brokers' are still
-   * shown.
+   * Lists one broker's lost tails. A failure is only recorded, so that the lost tails of the other
+   * brokers are still shown.
    */
   private void collect(Node broker) {
     int id = broker.id();
@@ -186,7 +186,10 @@ public final class LostTailListCommand extends AdminCommand {
     return document;
   }
 
-  /** Until the lost tail is exact, this counts offsets; a compacted log may have fewer records. */
+  /**
+   * The value of {@code recordsAtLeast}. Until the lost tail's state is EXACT this counts offsets,
+   * so it can overstate the records of a compacted log.
+   */
   private static long atLeast(LostTailEntry entry) {
     return isExact(entry) ? entry.records() : entry.endOffset() - entry.startOffset();
   }

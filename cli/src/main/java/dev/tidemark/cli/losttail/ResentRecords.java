@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds the records of a lost tail that their idempotent producer sent again to a later leader. */
 final class ResentRecords {
 
-  /** Retries arrive soon after the election, so they are near the start of the search. */
+  /**
+   * Limits the search. Retries arrive soon after the election, so they are near the offset where
+   * the search starts.
+   */
   private static final int MAX_FETCHES = 256;
 
   private final Set<ProducerSequence> wanted = new HashSet<>();

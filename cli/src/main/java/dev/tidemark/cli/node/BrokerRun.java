@@ -105,7 +105,7 @@ public final class BrokerRun {
     if (failure instanceof LogDirLock.LockedException) {
       return options;
     }
-    // For most errno values, Java has only the text of the C library.
+    // Match the C library's message, since Java has no exception type for most errno values.
     if (message.contains("No space left")) {
       return "; free some space on that volume";
     }

@@ -56,9 +56,9 @@ final class ClusterStart {
   }
 
   /**
-   * Stops the brokers in reverse order, since the first may be the only controller. A failure does
-   * not skip the other brokers. All finish their controlled shutdown before any stops, because that
-   * needs a majority of the controllers.
+   * Stops the brokers in reverse order, since the first may be the only controller. If one fails to
+   * stop, the others are still stopped. All brokers finish their controlled shutdown before any of
+   * them stops, because a controlled shutdown needs a majority of the controllers.
    */
   static void stop(List<BrokerProcess> brokers) throws IOException, InterruptedException {
     try {

@@ -65,7 +65,7 @@ public final class EphemeralDirectory {
     ownedByBrokers = true;
   }
 
-  /** Records that startup has succeeded or failed, and creates no more files. */
+  /** Records that the startup has succeeded or failed, and so will create no more files. */
   public void onStartupEnded() {
     startEnded.countDown();
   }

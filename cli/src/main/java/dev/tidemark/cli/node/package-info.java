@@ -1,4 +1,7 @@
-/** {@code server}, {@code format} and {@code random-uuid}, and running nodes in this process. */
+/**
+ * The {@code server}, {@code format} and {@code random-uuid} commands, and the code that runs nodes
+ * in this process.
+ */
 @NullMarked
 package dev.tidemark.cli.node;
 

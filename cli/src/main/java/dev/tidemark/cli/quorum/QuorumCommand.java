@@ -62,7 +62,9 @@ public final class QuorumCommand extends AdminCommand {
     quorum.voters().forEach(voter -> explainSecondDirectory(voter, quorum));
   }
 
-  /** Returns an empty list on failure, since the quorum is still worth showing. */
+  /**
+   * Returns the brokers, or an empty list on a failure, since the quorum is still worth showing.
+   */
   private List<Node> brokers() throws CommandException {
     try {
       return bootstrap.calls().brokers();

@@ -31,7 +31,8 @@ final class QuorumRemoveVoterCommand extends VoterChangeCommand {
       throw CommandException.failed(
           "voters cannot be changed until all of controller.quorum.voters have run at the same time; start those that are down");
     }
-    // Raft would accept the change and then never commit it, or anything after it.
+    // Require a caught-up majority of the remaining voters. Without one, Raft would accept the
+    // change and then never commit it, or anything after it.
     int remaining = quorum.voters().size() - 1;
     long caughtUp =
         quorum.voters().stream()

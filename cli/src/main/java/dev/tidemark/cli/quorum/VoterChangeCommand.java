@@ -12,14 +12,17 @@ import picocli.CommandLine.Spec;
 
 /** A subcommand of {@code tidemark quorum} that changes the voters (KIP-853). */
 abstract class VoterChangeCommand extends AdminCommand {
-  /** A running node fetches several times a second. */
+  /**
+   * A node is caught up if it lags by at most this long. A running node fetches several times a
+   * second.
+   */
   private static final long MAX_LAG_MS = 2_000;
 
   @Spec @Nullable CommandSpec spec;
 
   /**
-   * Rejects options on the parent command: they would be ignored, and the default cluster would be
-   * changed.
+   * Rejects options given before the subcommand's name. They would be ignored, so the change would
+   * go to the default cluster instead of the intended one.
    */
   @Override
   protected void validateArguments() throws CommandException {
@@ -34,7 +37,10 @@ abstract class VoterChangeCommand extends AdminCommand {
     return true;
   }
 
-  /** Compares with the leader's own entry, since the timestamps are from its clock. */
+  /**
+   * Whether the node was caught up recently. The timestamps are from the leader's clock, so the
+   * leader's own timestamp serves as the current time.
+   */
   static boolean isCaughtUp(ReplicaState node, QuorumInfo quorum) {
     long nowMs =
         quorum.voters().stream()

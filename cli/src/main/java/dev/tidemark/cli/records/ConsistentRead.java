@@ -127,8 +127,8 @@ final class ConsistentRead {
       long offset = page.nextOffset();
       page = pages.apply(offset);
       if (page.nextOffset() - offset > page.records().size()) {
-        // Compaction may have removed a record in favor of a later one, so read up to this high
-        // watermark.
+        // This page has gaps. Compaction may have removed a record whose replacement lies beyond
+        // the planned end, so extend the read to the current high watermark.
         end = Math.max(end, page.highWatermark());
       }
     }

@@ -229,7 +229,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  /** The consumer would silently reset an offset that is out of range. */
+  /**
+   * Seeks to the offset after checking its range, because the consumer would silently reset an
+   * offset that is out of range.
+   */
   private void seek(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> assigned, long to)
       throws CommandException {
     if (assigned.size() > 1) {

@@ -128,8 +128,8 @@ public final class ProduceCommand implements Callable<Integer> {
   }
 
   /**
-   * Fails early if the topic is missing and will not be auto-created. The producer would wait until
-   * its timeout.
+   * Fails early if the topic is missing and will not be auto-created. Otherwise the producer would
+   * wait until its timeout.
    */
   private void requireTopic(Properties configs) throws CommandException, InterruptedException {
     Properties connection = new Properties();

@@ -17,7 +17,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Where {@code produce} sends records. Each outcome is reported once: null, or the failure. */
+/**
+ * Where {@code produce} sends records. Each record's outcome is reported once, as null for success
+ * or as the exception.
+ */
 interface RecordSink extends AutoCloseable {
   void send(ProducerRecord<byte[], byte[]> record);
 

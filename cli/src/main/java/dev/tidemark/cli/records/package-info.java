@@ -1,4 +1,4 @@
-/** {@code produce}, {@code consume} and {@code fence}. */
+/** The {@code produce}, {@code consume} and {@code fence} commands. */
 @NullMarked
 package dev.tidemark.cli.records;
 

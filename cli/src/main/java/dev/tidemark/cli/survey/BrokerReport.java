@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One broker's configs, log directories and replication snapshot.
  *
- * @param snapshot null from Apache Kafka and Tidemark 0.1.0
+ * @param snapshot null if the broker runs Apache Kafka or Tidemark 0.1.0
  */
 public record BrokerReport(
     Node node,
@@ -24,8 +24,8 @@ public record BrokerReport(
     List<DescribeLogDirsResult> logDirs,
     @Nullable ReplicationSnapshot snapshot) {
   /**
-   * Longer than usual: the broker has just responded, but its first snapshot loads the JSON
-   * library.
+   * Longer than the usual timeout: the broker is known to respond by now, and its first snapshot
+   * has to load the JSON library.
    */
   private static final int SNAPSHOT_TIMEOUT_MS = 15_000;
 

@@ -41,14 +41,14 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to chosen brokers. Kafka's admin client picks a broker itself, and would wait on
- * the frozen one that an operator is trying to find.
+ * Sends requests to specific brokers. Kafka's admin client picks a broker itself, and could get
+ * stuck on the very broker whose hang the operator is investigating.
  */
 public final class ClusterCalls {
   /** A broker that takes longer counts as unresponsive. */
   public static final int TIMEOUT_MS = 3_000;
 
-  /** Each hung broker costs a timeout, so a request tries only this many. */
+  /** A request gives up after this many brokers have timed out. */
   private static final int MAX_TIMEOUTS = 3;
 
   private final Map<Node, NodeApiVersions> versions = new ConcurrentHashMap<>();
@@ -173,8 +173,8 @@ public final class ClusterCalls {
   }
 
   /**
-   * Returns the partitions of the given topics that exist, or of all topics for null, without
-   * reassignments.
+   * Returns the partitions of those given topics that exist, or of all topics if {@code topics} is
+   * null. The result has no information on reassignments.
    */
   public SortedMap<TopicPartition, PartitionFacts> partitions(@Nullable Collection<String> topics)
       throws IOException {
@@ -249,7 +249,8 @@ public final class ClusterCalls {
           new ApiVersionsRequestData()
               .setClientSoftwareName("tidemark-cli")
               .setClientSoftwareVersion("1");
-      // Only version 4 lists features with a minimum level of 0, such as tidemark.version.
+      // Try ApiVersions v4 first, since earlier versions omit features with a minimum level of 0,
+      // such as tidemark.version.
       var response =
           (ApiVersionsResponseData)
               caller.call(broker.host(), broker.port(), request, 4, TIMEOUT_MS);

@@ -35,7 +35,8 @@ public record ControllerReport(
     ClusterCalls.check("DescribeQuorum", response.errorCode(), response.errorMessage());
     var quorum = response.topics().get(0).partitions().get(0);
     ClusterCalls.check("DescribeQuorum", quorum.errorCode(), quorum.errorMessage());
-    // The active controller's own entry carries its clock.
+    // The latest timestamp is the active controller's own, so it serves as the current time on that
+    // clock.
     long nowMs =
         quorum.currentVoters().stream()
             .mapToLong(one -> one.lastCaughtUpTimestamp())

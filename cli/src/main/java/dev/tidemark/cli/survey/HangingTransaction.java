@@ -44,8 +44,9 @@ public record HangingTransaction(
 
   /**
    * Finds hanging transactions without waiting for a timeout. A coordinator tracks a partition from
-   * before the transaction's first record until after its marker. So a transaction is hanging if it
-   * is open both before and after a moment at which no coordinator tracks it.
+   * before the transaction's first record until after its marker. So this lists the open
+   * transactions, drops those that a coordinator tracks, and keeps those that are still open
+   * afterwards.
    *
    * @throws IOException if a leader or coordinator does not respond, or ACLs hide topics or
    *     transactions
@@ -56,8 +57,8 @@ public record HangingTransaction(
     if (suspects.isEmpty()) {
       return suspects;
     }
-    // DescribeTransactions leaves out hidden topics, and a hidden state topic hides the
-    // coordinators.
+    // Hidden topics would make the result wrong: DescribeTransactions omits them, and if
+    // __transaction_state is hidden the coordinators cannot be found.
     Set<String> visible = survey.topicConfigs().keySet();
     if (survey.hidesTopics()
         && !(visible.contains(Topic.TRANSACTION_STATE_TOPIC_NAME)

@@ -13,7 +13,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds out whether ACLs hide topics from the caller. Metadata leaves those out without an error.
+ * Finds out whether ACLs hide topics from the caller. A Metadata response omits such topics without
+ * an error.
  */
 public final class HiddenTopics {
   public static final String CAUSE = "ACLs hide some topics from this user";
@@ -22,9 +23,9 @@ public final class HiddenTopics {
   private HiddenTopics() {}
 
   /**
-   * Returns whether any topic is hidden. Apache Kafka and earlier releases do not report that, so
-   * this falls back to describing the topics that {@code brokers} host. The fallback misses topics
-   * whose brokers are all down.
+   * Returns whether any topic is hidden. Apache Kafka and earlier Tidemark releases do not report
+   * this, so for them it tries to describe each topic that {@code brokers} host. That fallback
+   * misses topics whose brokers are all down.
    */
   public static boolean exist(ClusterCalls calls, List<Node> brokers) throws IOException {
     Optional<Boolean> reported = fetchFilteredFlag(calls);

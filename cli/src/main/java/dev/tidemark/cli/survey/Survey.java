@@ -43,7 +43,7 @@ public record Survey(
     @Nullable ControllerReport controller,
     boolean hidesTopics) {
 
-  /** Queries all brokers in parallel, so that hung brokers cost only one timeout together. */
+  /** Queries all brokers in parallel, so that any number of hung brokers costs only one timeout. */
   public static Survey take(ClusterCalls calls) throws IOException {
     List<Node> brokers = calls.brokers();
     Map<Integer, CompletableFuture<BrokerReport>> pending = new TreeMap<>();
@@ -64,7 +64,8 @@ public record Survey(
                 Objects.toString(requireNonNull(e.getCause()).getMessage(), "connection closed"));
           }
         });
-    // A broker without a lease may be isolated and have stale metadata.
+    // Prefer a broker that holds its lease, since one without it may be isolated and have stale
+    // metadata.
     reports.values().stream()
         .filter(one -> one.snapshot() != null && one.snapshot().serving())
         .findFirst()
@@ -148,7 +149,7 @@ public record Survey(
     return reports.values().stream().map(BrokerReport::snapshot).filter(Objects::nonNull).toList();
   }
 
-  /** Returns the differences that the leaders' own comparisons have found. */
+  /** Returns the differences that partition leaders have found by comparing replicas. */
   public List<ReplicaDifference> differences() {
     return snapshots().stream().flatMap(one -> one.differences().stream()).toList();
   }

@@ -1,4 +1,4 @@
-/** Collects a cluster's state for the operator commands, also while some brokers hang. */
+/** Collects a cluster's state for the operator commands, even while some brokers hang. */
 @NullMarked
 package dev.tidemark.cli.survey;
 

@@ -21,7 +21,8 @@ final class TopicMovesCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   /**
-   * Only the controller lists reassignments. Without one, the request would fail after 30 seconds.
+   * Only the active controller lists reassignments. If there is none, the request would fail only
+   * after 30 seconds.
    */
   @Override
   protected boolean needsController() {

@@ -30,7 +30,10 @@ final class UserDeleteCommand extends AdminCommand {
     return true;
   }
 
-  /** Sends a deletion for each mechanism, because a broker's list of users may be stale. */
+  /**
+   * Sends a deletion for each mechanism without first checking which ones the user has, because a
+   * broker's list of credentials may be stale.
+   */
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
     boolean deleted = false;

@@ -57,7 +57,8 @@ final class UserSetCommand extends AdminCommand {
     if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
       throw CommandException.usage("--iterations must be from 4096 to 16384");
     }
-    // Kafka's SCRAM messages allow only ASCII names, so any other user could never log in.
+    // Kafka's SCRAM messages allow only ASCII names, so a user with any other name could never log
+    // in.
     if (!user.name.matches("\\p{ASCII}+") || user.name.startsWith("User:")) {
       throw CommandException.usage("give the user's name in ASCII, without the prefix User:");
     }
@@ -77,7 +78,8 @@ final class UserSetCommand extends AdminCommand {
     password = read;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on Java 17 and 25
+  // System.console() is null without a terminal on Java 17 and 25.
+  @SuppressWarnings("SystemConsoleNull")
   private @Nullable String readPassword() throws IOException, CommandException {
     if (passwordFile != null) {
       return EditedText.decode(Files.readAllBytes(passwordFile)).lines().findFirst().orElse(null);

@@ -21,7 +21,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Compares partitions one after the other, within a read rate, and reports progress. */
+/**
+ * Compares the replicas of one partition after another, at a limited read rate, and reports
+ * progress.
+ */
 public final class ClusterVerification {
   private static final int TIMEOUT_MS = 30_000;
   private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(2);
@@ -36,7 +39,10 @@ public final class ClusterVerification {
   private final List<PartitionVerdict> verdicts = new ArrayList<>();
   private final double totalBytes;
 
-  /** A hung broker costs one timeout, and not one per partition. */
+  /**
+   * The brokers that failed to respond, with the reason. They are not called again, so a hung
+   * broker costs one timeout rather than one per partition.
+   */
   private final Map<Integer, String> unreachable = new HashMap<>();
 
   private long bytesRead;

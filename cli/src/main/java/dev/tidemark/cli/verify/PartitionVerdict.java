@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The result of {@code verify} for one partition. Component names are JSON fields; end offsets are
- * exclusive.
+ * The result of {@code verify} for one partition. The component names are JSON fields; end offsets
+ * are exclusive.
  *
- * @param status the worst of its problems
+ * @param status the worst status among the partition's problems
  * @param brokers the brokers whose replicas were read
- * @param comparedOffsets offsets that two or more replicas have, with equal checksums
- * @param compactedOffsets offsets that were checked on each replica but differ because of
- *     compaction
+ * @param comparedOffsets the number of offsets that two or more replicas have, with equal checksums
+ * @param compactedOffsets the number of offsets that were checked on each replica but differ
+ *     because of compaction
  */
 public record PartitionVerdict(
     String topic,

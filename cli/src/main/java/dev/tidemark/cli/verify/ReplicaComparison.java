@@ -19,14 +19,15 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Compares the replicas of one partition, window by window.
  *
- * <p>A window is an offset range that each of its replicas has committed and not deleted. One scan
- * of the first replica determines its end, and the other replicas scan up to there. Appends do not
- * matter, as the comparison ends at the initial high watermarks. If retention deletes part of a
- * window, the window is computed again. In a compacted topic, only the offsets after the last
- * compacted one must be equal.
+ * <p>A window is an offset range that every replica taking part in it has committed and not
+ * deleted. A single scan of the first replica determines where the window ends, and the other
+ * replicas are scanned up to that offset. Concurrent appends do not matter, because the comparison
+ * stops at the initial high watermarks. If retention deletes part of a window, the window is
+ * computed again. In a compacted topic, the replicas must be equal only after the last compacted
+ * offset.
  */
 public final class ReplicaComparison {
-  /** Further problems of a partition are left out. */
+  /** The most problems to report for one partition. */
   private static final int MAX_PROBLEMS = 100;
 
   /** Sends one query to a broker. */
@@ -37,7 +38,7 @@ public final class ReplicaComparison {
   /** The committed offsets that a replica has; the end is exclusive. */
   public record Bounds(long startOffset, long endOffset) {}
 
-  /** One replica's batches in a window. */
+  /** A summary of one replica's batches in a window. */
   private record Sum(long endOffset, long checksum, long compactedEndOffset, boolean isIntact) {}
 
   private final Brokers brokers;
@@ -204,7 +205,10 @@ public final class ReplicaComparison {
     return sum;
   }
 
-  /** Bounds only narrow, so the comparison terminates however the logs change. */
+  /**
+   * Intersects a replica's bounds with its current ones. Bounds never widen, so the comparison
+   * terminates however the logs change.
+   */
   private static Bounds narrow(Bounds old, RangeCheck check) {
     return new Bounds(
         Math.max(old.startOffset(), check.logStartOffset()),

@@ -31,7 +31,10 @@ import picocli.CommandLine.Parameters;
       "Exits with 1 if a replica is damaged, differs or cannot be read."
     })
 public final class VerifyCommand implements Callable<Integer> {
-  /** {@code repaired}: replicas that differed within the last day, and match again. */
+  /**
+   * The command's output. {@code repaired} lists the replicas that differed within the last day and
+   * now match again.
+   */
   record Report(
       boolean ok,
       long bytesRead,

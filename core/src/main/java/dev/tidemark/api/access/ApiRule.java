@@ -18,7 +18,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 public enum ApiRule implements AccessRule.OnManyTopics {
   PRODUCE,
-  /** The handler checks consumers, since only it has the partitions of their fetch sessions. */
+  /**
+   * Consumers are authorized by the handler, since only the handler knows the partitions of a fetch
+   * session.
+   */
   FETCH,
   LIST_OFFSETS,
   OFFSET_FOR_LEADER_EPOCH,

@@ -18,7 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The rules of the config APIs: a permission on the topic or group, or else on the cluster. */
+/**
+ * The access rules of the config APIs. Topic and group configs need a permission on that topic or
+ * group; all other configs need one on the cluster.
+ */
 final class ConfigAccessRules {
   private ConfigAccessRules() {}
 

@@ -40,8 +40,9 @@ final class DiscoveryRules {
   private DiscoveryRules() {}
 
   /**
-   * The handler checks the permission to create a missing topic, since it decides whether to create
-   * one. It also filters the listing of all topics, which takes several events.
+   * Authorizes a Metadata request. Two checks are left to the handler: the permission to
+   * auto-create a topic, since the handler decides whether to create it, and the filtering of a
+   * listing of all topics, which spans several events.
    */
   static boolean metadata(Request request, Permissions caller) {
     Filter<MetadataResponseData> filter = new Filter<>(request, MetadataResponseData.class);
@@ -173,7 +174,8 @@ final class DiscoveryRules {
     if (request.version() < FIRST_VERSION_WITH_SEVERAL_KEYS) {
       return Filter.require(request, caller.check(DESCRIBE, type, data.key()));
     }
-    if (data.coordinatorKeys().isEmpty()) { // the handler would create the internal topic
+    // The handler would needlessly create the internal topic.
+    if (data.coordinatorKeys().isEmpty()) {
       request.respond(new FindCoordinatorResponseData());
       return false;
     }

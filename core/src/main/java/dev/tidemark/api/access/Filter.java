@@ -80,8 +80,8 @@ final class Filter<R extends ApiMessage> {
   }
 
   /**
-   * Registers the checks that the amendments make for each entry, so that a large listing can run
-   * them in advance.
+   * Registers the permission check that the amendments make for each response entry, so that the
+   * checks for a large response can run in advance.
    */
   <T> Filter<R> precheck(Permissions caller, Function<R, Stream<T>> entries, Consumer<T> check) {
     request.setPrechecks(
@@ -105,8 +105,8 @@ final class Filter<R extends ApiMessage> {
   }
 
   /**
-   * Responds at once if everything was denied, since an empty request could mean "all" or be
-   * forwarded.
+   * Like {@link #admit}, but responds at once and returns false if every item was denied. The
+   * emptied request could otherwise be read as a request for all items, or be forwarded.
    */
   boolean admitIfAny(Collection<?> remaining) {
     boolean admitted = admit() && !(removed && remaining.isEmpty());

@@ -44,7 +44,10 @@ final class GroupRules {
     return Filter.require(request, caller.check(READ, GROUP, group));
   }
 
-  /** The coordinator checks the topics that a regular expression matches. */
+  /**
+   * Checks the group and the topics subscribed by name. The coordinator checks the topics that a
+   * regular expression matches.
+   */
   static boolean consumerGroupHeartbeat(Request request, Permissions caller) {
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
     if (!Filter.require(request, caller.check(READ, GROUP, data.groupId()))) {

@@ -39,7 +39,8 @@ final class LogDirRules {
     if ((check != null || CompareField.isIn(data)) && caller.hasOnCluster(CLUSTER_ACTION)) {
       return true; // a broker that repairs or compares replicas
     }
-    // The checksums of single batches can reveal their records too.
+    // A range check also needs READ on the topic, since the checksum of a single batch can reveal
+    // its records.
     return AccessRule.cluster(DESCRIBE).admit(request, caller)
         && (check == null || Filter.require(request, caller.check(READ, TOPIC, check.topic())));
   }
@@ -52,7 +53,8 @@ final class LogDirRules {
   }
 
   /**
-   * Every command except {@code list} accesses the records of the topic that its second word names.
+   * Authorizes a lost tail command. Every command except {@code list} accesses records, so it also
+   * needs a permission on the topic, which is the command's second word.
    */
   private static boolean lostTails(
       Request request,

@@ -69,8 +69,9 @@ final class RecordRules {
                 ? caller.checkTopic(WRITE, topic.topicId())
                 : caller.check(WRITE, TOPIC, topic.name());
     if (data.acks() == 0) {
-      // There is no response to amend. A partition without records fails, which closes the
-      // connection after the permitted batches are appended, as Kafka does.
+      // With acks=0 there is no response to amend, so the denied partitions have their records
+      // removed. They then fail, which closes the connection after the permitted batches are
+      // appended, as in Kafka.
       for (TopicProduceData topic : data.topicData()) {
         if (verdict.apply(topic) != Errors.NONE) {
           topic.partitionData().forEach(partition -> partition.setRecords(null));
@@ -126,7 +127,8 @@ final class RecordRules {
   }
 
   /**
-   * A fetch with a replica id reads above the high watermark, and its fetch offset commits records.
+   * Requires CLUSTER_ACTION for a fetch with a replica id, since such a fetch reads above the high
+   * watermark and can advance it.
    */
   static boolean fetch(Request request, Permissions caller) {
     FetchRequestData data = request.data(FetchRequestData.class);
@@ -163,7 +165,10 @@ final class RecordRules {
         .admitIfAny(topics);
   }
 
-  /** A read point request acts on behalf of a follower, and can steer consumers away from it. */
+  /**
+   * Requires CLUSTER_ACTION for a read point request, since it acts on behalf of a follower and can
+   * steer consumers away from that follower.
+   */
   private static Errors checkListing(ListOffsetsTopic topic, Permissions caller) {
     boolean forFollower =
         topic.partitions().stream().anyMatch(partition -> ReadPointField.of(partition) != null);

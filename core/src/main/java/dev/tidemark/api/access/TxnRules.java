@@ -86,7 +86,10 @@ final class TxnRules {
     return mayWrite(request, caller, request.data(EndTxnRequestData.class).transactionalId());
   }
 
-  /** From a coordinator, or from an operator who aborts a hanging transaction. */
+  /**
+   * Admits a transaction coordinator (CLUSTER_ACTION), or an operator who aborts a hanging
+   * transaction (ALTER).
+   */
   static boolean writeMarkers(Request request, Permissions caller) {
     return caller.hasOnCluster(ALTER) || AccessRule.cluster(CLUSTER_ACTION).admit(request, caller);
   }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A config key and its values from each source.
  *
- * @param levels in order of precedence; reported as the synonyms
- * @param fallback the value if there is no level
+ * @param levels the values by source, in order of precedence; reported as the synonyms
+ * @param fallback the value if {@code levels} is empty
  * @param readOnly whether a change requires a restart
  */
 record ConfigDescription(

@@ -55,7 +55,7 @@ public final class ConfigDescriptions {
     return texts;
   }
 
-  /** The optional parts that the request includes. */
+  /** The optional parts of a description that the request asks for. */
   record Detail(boolean synonyms, boolean documentation) {}
 
   List<DescribeConfigsResourceResult> describe(ConfigResource resource, Detail detail) {
@@ -92,8 +92,8 @@ public final class ConfigDescriptions {
   }
 
   /**
-   * A topic's default is reported under the first broker synonym with a default, in that key's
-   * unit.
+   * Returns the default of a topic config. It is reported under the name of the first broker
+   * synonym that has a default, in that synonym's unit.
    */
   private static @Nullable Level topicDefault(ConfigKey key) {
     String value = ConfigDescription.defaultOf(key);
@@ -169,8 +169,9 @@ public final class ConfigDescriptions {
   }
 
   /**
-   * For a key with synonyms in other units, Kafka omits the levels that take precedence over the
-   * key's own name.
+   * Returns the values of a broker config from each source. As in Kafka, the list starts at the
+   * first value set under the key's own name, omitting any synonym in another unit that takes
+   * precedence.
    */
   private List<Level> brokerLevels(ConfigKey key) {
     List<String> synonyms = DynamicBrokerConfig.brokerConfigSynonyms(key.name, false);
@@ -201,7 +202,8 @@ public final class ConfigDescriptions {
   }
 
   /**
-   * Kafka has no such key. The single-writer promise of {@code tidemark contract} depends on it.
+   * Describes the leader lease config, which Kafka does not have. {@code tidemark contract} reads
+   * it to decide whether it can promise a single writer.
    */
   private ConfigDescription lease() {
     String name = SupportedConfigs.TIDEMARK_LEADER_LEASE.name();

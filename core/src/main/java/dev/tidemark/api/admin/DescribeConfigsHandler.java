@@ -18,15 +18,18 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /** DescribeConfigs: the keys of a resource with their values, sources and defaults. */
 public final class DescribeConfigsHandler implements RequestHandler {
-  /** Every group name has all group configs, so a few bytes of request can yield kilobytes. */
+  /**
+   * Any group name, even an unknown one, returns all group configs, so a few bytes of request can
+   * yield kilobytes of response.
+   */
   private static final long MAX_RESPONSE_BYTES = 32 << 20;
 
   private static final String TOO_LARGE =
       "The configs exceed " + MAX_RESPONSE_BYTES + " bytes; send several requests.";
 
   /**
-   * The minimum charge for a resource other than a topic, whose keys are all built before
-   * filtering.
+   * A resource other than a topic counts as at least this many response bytes, since all its
+   * configs are built even if few are requested.
    */
   private static final int MIN_BYTES_BESIDES_TOPICS = 4_096;
 

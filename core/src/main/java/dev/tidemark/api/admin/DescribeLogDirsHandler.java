@@ -94,7 +94,10 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     queries.onAllStarted();
   }
 
-  /** Keyed by topic name, since a hash map handles colliding strings efficiently, but not pairs. */
+  /**
+   * Returns a filter for the requested partitions. Its map is keyed by topic name alone, since
+   * HashMap handles hash collisions efficiently for strings, but not for topic-partition pairs.
+   */
   private static BiPredicate<String, Integer> requested(DescribeLogDirsRequestData data) {
     if (data.topics() == null) {
       return (topic, partition) -> true;
@@ -135,7 +138,8 @@ public final class DescribeLogDirsHandler implements RequestHandler {
   }
 
   /**
-   * Returns the topic's entry, which can only be the last because partitions are grouped by topic.
+   * Returns the topic's entry, adding it if needed. Only the last entry is checked, because the
+   * partitions arrive grouped by topic.
    */
   private static DescribeLogDirsTopic lastOf(List<DescribeLogDirsTopic> topics, String name) {
     if (topics.isEmpty() || !topics.get(topics.size() - 1).name().equals(name)) {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * DescribeQuorum on a standalone node: the only voter and its log end offset (KIP-595, KIP-836,
- * KIP-853). The controller has no listener of its own, so the response has the broker's.
+ * KIP-853). The controller has no listener of its own, so the response lists the broker's listener.
  */
 public final class DescribeQuorumHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_TIMES = 1;

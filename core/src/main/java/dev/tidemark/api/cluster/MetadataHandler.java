@@ -134,7 +134,10 @@ public final class MetadataHandler implements RequestHandler {
     }
   }
 
-  /** The internal topic of an unsupported feature must not be auto-created as an ordinary topic. */
+  /**
+   * Returns false for the internal topic of an unsupported feature, which must not be auto-created
+   * as an ordinary topic.
+   */
   private boolean mayBeCreated(String name) {
     return !Topic.isInternal(name)
         || name.equals(Topic.GROUP_METADATA_TOPIC_NAME)

@@ -21,8 +21,9 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a consumer's fetch that it is not authorized to read. All partitions of its
- * session are checked on every request, so that a revoked permission takes effect at once.
+ * The partitions in a consumer's fetch that the consumer is not authorized to read. All partitions
+ * of the fetch session are checked on every request, so that revoking a permission takes effect at
+ * once.
  *
  * @param others the permitted partitions, in order
  * @param errors the denied partitions, by their position in the whole fetch

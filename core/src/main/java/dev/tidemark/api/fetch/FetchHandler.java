@@ -163,7 +163,10 @@ public final class FetchHandler implements RequestHandler {
         data.maxWaitMs());
   }
 
-  /** Rejects a fetch that has a replica id but may not be served as a follower's. */
+  /**
+   * Rejects a fetch that has a replica id, but whose version or listener does not allow a replica
+   * fetch.
+   */
   private static void rejectFollower(
       Request request, FetchSession session, List<FetchedPartition> requested) {
     FetchResponseData response = new FetchResponseData().setSessionId(session.id());

@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.FetchResponse;
  * The partitions that one client fetches, cached so that its requests list only changes (KIP-227).
  */
 final class FetchSession {
-  /** A name of this length takes about half as much memory as a partition. */
+  /**
+   * Each 64 characters of a topic name add 1 to a partition's weight. They take about half as much
+   * memory as the partition itself.
+   */
   private static final int CHARS_PER_WEIGHT = 64;
 
   private static final int MAX_TOPIC_LENGTH = 249;
@@ -90,7 +93,10 @@ final class FetchSession {
     return weight;
   }
 
-  /** A name that is too long for a topic weighs more than any session may. */
+  /**
+   * The weight of one partition of the topic. An illegally long name weighs more than the limit, so
+   * its session is never cached.
+   */
   static int weightOf(String topic) {
     return topic.length() > MAX_TOPIC_LENGTH
         ? FetchSessions.MAX_PARTITIONS + 1

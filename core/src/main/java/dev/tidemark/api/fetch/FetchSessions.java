@@ -41,7 +41,8 @@ public final class FetchSessions {
       new LinkedHashMap<>(); // least recently used first
 
   /**
-   * {@code slots} is {@code max.incremental.fetch.session.cache.slots}, which the shards divide.
+   * {@code slots} is {@code max.incremental.fetch.session.cache.slots}, which is divided among the
+   * shards.
    */
   public FetchSessions(int slots, Share share, Clock clock, Randomness randomness) {
     int shards = share.placement().count();

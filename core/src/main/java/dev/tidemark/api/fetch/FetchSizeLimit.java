@@ -5,14 +5,14 @@ import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 
 /**
- * Bounds the partitions of a consumer's fetch, which a shard serves in one event. A fetch may
- * exceed the limit only up to the cluster's partition count, so that nonexistent partitions cost
- * little.
+ * Bounds the number of partitions in a consumer's fetch, because a shard serves a fetch in one
+ * event. The bound is {@link #MAX_PARTITIONS} or the cluster's partition count, whichever is
+ * larger, so that a fetch of nonexistent partitions costs little.
  */
 record FetchSizeLimit(IntSupplier existingPartitions) {
   static final int MAX_PARTITIONS = 25_000;
 
-  /** Throws {@link RequestLimitException}. */
+  /** Throws {@link RequestLimitException} if the request names too many partitions. */
   void check(FetchRequestData request) {
     int named = 0;
     for (var topic : request.topics()) {

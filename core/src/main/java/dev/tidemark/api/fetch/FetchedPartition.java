@@ -38,7 +38,8 @@ final class FetchedPartition {
   }
 
   /**
-   * Records the offsets in a response, and returns whether an incremental one must include them.
+   * Records the offsets in a response, and returns whether an incremental response must include
+   * this partition.
    */
   boolean recordResponse(PartitionData response) {
     boolean changed =

@@ -29,7 +29,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * offset, and queries for remote offsets find none.
  */
 public final class ListOffsetsHandler implements RequestHandler {
-  /** A request yields the shard after the first lookup that ends beyond this time. */
+  /** Once a request's lookups have run for this long, it yields the shard to other events. */
   private static final long MAX_STEP_NS = 5_000_000;
 
   /** Bounds the background searches that a client can leave behind by disconnecting. */

@@ -9,7 +9,10 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeGroups: state and members of classic groups (KIP-1043 for missing ones). */
+/**
+ * DescribeGroups: state and members of classic groups. From version 6 on, a missing group gets
+ * GROUP_ID_NOT_FOUND (KIP-1043).
+ */
 public final class DescribeGroupsHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_NOT_FOUND = 6;
 

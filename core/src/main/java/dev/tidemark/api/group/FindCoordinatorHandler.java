@@ -73,7 +73,8 @@ public final class FindCoordinatorHandler implements RequestHandler {
 
   private void respond(Request request, FindCoordinatorRequestData data) {
     if (data.keyType() == CoordinatorType.GROUP.id() && groups.mayHaveGroups()) {
-      // The group request that is likely to follow then finds the groups loaded.
+      // Wait for the group coordinator to start, so that the client's next request finds the groups
+      // loaded.
       groups.whenStarted(() -> request.runContinuation(() -> findAll(request, data)));
     } else {
       findAll(request, data);

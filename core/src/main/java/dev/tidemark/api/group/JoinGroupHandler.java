@@ -22,8 +22,8 @@ public final class JoinGroupHandler implements RequestHandler {
   private final GroupCoordination groups;
 
   /**
-   * The UUID suffixes of recent dynamic member ids. The coordinator throws if a static member uses
-   * one.
+   * The UUID suffixes of recently issued dynamic member ids. A static member that joins with such
+   * an id is rejected here, because the coordinator would throw.
    */
   private final Set<String> dynamicIds = new LinkedHashSet<>();
 
@@ -68,7 +68,7 @@ public final class JoinGroupHandler implements RequestHandler {
     if (instanceId != null && dynamicIds.contains(uuidSuffix(data.memberId()))) {
       throw Errors.UNKNOWN_MEMBER_ID.exception();
     }
-    // The coordinator builds a member id from one of these and a UUID.
+    // The coordinator builds the member id from this prefix and a UUID.
     String prefix = instanceId == null ? request.header().clientId() : instanceId;
     if (!RequestText.fits(prefix + "-" + new UUID(0, 0))) {
       throw new InvalidRequestException(

@@ -26,7 +26,10 @@ import org.apache.kafka.image.TopicImage;
 public final class OffsetFetchHandler implements RequestHandler {
   private static final int NO_LEADER_EPOCH = -1;
 
-  /** Each duplicate costs the client a few bytes and may return all offsets of a group. */
+  /**
+   * Bounds repeated groups in a request, since each repetition costs the client a few bytes but may
+   * return all offsets of the group.
+   */
   private static final int MAX_REPEATED_GROUPS = 16;
 
   private final GroupCoordination groups;
@@ -90,7 +93,10 @@ public final class OffsetFetchHandler implements RequestHandler {
         .exceptionally(failure -> failed(request, group, failure));
   }
 
-  /** Lets the coordinator hide the offsets of an earlier topic with the same name. */
+  /**
+   * Adds the topic's current id, so that the coordinator can hide the offsets of a deleted topic
+   * with the same name.
+   */
   private void addTopicId(OffsetFetchRequestTopics topic) {
     TopicImage image = view.image().topics().getTopic(topic.name());
     if (image != null) {

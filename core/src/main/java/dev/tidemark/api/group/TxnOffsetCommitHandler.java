@@ -46,8 +46,8 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
       return;
     }
     if (data.producerId() < 0 || data.producerEpoch() < 0) {
-      // No batch can have negative values, and the coordinator would mistake that for a log
-      // failure.
+      // A batch with a negative producer id or epoch cannot be written, and the coordinator would
+      // mistake that error for a log failure.
       throw (data.producerId() < 0
               ? Errors.INVALID_PRODUCER_ID_MAPPING
               : Errors.INVALID_PRODUCER_EPOCH)

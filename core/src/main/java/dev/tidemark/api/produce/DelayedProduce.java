@@ -12,7 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the results of one Produce request, and delays its response until they are acknowledged.
+ * Collects the results of one Produce request, and delays the response until the appends are
+ * acknowledged.
  */
 final class DelayedProduce {
   private static final short ACKS_NONE = 0;
@@ -83,7 +84,10 @@ final class DelayedProduce {
     }
   }
 
-  /** The last acknowledgement can race with the timeout; only the first responds. */
+  /**
+   * Responds unless a response was already sent, since the last acknowledgment can race with the
+   * timeout.
+   */
   private void respondOnce() {
     if (!completed) {
       completed = true;

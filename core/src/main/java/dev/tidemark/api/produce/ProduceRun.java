@@ -28,10 +28,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the batches of one Produce request. Those for other shards are handed off first, and then
- * this shard's are appended in order. A batch is validated in the background if it decompresses to
- * a large size, changes its codec or follows very many records. Only the same connection's later
- * batches wait for it.
+ * Appends the batches of one Produce request. Batches for other shards are handed off first, and
+ * then this shard's batches are appended in order. A batch is validated in the background if it
+ * decompresses to a large size, must be recompressed, or comes after very many records in the
+ * request. Only later batches from the same connection wait for that validation.
  */
 final class ProduceRun {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
@@ -58,8 +58,8 @@ final class ProduceRun {
     this.router = router;
     ProduceRequestData data = request.data(ProduceRequestData.class);
     long shardBytes = Math.max(MIN_SHARD_BYTES, (long) request.sizeInBytes() * SHARD_GROWTH);
-    // A commit must not survive without its records, so transactional writes always wait for the
-    // ISR.
+    // A transaction's commit must not survive a failover that loses its records, so transactional
+    // writes with acks=1 are treated as acks=all.
     short acks = data.transactionalId() != null && data.acks() == 1 ? -1 : data.acks();
     this.options =
         new ProduceOptions(
@@ -70,7 +70,10 @@ final class ProduceRun {
             DecompressionBudget.ofRequest(request.sizeInBytes()));
   }
 
-  /** The connection's later requests wait for a verification too, so that batches stay in order. */
+  /**
+   * Appends the batches, after verifying their transaction if there is one. The connection's later
+   * requests also wait for the verification, so that batches stay in order.
+   */
   void start(WriteVerifier verifier) {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     if (data.transactionalId() != null) {
@@ -138,7 +141,10 @@ final class ProduceRun {
     return new ProduceBatch(topic, topicId, data.index(), records, repeated, options, transaction);
   }
 
-  /** Appends this shard's batches, or suspends at the first whose result is not immediate. */
+  /**
+   * Appends this shard's batches, and suspends the request at the first batch whose result is not
+   * available at once.
+   */
   private void appendLocal() {
     for (Outcome next = local.poll(); next != null; next = local.poll()) {
       router.append(next.batch, next);

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 final class ProduceVerification {
-  /** Kafka applies no timeout here, so clients that send a very short one must still succeed. */
+  /**
+   * The lower bound of the verification timeout. Kafka applies no timeout here, so a client with a
+   * very short request timeout must still succeed.
+   */
   private static final long MIN_TIMEOUT_MS = 1_000;
 
   private final String transactionalId;
@@ -113,7 +116,10 @@ final class ProduceVerification {
     return true;
   }
 
-  /** Stops waiting for the coordinator, with the error that every producer retries. */
+  /**
+   * Stops waiting for the coordinator, and fails the unverified partitions with an error that every
+   * producer retries.
+   */
   void abort() {
     finish(partition -> Errors.NOT_ENOUGH_REPLICAS);
   }

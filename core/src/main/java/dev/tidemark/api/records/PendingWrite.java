@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingWrite implements AppendListener {
   private static final long RETRY_BACKOFF_MS = 20;
 
-  /** The metadata of a new topic may not have arrived yet. */
+  /** An unknown topic is retried, since the metadata of a new topic may not have arrived yet. */
   private static final int UNKNOWN_TOPIC_RETRIES = 3;
 
   private final int nodeId;
@@ -155,7 +155,8 @@ final class PendingWrite implements AppendListener {
   }
 
   /**
-   * An error rather than a redirect, which a client would follow and so write the records twice.
+   * The result of a write that may still commit. It is an error, since a client would follow a
+   * redirect and write the records twice.
    */
   private static Rejected unknownOutcome(Errors error) {
     return new Rejected(

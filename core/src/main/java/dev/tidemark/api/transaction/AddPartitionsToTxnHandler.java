@@ -21,7 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 
-/** AddPartitionsToTxn: from producers up to version 3, and from partition leaders after that. */
+/**
+ * AddPartitionsToTxn: sent by producers up to version 3, and by partition leaders from version 4
+ * on.
+ */
 public final class AddPartitionsToTxnHandler implements RequestHandler {
   private static final short LAST_VERSION_FOR_CLIENTS = 3;
 

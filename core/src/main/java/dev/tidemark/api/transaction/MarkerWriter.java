@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a marker to a partition that this broker leads. Owned by the data shard. */
+/** Writes a transaction marker to a partition that this broker leads. Owned by the data shard. */
 public final class MarkerWriter {
   private final PartitionRouter router;
   private final GroupCoordination groups;
@@ -34,7 +34,8 @@ public final class MarkerWriter {
       done.accept(error);
       return;
     }
-    // The group coordinator appends it, since it also has to apply or drop the pending offsets.
+    // The group coordinator appends the marker, since it also has to apply or drop the pending
+    // offsets.
     groups.completeTransaction(
         marker.partition(),
         marker.producerId(),

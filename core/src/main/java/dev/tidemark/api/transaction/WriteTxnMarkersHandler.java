@@ -19,12 +19,21 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** WriteTxnMarkers: from coordinators, and from an operator who aborts a hanging transaction. */
+/**
+ * WriteTxnMarkers: sent by transaction coordinators, and by an operator who aborts a hanging
+ * transaction.
+ */
 public final class WriteTxnMarkersHandler implements RequestHandler {
-  /** A stalled partition delays its coordinator's other markers for at most this long. */
+  /**
+   * The response is sent after at most this long, so that one stalled partition does not hold up
+   * the coordinator's other markers.
+   */
   private static final long TIMEOUT_MS = 5_000;
 
-  /** Each marker is an append on the data shard. A coordinator sends at most a tenth as many. */
+  /**
+   * The most markers per request, since each is an append on the data shard. A coordinator sends at
+   * most a tenth of this.
+   */
   private static final int MAX_MARKERS = 10_000;
 
   private final MarkerWriter writer;

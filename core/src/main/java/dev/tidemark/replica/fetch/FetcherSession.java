@@ -82,7 +82,7 @@ final class FetcherSession {
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
     for (FollowerFetchState state : next.isFull() ? included.values() : changed) {
       if (state.follower.step() != FollowerStep.FETCH) {
-        continue; // its config has changed meanwhile; its step listener will run
+        continue; // its config has changed meanwhile; its step listener will add it again
       }
       FetchPosition position = state.follower.position();
       state.sentPosition = position;

@@ -60,8 +60,8 @@ final class FollowerFetchState {
   }
 
   /**
-   * A new leader is usually milliseconds behind in metadata, so that backoff starts short and
-   * doubles.
+   * The backoff before the next fetch. If the leader has not applied its election yet, it usually
+   * will within milliseconds, so the backoff then starts short and doubles up to {@code maxMs}.
    */
   long backoffMs(long maxMs) {
     return earlyFetches == 0 ? maxMs : Math.min(maxMs, FIRST_BACKOFF_MS << (earlyFetches - 1));

@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link PrivateField}s of a replica's Fetch that keep two logs from differing. */
+/**
+ * Reads and writes the {@link PrivateField}s in a replica's Fetch request and response that keep a
+ * follower's log from differing from the leader's.
+ */
 final class ReplicaFetchFields {
 
   private static final int EPOCH_BYTES = Integer.BYTES + Long.BYTES;

@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
  * partition changed, so the cost of a fetch does not depend on the number of partitions.
  *
  * <p>A waiting request completes at the end of the event that appends data, so that one event's
- * appends to many partitions share one response. A change of only the high watermark lingers
- * briefly for data. While the quota is exceeded, a throttled partition is sent without its records,
- * which follow when the throttle time ends. Records outside the page cache follow once they are
- * loaded, and do not delay other partitions. Owned by the shard.
+ * appends to many partitions share one response. If only the high watermark has changed, the
+ * response is delayed briefly in case records arrive too. While the quota is exceeded, a throttled
+ * partition is sent without its records, which follow when the throttle time ends. Records outside
+ * the page cache follow once they are loaded, and do not delay other partitions. Owned by the
+ * shard.
  */
 public final class ReplicaFetchSession implements SessionPartition.Owner {
   /** Receives a response and takes ownership of its records. */
@@ -47,8 +48,8 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private record Part(SessionPartition partition, PartitionData data) {}
 
   /**
-   * A response that is being read. A partition that changes after its turn is queued again, as if
-   * the response were already on its way.
+   * A response whose partitions are being read, in several steps if there are many. A partition
+   * that changes after it was read is queued again, as if the response had already been sent.
    */
   private static final class Reading {
     private final List<Part> parts = new ArrayList<>();
@@ -67,7 +68,10 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private static final int MAX_READS_PER_EVENT = 1_000;
   private static final int MIN_READS_PER_EVENT = 8;
 
-  /** Small responses take small steps, which lets the simulator reach them with few partitions. */
+  /**
+   * The number of reads per event is the request's size limit divided by this. A small limit thus
+   * gives small steps, so that the simulator can exercise multi-step responses with few partitions.
+   */
   private static final int RESPONSE_BYTES_PER_READ = 4_096;
 
   /** The longest wait of a Fetch request while a leader expects an update from its sender. */
@@ -91,7 +95,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private Timers.@Nullable Timer linger;
   private Timers.@Nullable Timer quotaTimer;
   private Timers.@Nullable Timer shortWait;
-  private @Nullable Reading reading; // between the steps of a response
+  private @Nullable Reading reading; // non-null between the steps of a response
   private boolean isCheckScheduled;
   private long reads;
 
@@ -194,7 +198,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     partition.onRequest(fetch);
     enqueue(partition);
     if (changed.size() <= readsPerEvent) {
-      partition.recordRequest(); // otherwise a later step reads it
+      partition.recordRequest(); // otherwise it is recorded in the later step that reads it
     }
   }
 
@@ -348,7 +352,10 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     }
   }
 
-  /** Returns whether any of the parts has a minor change. */
+  /**
+   * Releases the parts and queues their partitions again. Returns whether any part had a minor
+   * change.
+   */
   private boolean putBack(List<Part> parts) {
     boolean minor = false;
     for (Part part : parts) {

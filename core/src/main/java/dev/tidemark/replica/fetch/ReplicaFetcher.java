@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
  * depends on the number of changed partitions, not on the total. Owned by the shard.
  *
  * <p>A follower that cannot proceed leaves the session, so that the leader does not resend the same
- * data. That applies during a backoff, a ListOffsets request, a sync or throttling. Syncs are
- * short, and the next fetch reports their completion, so no fetch that would wait at the leader is
- * sent while one is running.
+ * data. That applies during a backoff, a ListOffsets request, a sync or throttling. While a sync is
+ * running, Fetch requests are sent with a max wait of 0: syncs are short, and a request parked at
+ * the leader would delay the next one, which reports the synced offset.
  */
 public final class ReplicaFetcher {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG =
       LoggerFactory.getLogger("dev.tidemark.replica.fetch.FollowerFetcher");
 

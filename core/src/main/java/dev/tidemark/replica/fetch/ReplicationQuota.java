@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 
 /**
  * A limit on bytes per second, measured as in Kafka (KIP-73): the bytes in the window, divided by
- * the time since its oldest span started, but at least by one span. Bytes are counted after the
- * transfer, so the rate can exceed the limit temporarily, but not on average. Shared by the data
- * shards; callers pass the time.
+ * the time since its oldest span started or by the length of one span, whichever is longer. Bytes
+ * are counted after the transfer, so the rate can exceed the limit temporarily, but not on average.
+ * Shared by the data shards; callers pass the time.
  */
 final class ReplicationQuota {
   /** No limit. */
@@ -68,7 +68,7 @@ final class ReplicationQuota {
     }
     expire(nowMs);
     long bytes = totalBytes;
-    long fromMs = nowMs; // the time from which the current span is the oldest
+    long fromMs = nowMs; // the time at which the span in this iteration becomes the oldest
     for (Span oldest : spans) {
       long neededMs = neededMs(bytes);
       if (neededMs <= window.spanMs()) {
@@ -83,7 +83,7 @@ final class ReplicationQuota {
     return fromMs - nowMs;
   }
 
-  /** The time that this many bytes take at the limit. */
+  /** The time needed to transfer this many bytes at the rate limit. */
   private long neededMs(long bytes) {
     if (bytes == 0) {
       return 0;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * sent to the follower.
  */
 final class SessionPartition implements LeaderObserver {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG =
       LoggerFactory.getLogger("dev.tidemark.replica.fetch.ServedPartition");
 
@@ -77,9 +77,9 @@ final class SessionPartition implements LeaderObserver {
   }
 
   /**
-   * Gives the latest request to the leader, once. Call it in the event that reads the partition: if
-   * the leader ignores the request, that read must report the error, or the follower would never
-   * repeat it.
+   * Passes the latest request to the leader, once. Call this in the same event that reads the
+   * partition: if the leader ignores the request, that read must report the error, or the follower
+   * would never repeat the request.
    */
   void recordRequest() {
     if (!isRecorded) {
@@ -96,7 +96,7 @@ final class SessionPartition implements LeaderObserver {
     if (current != leader) {
       detach();
       leader = current;
-      loading = false; // the earlier log's disk may hang
+      loading = false; // stop waiting for the previous log's prefetch, whose disk may hang
       sentFinalEnd = false;
       if (current != null) {
         current.addObserver(this);

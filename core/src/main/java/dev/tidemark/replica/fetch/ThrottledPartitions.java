@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The partitions of a session whose records for an out-of-sync follower are waiting because the
- * leader quota is exceeded (KIP-73). They are not read until the throttle time ends, so they add no
- * cost to a fetch.
+ * The partitions of a fetch session whose records are withheld from an out-of-sync follower because
+ * the leader quota is exceeded (KIP-73). They are not read until the throttle time ends, so they
+ * add no cost to a fetch.
  */
 final class ThrottledPartitions {
   private final ReplicationThrottle throttle;

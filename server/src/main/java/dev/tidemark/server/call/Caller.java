@@ -38,7 +38,7 @@ public interface Caller extends AutoCloseable {
     return send(host, port, frame, DEFAULT_TIMEOUT_MS);
   }
 
-  /** Sends a request in this version and parses its response. */
+  /** Sends a request with the given API version and parses its response. */
   default ApiMessage call(String host, int port, ApiMessage request, int version)
       throws IOException {
     return call(host, port, request, version, DEFAULT_TIMEOUT_MS);

@@ -15,12 +15,12 @@ public final class NodeCallers implements AutoCloseable {
     this.config = config;
   }
 
-  /** For the inter-broker listener. */
+  /** The caller for the inter-broker listener. */
   public Caller brokers() {
     return of(config.cluster().interBrokerListener(), "sasl.mechanism.inter.broker.protocol");
   }
 
-  /** For the controller listener. */
+  /** The caller for the controller listener. */
   public Caller controllers() {
     return of(config.cluster().controllerListener(), "sasl.mechanism.controller.protocol");
   }

@@ -56,7 +56,8 @@ final class SecuredCaller implements Caller {
       throws IOException {
     InetSocketAddress address = new InetSocketAddress(host, port);
     Connection connection = take(address);
-    // Kafka loads classes through the thread's loader, which in the testkit has another version.
+    // Kafka loads classes through the thread's context class loader, which under the testkit may
+    // hold a different Kafka version.
     Thread thread = Thread.currentThread();
     ClassLoader previousLoader = thread.getContextClassLoader();
     thread.setContextClassLoader(SecuredCaller.class.getClassLoader());
@@ -85,7 +86,7 @@ final class SecuredCaller implements Caller {
     return connection;
   }
 
-  /** Returns the connection that is not kept, if any. */
+  /** Stores the connection as idle. Returns the connection that the caller must close, if any. */
   private synchronized @Nullable Connection keep(InetSocketAddress address, Connection connection) {
     return closed ? connection : idle.put(address, connection);
   }
@@ -97,7 +98,10 @@ final class SecuredCaller implements Caller {
     idle.clear();
   }
 
-  /** One connection. Each reloads the key store, so it uses a renewed certificate. */
+  /**
+   * One connection. Each new connection reloads the key store, and so picks up a renewed
+   * certificate.
+   */
   private final class Connection {
     private final Metrics metrics;
     private final Selector selector;

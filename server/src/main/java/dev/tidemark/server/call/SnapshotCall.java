@@ -17,7 +17,10 @@ public final class SnapshotCall {
 
   private SnapshotCall() {}
 
-  /** Fetches all replicas and events; empty from Apache Kafka and from Tidemark 0.1.0. */
+  /**
+   * Fetches all replicas and events. Returns empty if the broker runs Apache Kafka or Tidemark
+   * 0.1.0.
+   */
   public static Optional<ReplicationSnapshot> fetch(Caller caller, Node broker) throws IOException {
     return fetch(caller, broker, SnapshotQuery.ALL, TIMEOUT_MS);
   }

@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The variables that the start scripts of Apache's and Confluent's images both interpret. */
+/**
+ * The environment variables that the start scripts of both Apache's and Confluent's container
+ * images interpret.
+ */
 public final class ApacheVariables {
   private static final String SECRETS = "etc/kafka/secrets";
 
@@ -28,7 +31,10 @@ public final class ApacheVariables {
           "KAFKA_LOG4J_LOGGERS",
           "KAFKA_TOOLS_LOG4J_LOGLEVEL");
 
-  /** The JVM reads these when TLS or SASL is first used, so they can be set after its start. */
+  /**
+   * Matches the system properties that can still be set after the JVM has started, because it reads
+   * them only when TLS or SASL is first used.
+   */
   private static final String LATE_PROPERTY =
       "-D(java\\.security\\.auth\\.login\\.config|(org\\.apache\\.kafka|javax\\.net\\.ssl|jdk\\.tls|com\\.sun\\.net\\.ssl|com\\.sun\\.security)\\.[^=]+)=.*";
 
@@ -39,7 +45,8 @@ public final class ApacheVariables {
   private final List<String> warnings;
 
   /**
-   * Takes these variables out of {@code variables}; throws {@link InvalidConfigException}.
+   * Removes the variables that this class interprets from {@code variables}. Throws {@link
+   * InvalidConfigException} if one is invalid.
    *
    * @param root the file system's root
    */
@@ -97,7 +104,10 @@ public final class ApacheVariables {
     }
   }
 
-  /** The configs of the key store and trust store. As in the images, only TLS needs their files. */
+  /**
+   * The configs of the key store and trust store. This reads the password files, which, as in the
+   * images, need to exist only if TLS is used.
+   */
   public Map<String, ConfigEntry> tlsConfigs() {
     Map<String, ConfigEntry> read = new TreeMap<>(configs);
     read.replaceAll(
@@ -115,15 +125,16 @@ public final class ApacheVariables {
     }
   }
 
-  /** The security properties of {@code KAFKA_OPTS}. */
+  /** The security-related system properties set in {@code KAFKA_OPTS}. */
   public Map<String, String> systemProperties() {
     return Collections.unmodifiableMap(systemProperties);
   }
 
   /**
-   * Listens on all addresses at the advertised ports, as the images do whenever {@code
-   * KAFKA_LISTENERS} is unset. Unlike there, this never widens the listeners of a config file, nor
-   * moves the default listener, which may be behind a port mapping.
+   * Derives {@code listeners} from the advertised listeners: the same ports, on all addresses. The
+   * images do this whenever {@code KAFKA_LISTENERS} is unset. Unlike them, this method never
+   * overrides listeners chosen in a config file, and never changes the port of the default
+   * listener, which may be behind a port mapping.
    */
   public static void deriveListeners(Map<String, ConfigEntry> all) {
     ConfigEntry advertised = all.get("advertised.listeners");

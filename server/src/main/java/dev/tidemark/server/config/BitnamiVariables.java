@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables from which Bitnami's image derives users and key stores. Unlike there, no user or
- * password has a default. Throws {@link InvalidConfigException}.
+ * The environment variables from which Bitnami's image derives users and key stores. Unlike in that
+ * image, there are no default users or passwords. Invalid values throw {@link
+ * InvalidConfigException}.
  */
 public final class BitnamiVariables {
   private static final String MECHANISMS = "sasl.enabled.mechanisms";
@@ -39,7 +40,7 @@ public final class BitnamiVariables {
   private final @Nullable ConfigEntry initialControllers;
   private final Map<String, ConfigEntry> clientAuth = new TreeMap<>();
 
-  /** Passwords by user, and the variable that names the users. */
+  /** The passwords by user name, and the name of the variable that lists these users. */
   private static final class Users {
     final Map<String, String> passwords = new LinkedHashMap<>();
     final String variable;
@@ -70,7 +71,7 @@ public final class BitnamiVariables {
   }
 
   /**
-   * Takes these variables out of {@code variables}.
+   * Removes the variables that this class interprets from {@code variables}.
    *
    * @param root the file system's root
    */
@@ -98,7 +99,8 @@ public final class BitnamiVariables {
         }
       }
     }
-    var unused = variables.take("KAFKA_CLIENT_LISTENER_NAME"); // for the image's own clients
+    // Only the image's own clients use it.
+    var unused = variables.take("KAFKA_CLIENT_LISTENER_NAME");
     this.inUse =
         storeType != null
             || variables.rest().keySet().stream().anyMatch(name -> name.startsWith("KAFKA_CFG_"));
@@ -228,7 +230,10 @@ public final class BitnamiVariables {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  /** The users as {@code --add-scram} takes them, for the SCRAM mechanisms that may be enabled. */
+  /**
+   * The users as arguments for {@code --add-scram}, one for each SCRAM mechanism that may be
+   * enabled.
+   */
   public List<String> scramUsers(Map<String, ConfigEntry> all) {
     List<String> enabled =
         all.entrySet().stream()

@@ -6,7 +6,7 @@ package dev.tidemark.server.config;
  * @param origin a variable's name, a file with a line, or an option
  */
 public record ConfigEntry(String value, String origin) {
-  /** Without the value, which may be a secret. */
+  /** Returns only the origin, since the value may be a secret. */
   @Override
   public String toString() {
     return origin;

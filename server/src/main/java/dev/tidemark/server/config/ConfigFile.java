@@ -66,7 +66,10 @@ public final class ConfigFile {
     return entries;
   }
 
-  /** An odd number of backslashes at its end continues a line, unless it is a comment. */
+  /**
+   * Returns the index of the line after the entry that starts at {@code first}. A line that ends in
+   * an odd number of backslashes continues on the next line, unless it is a comment.
+   */
   private static int endOfEntry(List<String> lines, int first) {
     String start = lines.get(first).stripLeading();
     int end = first + 1;

@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Adds to a config error where the user set each key, and hides resolved secrets. */
+/**
+ * Extends a config error with the place where the user set each key, and hides the secrets that
+ * placeholders resolved to.
+ */
 public final class ConfigOrigins {
   private final Map<String, ConfigEntry> entries;
   private final Map<String, Map<String, String>> placeholders = new HashMap<>();
   private final Map<String, String> unresolved = new HashMap<>();
 
-  /** Keeps {@code entries} as a live view. */
+  /** Does not copy {@code entries}, so later changes to the map are visible here. */
   public ConfigOrigins(Map<String, ConfigEntry> entries) {
     this.entries = entries;
   }
@@ -32,13 +35,19 @@ public final class ConfigOrigins {
     unresolved.put(key, problem);
   }
 
-  /** Copies the records of a key to its corrected spelling. */
+  /**
+   * Copies the hidden values and the unresolved problem recorded for {@code key} to its corrected
+   * spelling.
+   */
   public void respell(String key, String spelled) {
     unresolved.computeIfAbsent(spelled, same -> unresolved.get(key));
     placeholders.computeIfAbsent(spelled, same -> placeholders.get(key));
   }
 
-  /** For an unresolved placeholder, the provider's own problem replaces the message. */
+  /**
+   * Returns the message to show for the error. If the cause is an unresolved placeholder, this is
+   * the config provider's error instead.
+   */
   public String explain(InvalidConfigException error) {
     String key = error.unresolvedKey();
     if (key != null && unresolved.containsKey(key) && entries.containsKey(key)) {
@@ -67,7 +76,10 @@ public final class ConfigOrigins {
     return origins.isEmpty() ? text : text + " (" + String.join("; ", origins) + ")";
   }
 
-  /** Errors about a listener name its keys without their prefix. */
+  /**
+   * Whether the message mentions the key. An error about a listener names the listener and the key
+   * separately, without the {@code listener.name.} prefix.
+   */
   private static boolean mentions(String message, String key) {
     String[] parts = key.split("\\.", 4);
     return word(key).matcher(message).find()

@@ -15,7 +15,10 @@ public final class EnvironmentConfig {
 
   private EnvironmentConfig() {}
 
-  /** In a name, one underscore stands for a dot, two for an underscore and three for a dash. */
+  /**
+   * Returns the configs by key. In a variable's name, one underscore stands for a dot, two for an
+   * underscore and three for a dash.
+   */
   public static Map<String, String> read(Map<String, String> environment) {
     return ConfigFile.values(entries(environment));
   }
@@ -63,9 +66,9 @@ public final class EnvironmentConfig {
   }
 
   /**
-   * Applies the escapes of a properties file, because the images write each value into one. Text
-   * that such a file would only lose is kept: a line break, and the backslash in a pattern's {@code
-   * \.}.
+   * Decodes the escapes of a properties file, because the images write each value into such a file.
+   * Unlike a properties file, this keeps line breaks and the backslash of an unknown escape, such
+   * as {@code \.} in a regular expression.
    */
   private static String unescape(String value) {
     if (value.indexOf('\\') < 0) {

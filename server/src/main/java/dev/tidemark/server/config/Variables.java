@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code KAFKA_*} variables. Those that an image's scripts interpret are taken out; the rest
- * are config keys.
+ * The {@code KAFKA_*} environment variables. Callers remove the variables that a container image's
+ * scripts interpret; the remaining ones are config keys.
  */
 public final class Variables {
   private final SortedMap<String, String> rest = new TreeMap<>();
@@ -22,12 +22,12 @@ public final class Variables {
     rest.keySet().removeIf(name -> !name.startsWith("KAFKA_"));
   }
 
-  /** The variables that have not been taken, sorted by name. */
+  /** The variables that have not been removed, sorted by name. */
   public SortedMap<String, String> rest() {
     return new TreeMap<>(rest);
   }
 
-  /** Null if the variable is unset or empty. */
+  /** Removes a variable and returns its value; null if it is unset or empty. */
   @Nullable ConfigEntry take(String name) {
     String value = rest.remove(name);
     return value == null || value.isBlank() ? null : new ConfigEntry(value.strip(), name);
@@ -43,7 +43,10 @@ public final class Variables {
     return file == null ? direct : read(Path.of(file.value()), file.origin());
   }
 
-  /** The text of a file that a variable names; throws {@link InvalidConfigException}. */
+  /**
+   * Reads the file that a variable names. Throws {@link InvalidConfigException} if it cannot be
+   * read.
+   */
   static ConfigEntry read(Path file, String variable) {
     try {
       return new ConfigEntry(EditedText.decode(Files.readAllBytes(file)).strip(), variable);

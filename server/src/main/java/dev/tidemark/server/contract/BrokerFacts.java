@@ -3,12 +3,12 @@ package dev.tidemark.server.contract;
 import java.util.Map;
 
 /**
- * What the brokers contribute to every topic's contract.
+ * The broker properties that every topic's contract depends on.
  *
- * @param racks by id of each registered broker; the empty string for none
+ * @param racks the rack of each registered broker, by id; the empty string if it has none
  * @param tidemark false for Apache Kafka, which has no lease and no staleness bound
- * @param lease whether all have {@code tidemark.leader.lease=on}
- * @param followerReads whether any has a {@code replica.selector.class}
+ * @param lease whether all brokers have {@code tidemark.leader.lease=on}
+ * @param followerReads whether any broker has a {@code replica.selector.class}
  */
 public record BrokerFacts(
     Map<Integer, String> racks, boolean tidemark, boolean lease, boolean followerReads) {}

@@ -11,10 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The four promises of a topic's weakest partition. Component names are JSON fields.
+ * A topic's four guarantees (durability, ordering, freshness and single writer), evaluated for its
+ * weakest partition. The component names are JSON fields.
  *
- * @param durability for acks 0, 1 and all
- * @param maxStalenessMs the bound on Fetch responses; -1 for none
+ * @param durability one entry each for acks 0, 1 and all
+ * @param maxStalenessMs the staleness bound of Fetch responses; -1 for none
  * @param copiesNow how many replicas an {@code acks=all} write reaches now; 0 if it is rejected
  * @param warnings the worst first
  */
@@ -27,13 +28,15 @@ public record Contract(
     long maxStalenessMs,
     int copiesNow,
     List<Finding> warnings) {
-  /** A promise, whether it is kept in full, and the configs that decide that. */
+  /**
+   * One guarantee: whether it holds in full, its description, and the configs that determine it.
+   */
   public record Promise(boolean kept, String statement, String enforcedBy) {}
 
   /**
-   * What an acknowledgement means.
+   * What an acknowledgement guarantees for one {@code acks} setting.
    *
-   * @param brokerLosses how many brokers can be lost with their disks; -1 without acknowledgement
+   * @param brokerLosses how many brokers can be lost with their disks; -1 for {@code acks=0}
    */
   public record Durability(
       String acks,

@@ -3,11 +3,13 @@ package dev.tidemark.server.contract;
 import dev.tidemark.env.SuggestedCommand;
 
 /**
- * A problem and its remedy. Component names are JSON fields of {@code contract} and {@code doctor}.
+ * A problem and its remedy. The component names are JSON fields in the output of {@code contract}
+ * and {@code doctor}.
  *
  * @param check a stable name for the kind of problem
  * @param subject the topic, partition or broker
- * @param command fixes the problem or, where that takes work on a machine, shows its progress
+ * @param command a command that fixes the problem or, if the fix needs manual work on a machine,
+ *     shows its progress
  */
 public record Finding(
     Severity severity,
@@ -20,9 +22,12 @@ public record Finding(
   public enum Severity {
     /** Requests fail, or committed records were lost. */
     CRITICAL,
-    /** One more failure can cause that, or a promise is not kept. */
+    /**
+     * One more failure can make requests fail or lose committed records, or a guarantee does not
+     * hold.
+     */
     WARNING,
-    /** A usual trade-off. */
+    /** A common trade-off. */
     INFO
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A partition's metadata.
  *
- * @param leader -1 without one
+ * @param leader -1 if the partition has no leader
  * @param adding the replicas that a reassignment is adding
  */
 public record PartitionFacts(
@@ -15,7 +15,7 @@ public record PartitionFacts(
     List<Integer> replicas,
     List<Integer> isr,
     List<Integer> adding) {
-  /** Replicas that are being added do not count yet. */
+  /** The number of replicas, excluding those that a reassignment is still adding. */
   public int replicationFactor() {
     return Math.max(1, replicas.size() - adding.size());
   }

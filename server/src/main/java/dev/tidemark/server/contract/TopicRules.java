@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * The topic configs that a contract depends on.
  *
- * @param slack how many followers a commit does not wait for; 0 under the ISR rule
+ * @param slack how many followers a commit does not wait for; 0 if commits wait for the whole ISR
  * @param maxStalenessMs -1 without a bound
  */
 public record TopicRules(
@@ -37,7 +37,9 @@ public record TopicRules(
         configs.getOrDefault(ReadConfig.CONFIRM, "").strip().equals("round"));
   }
 
-  /** Returns the fewest replicas that hold an {@code acks=all} record. */
+  /**
+   * Returns the minimum number of replicas that hold a record acknowledged with {@code acks=all}.
+   */
   public int minCopies(PartitionFacts partition) {
     return Math.min(minIsr, partition.replicationFactor());
   }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
-/** Finds what weakens one topic's contract. */
+/** Finds the configs and replica states that weaken one topic's contract. */
 final class WeakLinks {
   private static final int MAX_LISTED_PARTITIONS = 5;
 

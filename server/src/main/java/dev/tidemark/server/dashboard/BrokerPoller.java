@@ -18,13 +18,16 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes snapshots of all brokers in parallel: of this one on its shard, of the others over their
- * Kafka ports.
+ * Takes snapshots of all brokers in parallel. The local broker is called on its shard, and the
+ * others over their Kafka ports.
  */
 final class BrokerPoller {
   static final int TIMEOUT_MS = 2_000;
 
-  /** For a broker that missed the last poll, so that it does not delay the view of the others. */
+  /**
+   * The shorter timeout for a broker that did not respond to the last poll, so that it does not
+   * delay the other brokers' results.
+   */
   private static final int RETRY_TIMEOUT_MS = 400;
 
   private final LocalBroker local;

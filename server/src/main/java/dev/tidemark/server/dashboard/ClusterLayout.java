@@ -26,8 +26,8 @@ import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the dashboard derives from cluster metadata. It is computed once per change, not once per
- * poll.
+ * The data that the dashboard derives from cluster metadata. It is computed once per metadata
+ * change, not once per poll.
  */
 final class ClusterLayout {
   private static final int MAX_WARNINGS = 50;
@@ -146,8 +146,9 @@ final class ClusterLayout {
   }
 
   /**
-   * Returns the partitions whose name contains {@code filter}: offline ones, then those in trouble,
-   * then the rest. Healthy internal partitions need a filter.
+   * Returns the partitions whose name contains {@code filter}: offline ones first, then
+   * under-replicated or lagging ones, then the rest. With an empty filter, healthy partitions of
+   * internal topics are omitted.
    */
   List<Partition> matching(String filter, Set<String> lagging) {
     List<Partition> first = new ArrayList<>();

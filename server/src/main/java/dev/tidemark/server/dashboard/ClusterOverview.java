@@ -28,8 +28,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins metadata and snapshots into what the page shows. Brokers send totals and only the
- * partitions on screen. Used by one worker thread.
+ * Combines metadata and snapshots into the data for the dashboard page. Each broker sends its
+ * totals, but details only for the partitions on screen. Used by one worker thread.
  */
 final class ClusterOverview {
   private static final int PAGE_SIZE = 12;
@@ -163,7 +163,10 @@ final class ClusterOverview {
     return events;
   }
 
-  /** Takes committed offsets from the coordinators, then the high watermarks. */
+  /**
+   * Lists the groups with their lag: fetches the committed offsets from the coordinators, then the
+   * high watermarks.
+   */
   List<GroupView> groups() {
     ClusterLayout layout = layout();
     List<GroupStatus> groups =
@@ -212,7 +215,10 @@ final class ClusterOverview {
         .toList();
   }
 
-  /** An in-sync replica on this broker saves encoding thousands of partitions elsewhere. */
+  /**
+   * The broker to ask for a partition's high watermark. Prefers this broker if it is in the ISR,
+   * which spares the leaders from encoding thousands of partitions.
+   */
   private int source(Partition partition) {
     int self = local.config().nodeId();
     return partition.facts().isr().contains(self) ? self : partition.facts().leader();

@@ -38,12 +38,15 @@ public final class DashboardRoutes {
   private final Executor worker;
   private final Supplier<Optional<DevControls>> controls;
 
-  /** Loaded with the first poll. */
+  /** Holds the JSON mapper, so that Jackson is not loaded until the first poll. */
   private static final class Json {
     static final ObjectMapper MAPPER = new ObjectMapper();
   }
 
-  /** {@code worker} has one thread; {@code callers} wait for other brokers. */
+  /**
+   * {@code worker} must have exactly one thread. {@code callers} runs the blocking requests to
+   * other brokers.
+   */
   public DashboardRoutes(
       LocalBroker local,
       Executor worker,
@@ -55,7 +58,7 @@ public final class DashboardRoutes {
   }
 
   public List<Route> routes() {
-    RouteRule view = RouteRule.cluster(DESCRIBE); // as for the snapshots that it shows
+    RouteRule view = RouteRule.cluster(DESCRIBE); // the permission that snapshot requests need
     return List.of(
         Route.get(
             "/dashboard",

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The dashboard's buttons. Only {@code tidemark dev} provides them. */
 public interface DevControls {
-  /** The secret of this run, which each action must present. */
+  /** The secret token of this run of {@code tidemark dev}. Every action request must include it. */
   String token();
 
   /** Starts an action without blocking. */

@@ -16,7 +16,8 @@ public final class ChannelSlice implements FileSlice {
   private static final int COPY_BYTES = 16 << 10;
 
   /**
-   * Other systems, such as macOS, map the file and write it to the null device without reading it.
+   * Only Linux reads a file's pages when it sends them to the null device. Other systems, such as
+   * macOS, map the file and never read it.
    */
   private static final boolean LOADS_BY_SENDFILE = "Linux".equals(System.getProperty("os.name"));
 

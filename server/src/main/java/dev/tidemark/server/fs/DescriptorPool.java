@@ -6,12 +6,12 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the descriptors of all {@link OpenFile}s by closing those that were not used recently
- * (second-chance eviction). Thread-safe; no system call runs under its lock, so a hung disk does
- * not block the other disks.
+ * Limits the number of descriptors that all {@link OpenFile}s hold, by closing those that were not
+ * used recently (second-chance eviction). Thread-safe; no system call runs under its lock, so a
+ * hung disk does not block the other disks.
  */
 public final class DescriptorPool {
-  /** Nodes in one process share its limit. */
+  /** The pool shared by all nodes in this process, since the descriptor limit is per process. */
   static final DescriptorPool OF_PROCESS = new DescriptorPool(FileDescriptors.logFiles());
 
   private final int maxOpen;
@@ -35,19 +35,26 @@ public final class DescriptorPool {
     return open.size();
   }
 
-  /** Frees a descriptor for one more file, unless all are in use. */
+  /**
+   * If the pool is full, closes a descriptor to make room for one more file, unless all of them are
+   * in use.
+   */
   void evictIfFull() {
     boolean unused = shrinkTo(maxOpen - 1);
   }
 
   /**
-   * Closes up to half of the descriptors after the process ran out; false if none could be closed.
+   * Closes up to half of the open descriptors, after the process has run out of them. Returns false
+   * if none could be closed.
    */
   boolean shed() {
     return shrinkTo(size() / 2);
   }
 
-  /** Whether one more file may stay pinned until a peer has read from it. */
+  /**
+   * Takes a permit to keep one more file pinned until a peer has read from it. Returns false if no
+   * permit is left.
+   */
   public boolean tryStartTransfer() {
     return transfers.tryAcquire();
   }

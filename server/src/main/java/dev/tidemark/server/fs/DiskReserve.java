@@ -13,23 +13,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that reserves space in a log directory whose volume runs low. On a full volume it shrinks
- * for any write other than of records, so that the node can still start, commit metadata and delete
- * segments. Thread-safe.
+ * A file that reserves space in a log directory when its volume runs low. Once the volume is full,
+ * the file shrinks to make room for any write except a partition's records, so that the node can
+ * still start, commit metadata and delete segments. Thread-safe.
  */
 public final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.DiskReserve");
   private static final String FILE = "tidemark-reserve";
   private static final long CHECK_INTERVAL_MS = 1_000;
 
-  /** More than a node writes between two checks. */
+  /**
+   * The reserve grows once free space falls below this, which is more than a node writes between
+   * two checks.
+   */
   private static final long LOW_BYTES = 4L << 30;
 
   private static final long MAX_BYTES = 64 << 20;
   private static final int VOLUME_FRACTION = 16;
   private static final int STEP_BYTES = 64 << 10;
 
-  /** The reserve leaves this much free, so that partitions can resume writing. */
+  /**
+   * Growing the reserve leaves at least this much space free, so that partitions can resume
+   * writing.
+   */
   private static final long LEFT_FREE_BYTES = 4 << 20;
 
   private final Path directory;
@@ -41,8 +47,8 @@ public final class DiskReserve {
   }
 
   /**
-   * Whether the file holds records. Writes to it must not use the reserve, which they would
-   * exhaust.
+   * Whether the file holds a partition's records. Writes to such a file must not use the reserve,
+   * because they would exhaust it.
    */
   static boolean holdsRecords(Path path) {
     String name = String.valueOf(path.getFileName());
@@ -87,8 +93,8 @@ public final class DiskReserve {
   }
 
   /**
-   * Frees space for a failed write to {@code path}, twice as much with each retry; false if it
-   * cannot.
+   * Shrinks the reserve after a write to {@code path} has failed, by twice as much on each retry.
+   * Returns false if no space was freed.
    */
   boolean releaseFor(Path path, int retries) {
     return path.startsWith(directory) && shrink((long) STEP_BYTES << retries);

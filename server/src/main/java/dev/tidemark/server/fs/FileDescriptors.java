@@ -19,10 +19,13 @@ public final class FileDescriptors {
   private static final String LINE = "Max open files";
   private static final int RESERVED_FOR_FILES = 512;
 
-  /** Jars, selectors, and files that are open only during one call. */
+  /** Descriptors set aside for jars, selectors, and files that are open only during one call. */
   private static final int RESERVED_FOR_JVM = 128;
 
-  /** Read only once, because reading it needs a descriptor. */
+  /**
+   * The process's descriptor limit. It is read only once, because reading it needs a free
+   * descriptor.
+   */
   private static final OptionalInt LIMIT = readLimit(LIMITS);
 
   private FileDescriptors() {}
@@ -53,7 +56,7 @@ public final class FileDescriptors {
     return reserved(LIMIT.orElse(Integer.MAX_VALUE)) / 8;
   }
 
-  /** How many segments, indexes and other files of logs may hold a descriptor. */
+  /** How many log files, such as segments and indexes, may hold a descriptor at once. */
   static int logFiles() {
     int reserved = reserved(LIMIT.orElse(Integer.MAX_VALUE));
     return Math.max(reserved / 4, reserved - reserved / 4 - RESERVED_FOR_JVM);
@@ -65,12 +68,18 @@ public final class FileDescriptors {
         .formatted(LIMIT.isEmpty() ? "" : " is " + LIMIT.getAsInt());
   }
 
-  /** Clients leave a quarter of the limit free: at least 512 descriptors, at most half. */
+  /**
+   * The number of descriptors that client connections may not use: a quarter of the limit or 512,
+   * whichever is more, but at most half of the limit.
+   */
   private static int reserved(int limit) {
     return Math.min(limit / 2, Math.max(limit / 4, RESERVED_FOR_FILES));
   }
 
-  /** Prefers Linux's limits file, because loading the management classes delays startup. */
+  /**
+   * Reads the descriptor limit from Linux's limits file if possible, because loading the JVM's
+   * management classes delays startup.
+   */
   static OptionalInt readLimit(Path limits) {
     try {
       for (String line : Files.readAllLines(limits)) {

@@ -22,7 +22,10 @@ public final class FileDirectory implements Directory {
 
   private final Path path;
 
-  /** The directory from which this one was reached, or itself. */
+  /**
+   * The top directory, from which this one was obtained through {@link #directory}; this directory
+   * itself if it is the top.
+   */
   private final Path root;
 
   /** Shared by all directories with the same root. */
@@ -131,7 +134,8 @@ public final class FileDirectory implements Directory {
       return "";
     }
     try {
-      // Inode numbers are reused at once, but no copying tool can preserve the change time.
+      // Use the change time, which no copying tool can preserve. Inode numbers would not work,
+      // since they are reused at once.
       return Files.getAttribute(file, "unix:ctime").toString();
     } catch (IOException e) {
       throw FileOperationException.of("examine", file, e);
@@ -208,7 +212,7 @@ public final class FileDirectory implements Directory {
   @Override
   public void syncFile(String name) throws IOException {
     Path file = resolve(name);
-    StandardOpenOption access = // Windows syncs only what is open for writing
+    StandardOpenOption access = // Windows can sync only a file that is open for writing
         WindowsFiles.isOnWindows(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ;
     try (FileChannel channel = openFiles.retrying(file, () -> FileChannel.open(file, access))) {
       openFiles.sync(file, channel);
@@ -245,7 +249,8 @@ public final class FileDirectory implements Directory {
   @Override
   public long usableBytes() throws IOException {
     try {
-      // java.io.File needs no descriptor, but reports a failure only as a size of 0.
+      // Prefer java.io.File, which needs no descriptor. It reports a failure only as a size of 0,
+      // so then ask the file store.
       File volume = path.toFile();
       return volume.getTotalSpace() > 0
           ? volume.getUsableSpace()

@@ -17,7 +17,7 @@ public final class LogDirLock implements AutoCloseable {
   private final FileChannel channel;
   private final FileLock lock;
 
-  /** Another process, or another broker in this one, holds the lock. */
+  /** Thrown if another process, or another broker in this process, holds the lock. */
   public static final class LockedException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that stays usable until its log file and all its slices have released it. It needs a
- * descriptor only while pinned: in between the {@link DescriptorPool} may close it, and the next
- * use reopens it. Thread-safe.
+ * A file that stays usable until the {@code LogFile} that opened it and all its slices have
+ * released it. It needs a descriptor only while it is pinned. At other times the {@link
+ * DescriptorPool} may close the descriptor, and the next use reopens the file. Thread-safe.
  */
 public final class OpenFile {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.OpenFile");
@@ -80,7 +80,10 @@ public final class OpenFile {
     return resident;
   }
 
-  /** A link in the chain of a file's truncations. Only slices keep past ones alive. */
+  /**
+   * A link in the chain of a file's truncations. Only slices reference past links, so the others
+   * can be garbage collected.
+   */
   static final class Truncation {
     private long size;
     private volatile @Nullable Truncation next;
@@ -97,7 +100,9 @@ public final class OpenFile {
     }
   }
 
-  /** The truncation that has not happened yet. */
+  /**
+   * The link that the next truncation will fill in. A slice keeps it to detect later truncations.
+   */
   Truncation nextTruncation() {
     return nextTruncation;
   }
@@ -111,7 +116,7 @@ public final class OpenFile {
     nextTruncation = next;
   }
 
-  /** Held to keep the file from being reopened during a rename. */
+  /** The lock to hold during a rename, which keeps the file from being reopened meanwhile. */
   Lock lock() {
     return lock;
   }
@@ -198,7 +203,7 @@ public final class OpenFile {
       }
       return idle;
     } catch (IOException e) {
-      closed = true; // writes may be lost, so its log has to fail and recover
+      closed = true; // writes may have been lost, so the file's log has to fail and recover
       LOG.error("Cannot close {}: {}", path, e.getMessage());
       return true;
     } finally {
@@ -217,7 +222,7 @@ public final class OpenFile {
     closeChannel();
   }
 
-  /** Follows a rename; the caller holds the {@link #lock}. */
+  /** Updates the path after a rename; the caller holds the {@link #lock}. */
   void movedTo(Path target) {
     if (!closed) {
       files.remove(this);

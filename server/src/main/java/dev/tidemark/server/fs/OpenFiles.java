@@ -22,7 +22,7 @@ public final class OpenFiles {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.OpenFiles");
   private static final int MAX_RETRIES = 32;
 
-  /** By path and id, so that all files below a directory are adjacent. */
+  /** The open files, keyed by path and id, so that all files below a directory are adjacent. */
   private final NavigableMap<String, OpenFile> files = new ConcurrentSkipListMap<>();
 
   private final List<DiskReserve> reserves = new CopyOnWriteArrayList<>();
@@ -94,7 +94,10 @@ public final class OpenFiles {
         && reserves.stream().anyMatch(reserve -> reserve.releaseFor(path, retries));
   }
 
-  /** Renames a file or directory below {@code root} atomically; open files follow. */
+  /**
+   * Renames a file or directory below {@code root} atomically, and updates the paths of the
+   * affected open files.
+   */
   void move(Path root, Path source, Path target) throws IOException {
     WindowsFiles.whenUnused(
         source,
@@ -147,8 +150,8 @@ public final class OpenFiles {
   }
 
   /**
-   * Pins or renames the open files that are about to be unlinked, because they could not be
-   * reopened.
+   * Keeps the open files at or below {@code doomed} usable, since they cannot be reopened once they
+   * are unlinked. Pins them or, on Windows, renames them out of the way.
    */
   private void keepUsable(Path root, Path doomed) throws IOException {
     for (OpenFile file : below(doomed)) {
@@ -191,7 +194,10 @@ public final class OpenFiles {
     embedding.sync(path, channel);
   }
 
-  /** Windows cannot open a directory to sync it; Kafka skips that too. */
+  /**
+   * Syncs a directory, except on Windows, which cannot open a directory. Kafka skips the sync there
+   * too.
+   */
   void syncDirectory(Path directory) throws IOException {
     if (!WindowsFiles.isOnWindows(directory)) {
       try (FileChannel channel =

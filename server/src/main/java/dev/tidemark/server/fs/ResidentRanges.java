@@ -13,11 +13,12 @@ import java.util.stream.Stream;
  */
 public final class ResidentRanges {
   /**
-   * Written bytes count as resident for one to two such periods. Linux starts writeback after 30 s.
+   * Written bytes are assumed to stay resident for one to two periods of this length. Linux starts
+   * writeback after 30 s.
    */
   static final long WRITE_PERIOD_NS = 10_000_000_000L;
 
-  /** At most this much of a fast-growing file's tail counts as resident. */
+  /** At most this many bytes at the end of a fast-growing file are assumed to be resident. */
   static final long MAX_WRITTEN_BYTES = 32 << 20;
 
   static final long LOADED_NS = 2_000_000_000L;

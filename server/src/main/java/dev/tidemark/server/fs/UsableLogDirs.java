@@ -11,16 +11,16 @@ import org.slf4j.LoggerFactory;
 
 /** Opens and locks the log directories that are usable at startup. */
 public final class UsableLogDirs {
-  // Logger names are released, so this one differs from the class name.
+  // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.UsableFolders");
 
   private UsableLogDirs() {}
 
   /**
    * Creates missing log directories and locks all of them. A directory whose disk fails is logged
-   * and skipped, except for the first, which holds the metadata log.
+   * and skipped, unless it is the first directory, which holds the metadata log.
    *
-   * @param files tracks their open files
+   * @param files tracks the open files in these directories
    * @param locks receives the locks, even if this throws
    */
   public static List<Directory> open(List<String> paths, OpenFiles files, List<LogDirLock> locks)

@@ -8,10 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * File handling for Windows, where the testkit has to run. There, a directory cannot be opened, nor
- * renamed while a file below it is open, and an open file keeps its name when it is deleted or
- * replaced. {@link OpenFiles} therefore pins a file only for one call, and closes descriptors
- * before a rename. A file that is deleted or replaced while in use is set aside until it is closed.
+ * File handling for Windows, where the testkit has to run. Windows cannot open a directory, and
+ * cannot rename one while a file below it is open. A file that is deleted or replaced while open
+ * also keeps its name occupied. {@link OpenFiles} therefore pins a file only for one call, and
+ * closes descriptors before a rename. A file that is deleted or replaced while in use gets a
+ * temporary name until it is closed.
  */
 public final class WindowsFiles {
   private static final String SET_ASIDE = "tidemark-deleted.";
@@ -36,8 +37,8 @@ public final class WindowsFiles {
   }
 
   /**
-   * Runs a rename or a deletion. On Windows it is repeated while another thread or a virus scanner
-   * has a file open for a moment.
+   * Runs a rename or a deletion. On Windows it retries a failed call, because another thread or a
+   * virus scanner may have a file open for a moment.
    */
   static <T> T whenUnused(Path path, OpenFiles.Call<T> call) throws IOException {
     for (int attempt = 1; ; attempt++) {

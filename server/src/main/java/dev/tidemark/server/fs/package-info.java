@@ -1,4 +1,7 @@
-/** The file ports on real files: log directories, open files and their descriptors. */
+/**
+ * The implementation of the file ports on the real file system: log directories, open files and
+ * their descriptors.
+ */
 @NullMarked
 package dev.tidemark.server.fs;
 

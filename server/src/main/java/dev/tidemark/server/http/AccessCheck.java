@@ -4,14 +4,17 @@ import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
 /**
- * Denies other machines access to records unless they authenticate. Other web sites are always
- * denied, because a browser adds its user's credentials to their requests.
+ * Denies other machines access to records unless they authenticate. Browser requests from other web
+ * sites are always denied, because the browser adds the user's credentials to them.
  */
 final class AccessCheck {
   private static final Pattern LOOPBACK_NAME =
       Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)]");
 
-  /** Addresses, and names that public DNS does not resolve: those of proxies and containers. */
+  /**
+   * Matches IP addresses, and host names that public DNS does not resolve, such as those of proxies
+   * and containers.
+   */
   private static final Pattern PRIVATE_NAME =
       Pattern.compile("(?i)[^.]*|[\\d.]+|\\[.*]|.*\\.(internal|local|localhost|svc)\\.?");
 
@@ -27,7 +30,8 @@ final class AccessCheck {
     if (access == Route.Access.OPEN) {
       return;
     }
-    // The bound address decides, not the peer's: a sidecar proxy makes every peer look local.
+    // Check the listener's bound address, not the peer's address: a sidecar proxy makes every peer
+    // look local.
     boolean loopback = listener.getAddress().isLoopbackAddress();
     if (access == Route.Access.LOOPBACK && !loopback && !authenticates) {
       throw HttpException.forbidden(
@@ -52,7 +56,10 @@ final class AccessCheck {
     }
   }
 
-  /** A site can point its own name at 127.0.0.1 (DNS rebinding). The port may be a tunnel's. */
+  /**
+   * Whether the Host header names this machine. The check stops DNS rebinding, in which a web site
+   * points its own name at 127.0.0.1. The port is ignored, since a tunnel may use a different one.
+   */
   private boolean isLocal(String host) {
     String name = withoutPort(host);
     return name.equalsIgnoreCase(listener.getHostString()) || LOOPBACK_NAME.matcher(name).matches();

@@ -12,13 +12,14 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP addresses of brokers. A broker whose HTTP listener serves records registers it as an
- * additional endpoint. Kafka clients see only endpoints of the listener that they use.
+ * The HTTP addresses of brokers. A broker whose HTTP listener serves records registers that
+ * listener as an additional endpoint. Kafka clients never see it, since they get only the endpoints
+ * of the listener that they use.
  */
 public final class HttpAddresses {
   /**
-   * Lower case, so that it cannot clash with a Kafka listener and sorts after them: a 0.1.0
-   * controller may probe the first endpoint.
+   * The endpoint's name. It is lower case so that it cannot clash with a Kafka listener's name and
+   * sorts after all of them, because a 0.1.0 controller may probe the first endpoint.
    */
   private static final String ENDPOINT = "tidemark.http";
 
@@ -31,7 +32,8 @@ public final class HttpAddresses {
   }
 
   /**
-   * Returns a broker's base URL, or null if it has none that a client on this machine can reach.
+   * Returns a broker's base URL, or null if the broker has no URL that a client on this machine can
+   * reach.
    */
   public static @Nullable String url(MetadataImage image, BrokerConfig self, int brokerId) {
     BrokerRegistration other = image.cluster().broker(brokerId);

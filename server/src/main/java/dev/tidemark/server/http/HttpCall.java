@@ -120,7 +120,7 @@ public final class HttpCall {
     return principal != null;
   }
 
-  /** Whether its credentials are being checked. On the event loop. */
+  /** Whether the request's credentials are being checked. Call on the event loop. */
   boolean isAuthenticating() {
     return isAuthenticating;
   }
@@ -138,8 +138,8 @@ public final class HttpCall {
   }
 
   /**
-   * Returns the caller's permissions; null without an authorizer. Call on the shard of {@link
-   * Broker#permissions}.
+   * Returns the caller's permissions; null without an authorizer. Call on the shard that {@link
+   * Broker#permissions} requires.
    */
   public @Nullable Permissions permissionsAt(Broker broker) {
     return broker.permissions(

@@ -37,7 +37,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
   private static final int MAX_PIPELINED_REQUESTS = 64;
 
-  /** Reading pauses while a request waits, so only the bytes of one read can accumulate. */
+  /**
+   * The limit on buffered request bytes. Reading pauses while a request waits, so only the bytes of
+   * one socket read can accumulate.
+   */
   private static final int MAX_WAITING_BYTES = 256 << 10;
 
   /** Each state has a time limit that the peer cannot extend by sending or reading a little. */
@@ -86,8 +89,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Whether closing the connection abandons no work. A login does not count, since anybody can
-   * attempt one.
+   * Whether the connection can be closed without abandoning work. A login in progress is not
+   * treated as work, since anybody can attempt one.
    */
   boolean isDispensable() {
     return state != State.HANDLING || (call != null && call.isAuthenticating());
@@ -134,7 +137,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Joins the chunks of a waiting body: the decoder emits an object for each, however small. */
+  /**
+   * Queues a part of a request. Merges the chunks of a queued body, because the decoder emits one
+   * object per chunk, however small.
+   */
   private void enqueue(HttpObject part) {
     waitingRequests += part instanceof HttpRequest ? 1 : 0;
     waitingBytes += bytesOf(part);
@@ -210,7 +216,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Pauses reading meanwhile, so that unauthenticated clients cannot fill the body memory. */
+  /**
+   * Authenticates a request before reading its body, so that unauthenticated clients cannot fill
+   * the memory for request bodies.
+   */
   private void authenticate(HttpCall current, HttpRequest head) {
     transitionTo(State.HANDLING);
     var unused =
@@ -232,8 +241,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * A failed login closes the connection, or pipelined attempts would hold it for one failure delay
-   * each.
+   * Whether the reply rejects a login. The connection is then closed; otherwise pipelined attempts
+   * could hold it open for one failure delay each.
    */
   private static boolean isRejectedLogin(HttpReply reply) {
     return reply.status().equals(HttpResponseStatus.UNAUTHORIZED);
@@ -284,8 +293,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * A connection keeps its slot while its request is handled, so that reconnecting cannot pile up
-   * work.
+   * Keeps the connection's slot occupied until its request has been handled, so that a client
+   * cannot pile up work by reconnecting.
    */
   @Override
   public void channelInactive(ChannelHandlerContext context) {

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listening socket and its connections, all on one event loop. Codec and routes load with the
- * first connection.
+ * The listening socket and its connections, all on one event loop. The HTTP codec and the routes
+ * are not loaded until the first connection.
  */
 public final class HttpEndpoint {
   static final int MAX_CONNECTIONS = 256;
@@ -29,15 +29,15 @@ public final class HttpEndpoint {
   private final Set<HttpConnection> connections = new LinkedHashSet<>();
   private @Nullable Router router;
 
-  /** {@code security} prepares each channel that is kept. */
+  /** {@code security} is applied to each accepted channel, for example to add TLS. */
   public HttpEndpoint(Supplier<Router> routes, Consumer<Channel> security) {
     this.security = security;
     this.routes = routes;
   }
 
   /**
-   * Binds with a bootstrap that has its event loop and transport. Stopping that loop closes
-   * everything.
+   * Binds the socket. The bootstrap must already have its event loop and transport; stopping that
+   * loop closes the socket and all connections.
    */
   public ChannelFuture bind(ServerBootstrap bootstrap, InetSocketAddress address) {
     return bootstrap
@@ -59,8 +59,8 @@ public final class HttpEndpoint {
       router = routes.get();
     }
     if (connections.size() >= MAX_CONNECTIONS) {
-      // Silent or unauthenticated peers must not lock out a health check. On a tie, the oldest is
-      // closed.
+      // Close the dispensable connection that has been in its state longest (on a tie, the oldest),
+      // so that silent or unauthenticated peers cannot lock out a health check.
       connections.stream()
           .filter(HttpConnection::isDispensable)
           .max(Comparator.comparingInt(HttpConnection::secondsInState))

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Ends a request with {@code {"error", "message", "retriable"}}. Only status 503 is retriable. */
+/**
+ * Ends a request with a JSON error that has the fields {@code error}, {@code message} and {@code
+ * retriable}. Only status 503 is retriable.
+ */
 public final class HttpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -42,7 +45,10 @@ public final class HttpException extends RuntimeException {
     return new HttpException(HttpResponseStatus.SERVICE_UNAVAILABLE, error.name(), message);
   }
 
-  /** For a write that may take effect. HTTP clients repeat a request after a 503, but not a 504. */
+  /**
+   * The error for a write that may still take effect. It uses status 504, because HTTP clients
+   * retry a request after a 503 but not after a 504.
+   */
   public static HttpException unknownOutcome(Errors error, String message) {
     return new HttpException(HttpResponseStatus.GATEWAY_TIMEOUT, error.name(), message);
   }

@@ -24,7 +24,7 @@ public record HttpReply(
     void write(JsonGenerator json) throws IOException;
   }
 
-  /** Keeps Jackson unloaded on a node that serves only health checks. */
+  /** Holds the JSON factory, so that a node that serves only health checks never loads Jackson. */
   private static final class Generators {
     static final JsonFactory FACTORY = new JsonFactory();
   }

@@ -46,8 +46,9 @@ public final class HttpSecurity {
   }
 
   /**
-   * Whether HTTP requires authentication. One authenticating listener is enough: a PLAINTEXT
-   * listener beside it may be on a private network, with {@code User:ANONYMOUS} as a super user.
+   * Whether any listener authenticates its clients, in which case HTTP must too. One such listener
+   * is enough, because a PLAINTEXT listener on the same node may be confined to a private network,
+   * with {@code User:ANONYMOUS} as a super user.
    */
   private static boolean anyListenerAuthenticates(BrokerConfig config) {
     ListenerConfig all = config.allListeners();
@@ -130,7 +131,10 @@ public final class HttpSecurity {
                 : String.join(", ", challenges));
   }
 
-  /** Fails with a 401, 403 or 503 error unless the caller passes. Completes on the event loop. */
+  /**
+   * Authenticates and authorizes the caller, or fails with a 401, 403 or 503 error. Completes on
+   * the event loop.
+   */
   CompletableFuture<Void> admit(RouteRule rule, HttpCall call, Parameters parameters) {
     if (rule.isPublic()) {
       return CompletableFuture.completedFuture(null);

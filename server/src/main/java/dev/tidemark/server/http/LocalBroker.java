@@ -36,12 +36,12 @@ public final class LocalBroker {
     return config;
   }
 
-  /** For requests to other nodes. */
+  /** The callers for requests to other nodes. */
   public NodeCallers callers() {
     return callers;
   }
 
-  /** Sets the broker once it serves, and null before it stops. */
+  /** Sets the broker once it is serving. Call with null before the broker stops. */
   public void set(@Nullable Broker serving) {
     broker = serving;
   }

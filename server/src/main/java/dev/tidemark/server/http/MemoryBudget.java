@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the heap that request bodies and unsent responses hold. Thread-safe. */
 final class MemoryBudget {
-  /** A request may always use this much, so that health checks pass while the budget is spent. */
+  /**
+   * A request may always use this much, so that health checks pass even when the budget is
+   * exhausted.
+   */
   private static final int FREE_BYTES = 16 << 10;
 
   private final long limitBytes;
@@ -16,14 +19,14 @@ final class MemoryBudget {
     this.limitBytes = limitBytes;
   }
 
-  /** The share of one request and its response. */
+  /** The memory reserved for one request and its response. */
   final class Account {
     private long bytes;
     private boolean closed;
 
     /**
-     * Counts only other requests' memory against the limit, so that a single request always
-     * succeeds.
+     * Reserves more bytes, or throws a 503 error. Only other requests' memory is compared with the
+     * limit, so a request that runs alone always succeeds.
      */
     synchronized void reserve(int more) {
       if (closed || (bytes + more > FREE_BYTES && usedBytes.get() - bytes > limitBytes)) {

@@ -16,7 +16,10 @@ public final class Parameters {
 
   private final Map<String, String> values = new HashMap<>();
 
-  /** Rejects unknown query parameters: a misspelled one could weaken a read silently. */
+  /**
+   * Rejects unknown query parameters, because a misspelled one could silently weaken a read's
+   * consistency level.
+   */
   Parameters(Route route, String[] segments, URI uri) {
     for (int i = 0; i < segments.length; i++) {
       String pattern = route.segments().get(i);

@@ -25,7 +25,10 @@ final class ReplyWriter {
 
   private ReplyWriter() {}
 
-  /** Runs {@code onSent} once the socket has taken everything; closes the channel on a failure. */
+  /**
+   * Writes the response, and runs {@code onSent} once the socket has accepted all of it. Closes the
+   * channel on a failure.
+   */
   static void write(
       Channel channel, HttpReply reply, boolean headOnly, boolean keepAlive, Runnable onSent) {
     HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, reply.status());

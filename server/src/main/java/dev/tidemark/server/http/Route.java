@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One operation of the listener.
+ * One operation of the HTTP listener.
  *
- * @param segments the path split at slashes; one in braces is a parameter
- * @param query the names of its query parameters
+ * @param segments the path split at slashes; a segment in braces is a path parameter
+ * @param query the names of the route's query parameters
  */
 public record Route(
     String method,
@@ -18,9 +18,15 @@ public record Route(
     Handler handler) {
   /** From where a route may be called. */
   public enum Access {
-    /** Anyone, with any headers and query: monitors reach a node under many names. */
+    /**
+     * Anyone, with any headers and query, because monitoring systems reach a node under many host
+     * names.
+     */
     OPEN,
-    /** Like {@link #OPEN}, but a loopback listener rejects host names that a web site can own. */
+    /**
+     * Like {@link #OPEN}, but a loopback listener rejects host names that a public web site could
+     * own.
+     */
     PRIVATE_NAME,
     /** Requests that pass the Host and Origin checks. */
     SAME_ORIGIN,
@@ -32,8 +38,8 @@ public record Route(
   }
 
   /**
-   * Starts on the event loop and must not block it. It may throw or complete with an {@link
-   * HttpException}.
+   * Handles a route's requests. It is called on the event loop and must not block it. It may throw
+   * or complete with an {@link HttpException}.
    */
   @FunctionalInterface
   public interface Handler {
@@ -45,7 +51,10 @@ public record Route(
     return new Route("GET", List.of(path.split("/", -1)), List.of(query), access, rule, handler);
   }
 
-  /** Without authentication, every route that writes is loopback only. */
+  /**
+   * Creates a POST route. Such routes write, so without authentication they are served only on a
+   * loopback listener.
+   */
   public static Route post(String path, RouteRule rule, Handler handler, String... query) {
     return new Route(
         "POST", List.of(path.split("/", -1)), List.of(query), Access.LOOPBACK, rule, handler);

@@ -8,7 +8,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The permission that a route requires, which is that of the equivalent Kafka request. */
+/**
+ * The permission that a route requires: the same one that the equivalent Kafka request requires.
+ */
 public final class RouteRule {
   /** Needs no credentials. For routes that reveal nothing about topics, groups or users. */
   public static final RouteRule PUBLIC =
@@ -41,7 +43,10 @@ public final class RouteRule {
     require(caller, operation, type, name.apply(parameters));
   }
 
-  /** Throws a 403 error unless the caller has a permission that depends on the handler's state. */
+  /**
+   * Throws a 403 error unless the caller has the given permission. For permissions that only the
+   * handler can determine.
+   */
   public static void require(
       Permissions caller, AclOperation operation, ResourceType type, String name) {
     Errors error = caller.check(operation, type, name);

@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class Router {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
-  /** A running request keeps its connection, so some must be left for health checks. */
+  /**
+   * The limit on running requests. Each occupies a connection, and some connections must remain for
+   * health checks.
+   */
   private static final int MAX_RUNNING = HttpEndpoint.MAX_CONNECTIONS - 16;
 
   private final Semaphore running = new Semaphore(MAX_RUNNING);
@@ -36,12 +39,18 @@ public final class Router {
     this.access = new AccessCheck(listener, security.requiresAuthentication());
   }
 
-  /** No public route takes a body. */
+  /**
+   * Whether the caller must authenticate before the request's body is read. The route does not
+   * matter, since no public route accepts a body.
+   */
   boolean mustAuthenticateBody(HttpCall call) {
     return security.requiresAuthentication() && !call.isAuthenticated() && call.hasBody();
   }
 
-  /** Completes with the error response if the caller is rejected. */
+  /**
+   * Authenticates the caller. Completes with the error response if the caller is rejected, and
+   * otherwise empty.
+   */
   CompletableFuture<Optional<HttpReply>> authenticate(HttpCall call) {
     return security
         .authenticate(call)
@@ -55,7 +64,8 @@ public final class Router {
         .thenCompose(this::dispatch)
         .thenApply(
             reply -> {
-              if (call.method().equals("GET")) { // after a write, the small response must be sent
+              // A write has already taken effect, so its small response must not be rejected.
+              if (call.method().equals("GET")) {
                 call.reserve(reply.body().length);
               }
               return reply;

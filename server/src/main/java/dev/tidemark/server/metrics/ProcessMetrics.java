@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Metrics for the version, CPU, memory and threads. The Prometheus client's JVM collector is not
- * used, because its names differ from the released ones.
+ * used, because its metric names differ from those in earlier Tidemark releases.
  */
 final class ProcessMetrics {
   private ProcessMetrics() {}

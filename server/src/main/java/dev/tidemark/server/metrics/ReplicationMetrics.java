@@ -70,8 +70,8 @@ public final class ReplicationMetrics {
   }
 
   /**
-   * A scrape calls no other broker, so the coordinator reports lag only for partitions that it
-   * hosts.
+   * Adds the groups' committed offsets and lag. Lag is reported only for partitions that this
+   * broker hosts, because a scrape calls no other broker.
    */
   private static void addGroups(Scrape scrape, ReplicationSnapshot snapshot) {
     Map<TopicPartition, Long> highWatermarks = new HashMap<>();
@@ -92,7 +92,8 @@ public final class ReplicationMetrics {
   }
 
   /**
-   * Adds each node's lag behind the end of the metadata log, which only the active controller has.
+   * Adds each node's lag behind the end of the metadata log. Only the active controller has this
+   * data.
    */
   public static void addQuorumLag(Scrape scrape, DescribeQuorumResponseData.PartitionData quorum) {
     long end =
@@ -122,7 +123,8 @@ public final class ReplicationMetrics {
    * the same prefix.
    */
   static String shorten(String id) {
-    // An id that looks like a shortened one is shortened too, since no two labels may be equal.
+    // An id that already looks shortened is shortened too, so that two different ids never get the
+    // same label.
     if (id.length() <= MAX_LABEL_CHARS && !SHORTENED.matcher(id).find()) {
       return id;
     }

@@ -32,7 +32,10 @@ public final class Scrape implements MetricVisitor {
   private List<String> lastPairs = List.of();
   private Labels lastLabels = Labels.EMPTY;
 
-  /** Adds the process metrics first, which also loads the library before a shard uses it. */
+  /**
+   * Starts with the process metrics. Adding them here also loads the Prometheus client's classes
+   * before a shard needs them.
+   */
   public Scrape() {
     ProcessMetrics.addTo(this);
   }
@@ -57,7 +60,7 @@ public final class Scrape implements MetricVisitor {
     counter(name, labels(labels), (double) value);
   }
 
-  /** A counter of time, given in nanoseconds. */
+  /** Adds a counter in seconds, from a value in nanoseconds. */
   public void seconds(String name, List<String> labels, long valueNs) {
     counter(name, labels(labels), valueNs / 1e9);
   }
@@ -98,7 +101,10 @@ public final class Scrape implements MetricVisitor {
                 .build());
   }
 
-  /** Consecutive samples usually share their labels, which the library validates and sorts. */
+  /**
+   * Converts name-value pairs to labels. Caches the last result, because consecutive samples
+   * usually share their labels and the library validates and sorts them each time.
+   */
   private Labels labels(List<String> pairs) {
     if (!pairs.equals(lastPairs)) {
       lastPairs = pairs;
@@ -113,7 +119,7 @@ public final class Scrape implements MetricVisitor {
     gauges.values().forEach(family -> all.metricSnapshot(family.build()));
     counters.values().forEach(family -> all.metricSnapshot(family.build()));
     summaries.values().forEach(family -> all.metricSnapshot(family.build()));
-    // All names are plain ASCII, so the pass that would escape them is skipped.
+    // All names are plain ASCII, so use the scheme that skips escaping.
     PrometheusTextFormatWriter.create().write(out, all.build(), EscapingScheme.ALLOW_UTF8);
   }
 }

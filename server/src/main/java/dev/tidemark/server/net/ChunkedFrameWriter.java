@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link FrameWriter} for TLS, which cannot use sendfile. The next chunk is read from its file
- * only after the socket has accepted the previous one, so a slow peer holds one chunk, however much
- * it fetched.
+ * only after the socket has accepted the previous one, so a slow peer ties up only one chunk of
+ * memory, however much it fetched.
  */
 final class ChunkedFrameWriter implements FrameWriter {
   /** Four TLS records. */
@@ -108,7 +108,8 @@ final class ChunkedFrameWriter implements FrameWriter {
   private void onSent(@Nullable Throwable failure) {
     if (failure != null) {
       channel.pipeline().fireExceptionCaught(failure); // the chunk stays in flight
-      var unused = channel.close(); // closeAfterSending ignores the exception, and would hang
+      // After closeAfterSending, the connection ignores the exception and would never close.
+      var unused = channel.close();
       return;
     }
     inFlightBytes = 0;

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * Decides which connections a listener keeps, and which limits apply to them. Used on the shard
  * only.
  *
- * <p>A connection counts as a client's until its first request shows that it is from another node.
- * On a listener that nodes use, a connection above the client limits therefore gets a short time to
- * send that request.
+ * <p>A connection is treated as a client connection until its first request shows that it is from
+ * another node. So on a listener that nodes use, a connection that exceeds the client limits is not
+ * closed at once, but gets a short time to send that request.
  */
 public final class ConnectionAdmission {
   private static final Logger LOG =
@@ -34,8 +34,10 @@ public final class ConnectionAdmission {
   private record Pending(String exceededLimit, Timers.Timer timeout) {}
 
   /**
-   * @param nodes for connections from other nodes; null if none use this listener
-   * @param exempt whether max.connections does not apply to this listener (KIP-402)
+   * Creates the admission for one listener on one shard.
+   *
+   * @param nodes the network for connections from other nodes; null if no node uses this listener
+   * @param exempt whether this listener is exempt from max.connections (KIP-402)
    */
   public ConnectionAdmission(
       ShardNetwork clients,
@@ -52,7 +54,7 @@ public final class ConnectionAdmission {
     return clients;
   }
 
-  /** Returns false after closing a connection that is rejected. */
+  /** Admits a new connection, or closes it and returns false if it is rejected. */
   boolean onAccepted(Connection connection) {
     String exceeded = admit(connection, clients.connections());
     if (exceeded == null) {

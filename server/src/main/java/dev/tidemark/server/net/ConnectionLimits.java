@@ -49,7 +49,10 @@ public final class ConnectionLimits implements ConnectionBounds {
     maxPerIp = count;
   }
 
-  /** Runs on a shard and must not block, so only host names that were resolved at startup work. */
+  /**
+   * Replaces the per-address limits. This runs on a shard and must not block on DNS, so a host name
+   * works only if it was resolved at startup.
+   */
   @Override
   public synchronized void maxConnectionsPerIpOverrides(List<String> pairs) {
     Map<InetAddress, Integer> updated = new HashMap<>();

@@ -7,10 +7,10 @@ import io.netty.buffer.ByteBuf;
  * The listener that accepted a connection, or the dialer that opened it. Used on the shard only.
  */
 interface ConnectionOwner {
-  /** The listener's name, as {@link Connection#listenerName}. */
+  /** The value for {@link Connection#listenerName}. */
   String name();
 
-  /** As {@link Connection#securityProtocol}. */
+  /** The value for {@link Connection#securityProtocol}. */
   String securityProtocol();
 
   ShardNetwork network();
@@ -24,7 +24,10 @@ interface ConnectionOwner {
   /** True when this node opened the connection, so that it receives responses. */
   boolean isOutbound();
 
-  /** Returns the network whose limits apply from the first read on; may close the connection. */
+  /**
+   * Called with the first bytes read. Returns the network whose limits apply to the connection from
+   * then on; may close the connection.
+   */
   default ShardNetwork classify(NettyConnection connection, ByteBuf firstBytes) {
     return network();
   }

@@ -3,7 +3,7 @@ package dev.tidemark.server.net;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Paces new connections to {@code max.connection.creation.rate} (KIP-612), after a burst of one
+ * Limits new connections to {@code max.connection.creation.rate} (KIP-612), allowing a burst of one
  * second's worth. As in Kafka, a connection above the rate waits to be accepted. Thread-safe.
  */
 public final class ConnectionRate {
@@ -20,7 +20,9 @@ public final class ConnectionRate {
     perSecond = newPerSecond;
   }
 
-  /** Counts a connection, and returns how long its listener must pause. A rate of 0 counts as 1. */
+  /**
+   * Counts a connection, and returns how long its listener must pause. A rate of 0 is treated as 1.
+   */
   synchronized long onAcceptedPauseNs() {
     if (perSecond == Integer.MAX_VALUE) {
       return 0;

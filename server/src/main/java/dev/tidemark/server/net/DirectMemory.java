@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Divides the JVM's direct memory, which holds all network frames. Each share admits one frame that
- * is larger than the share, so the largest request is limited as well.
+ * Divides the JVM's direct memory, which holds all network frames, into shares. Each share may be
+ * exceeded by one oversized frame, so this class also limits the size of the largest request.
  *
  * @param maxBytes the value of {@code -XX:MaxDirectMemorySize}
  */
@@ -28,7 +28,7 @@ public record DirectMemory(long maxBytes) {
         : Math.min(NetworkConfig.DEFAULT_MAX_QUEUED_BYTES, maxBytes / 4);
   }
 
-  /** The share for requests from other nodes, which carry no records. */
+  /** The share for requests from other nodes. Those requests carry no records. */
   long nodeRequestBytes() {
     return maxBytes / 16;
   }

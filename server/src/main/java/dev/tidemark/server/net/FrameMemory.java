@@ -9,23 +9,22 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory for received frames. Used on the shard only.
+ * Limits the memory for received frames. Used on the shard only.
  *
  * <p>A frame is charged its announced size when it starts, and waits if it does not fit. The limit
- * is therefore exceeded by at most one frame, plus small frames that arrived whole in one read,
- * which never wait. A big frame (above {@link #BIG_ABOVE_BYTES}) may start whenever there is no
- * other, or a frame above the limit could never be received; with several shards, such a frame also
- * needs the {@link OversizePermit}.
+ * is therefore exceeded by at most one frame, plus any small frames that arrived whole in one read,
+ * since those never wait. A big frame (above {@link #BIG_ABOVE_BYTES}) may start whenever no other
+ * big frame is in memory; otherwise a frame larger than the limit could never be received. With
+ * several shards, such an oversized frame also needs the {@link OversizePermit}.
  *
- * <p>Big frames leave a quarter of the limit to small ones, so that peers that never finish theirs
- * cannot lock out all others. {@link HeldFrames} closes stalled connections while others wait.
+ * <p>A quarter of the limit is reserved for small frames, so that peers that never finish their big
+ * frames cannot lock out all other peers. {@link HeldFrames} closes stalled connections while
+ * others wait for memory.
  */
 final class FrameMemory {
   static final int BIG_ABOVE_BYTES = 1 << 20;
 
-  /**
-   * One arena, since one thread allocates; caches would hold memory that no other thread can use.
-   */
+  /** One arena is enough, since only the shard's thread allocates. */
   private static final int DIRECT_ARENAS = 1;
 
   private static final int PAGE_BYTES = 8192;
@@ -149,7 +148,10 @@ final class FrameMemory {
     return hasWaiters() || permit.isWantedFrom(this);
   }
 
-  /** Another shard is waiting, so a peer that stalls its frame here must not keep the permit. */
+  /**
+   * Called when another shard waits for the permit. Releases it if it is unused, and otherwise
+   * starts checking for stalled peers, so that a stalled frame cannot keep it.
+   */
   void onPermitWanted() {
     shard.execute(
         () -> {
@@ -160,7 +162,7 @@ final class FrameMemory {
         });
   }
 
-  /** Callable on any thread. */
+  /** Called when this shard is granted the permit; callable on any thread. */
   void onPermitGranted() {
     shard.execute(this::wake);
     onPermitWanted();
@@ -183,7 +185,10 @@ final class FrameMemory {
     }
   }
 
-  /** Uses a separate event, because memory is released in the middle of handling another frame. */
+  /**
+   * Wakes waiting connections in a separate event, because memory is released in the middle of
+   * handling another frame.
+   */
   private void wakeLater() {
     if (!wakeScheduled && hasWaiters()) {
       wakeScheduled = true;

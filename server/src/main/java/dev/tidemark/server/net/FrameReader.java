@@ -81,7 +81,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     void onBadSize(int bytes);
   }
 
-  /** Replaces the limits; only before the first {@link #onRead}. */
+  /** Replaces the limits. Call only before the first {@link #onRead}. */
   void setLimits(FrameMemory memory, int maxFrameBytes) {
     this.memory = memory;
     this.maxFrameBytes = maxFrameBytes;
@@ -170,8 +170,8 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
       if (!readSize(source)) {
         return;
       }
-      // A frame that has arrived whole is served even if stalled peers hold all the memory. It is
-      // no larger than the scratch buffer, and is released promptly.
+      // A frame that has arrived whole never waits, even if stalled peers hold all the memory. It
+      // is no larger than the scratch buffer, and is released promptly.
       if (source.readableBytes() < sizePrefix && !memory.canStart(sizePrefix)) {
         hold(source);
         return;
@@ -186,7 +186,8 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   }
 
   /**
-   * The scratch buffer is shared, so its unread bytes are copied to a buffer of their exact size.
+   * Returns a buffer that this reader may keep. The scratch buffer is shared, so its unread bytes
+   * are copied to a buffer of their exact size.
    */
   @SuppressWarnings("ReferenceEquality") // identity, not content
   private ByteBuf ownCopy(ByteBuf source) {
@@ -331,7 +332,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     return attemptedBytes;
   }
 
-  /** A read that did not fill its buffer has emptied the socket. */
+  /** Stops after a read that did not fill its buffer, since the socket is then empty. */
   @Override
   public boolean continueReading() {
     return lastBytes == attemptedBytes && reads < MAX_READS_PER_BURST && sink.wantsMore();

@@ -20,7 +20,10 @@ interface FrameWriter {
   /** The unsent bytes, excluding file slices. */
   long unsentBytesInMemory();
 
-  /** Completes {@code promise} no later than when everything queued so far has been sent. */
+  /**
+   * Completes {@code promise} once some bytes have been sent, at the latest when everything queued
+   * so far has been sent.
+   */
   void awaitProgress(ChannelPromise promise);
 
   /** Releases the queued frames, after the channel was closed. */

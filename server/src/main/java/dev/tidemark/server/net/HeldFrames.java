@@ -26,8 +26,8 @@ final class HeldFrames {
   static final int MAX_PAUSE_MS = 5_000;
 
   /**
-   * The highest required rate. Kafka's Java client starts a large request far below its average
-   * rate.
+   * The cap on the required arrival rate. It is low because Kafka's Java client starts sending a
+   * large request far below its average rate.
    */
   static final int MAX_REQUIRED_BYTES_PER_S = 256 << 10;
 
@@ -37,7 +37,7 @@ final class HeldFrames {
   private final Clock clock;
   private final Timers timers;
   private final Map<Holder, Progress> holders = new LinkedHashMap<>();
-  private long pressure; // numbers the periods of memory pressure
+  private long pressure; // the sequence number of the current period of memory pressure
   private boolean checking;
 
   HeldFrames(Clock clock, Timers timers) {
@@ -50,7 +50,10 @@ final class HeldFrames {
     /** True while frames of this connection are in memory, whole or in part. */
     boolean holdsFrames();
 
-    /** True while the peer has to send more of a frame, or to read its responses. */
+    /**
+     * True while progress depends on the peer: it has to send more of a frame, or to read its
+     * responses.
+     */
     boolean isReceivingFrame();
 
     /** The announced size of the incomplete frame; 0 if there is none. */
@@ -147,7 +150,8 @@ final class HeldFrames {
                 Math.min(
                     MAX_REQUIRED_BYTES_PER_S,
                     connection.unfinishedFrameBytes() / RECEIVE_TIMEOUT_S));
-        // A late check means that this side was stalled, which also held up the peer.
+        // A late check means that this shard was stalled, which also held up the peer, so count at
+        // most one interval.
         long elapsedMs = Math.min(nowMs - checkedMs, CHECK_INTERVAL_MS);
         long surplusBytes =
             connection.receivedBytes() - receivedBytes - bytesPerS * elapsedMs / 1000;

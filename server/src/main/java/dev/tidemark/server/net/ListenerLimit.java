@@ -6,7 +6,10 @@ import dev.tidemark.config.SupportedConfigs;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Counts one listener's clients on all shards against its own max.connections. Thread-safe. */
+/**
+ * Counts one listener's client connections on all shards against that listener's max.connections.
+ * Thread-safe.
+ */
 public final class ListenerLimit {
   private final String key;
   private final int max;

@@ -21,7 +21,10 @@ public final class NativeLibraries {
 
   private NativeLibraries() {}
 
-  /** To be called before a codec is used, with directories that this process has locked. */
+  /**
+   * Chooses where the native libraries are unpacked. Call before a codec is used, with log
+   * directories that this process has locked.
+   */
   public static synchronized void chooseDirectory(List<Directory> logDirectories) {
     String temporary = System.getProperty("java.io.tmpdir", "");
     if (PROPERTIES.stream().allMatch(System.getProperties()::containsKey)
@@ -43,8 +46,9 @@ public final class NativeLibraries {
   }
 
   /**
-   * Clears the directory, because each process unpacks under new names. An unformatted log
-   * directory must stay empty.
+   * Recreates the directory for native libraries, because each process unpacks them under new
+   * names. Returns false on a failure, or if the log directory is unformatted and so must stay
+   * empty.
    */
   private static boolean recreate(Directory logDirectory) {
     try {

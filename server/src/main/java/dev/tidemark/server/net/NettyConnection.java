@@ -330,7 +330,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** A producer with acks=0 may close as soon as it has written, while we are still paused. */
+  /**
+   * Delivers the buffered frames before closing at the end of input. A producer with acks=0 may
+   * close its socket right after writing, while reading is still paused.
+   */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
@@ -423,7 +426,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   }
 
   private void becomeHolder() {
-    // The request timeout bounds a slow response. Closing earlier would only fetch it again.
+    // Outbound connections are not tracked: the request timeout already bounds a slow response, and
+    // closing earlier would only cause it to be fetched again.
     if (!isHolder && !closing && !owner.isOutbound()) {
       isHolder = true;
       network.memory().held().add(this);
@@ -575,8 +579,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   }
 
   /**
-   * Contains the failure of an inbound connection. On an outbound one, a component awaits the
-   * response.
+   * Closes the connection after its listener threw. The failure is reported as contained only for
+   * an inbound connection; on an outbound one, some component is still waiting for a response.
    */
   private void onListenerFailure(Throwable cause) {
     close();

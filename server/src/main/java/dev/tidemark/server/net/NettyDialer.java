@@ -31,12 +31,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens this node's connections to other nodes, on one shard. Their responses do not count against
- * the memory for client requests, because those requests may be waiting for them.
+ * Opens this node's connections to other nodes, on one shard. Responses on these connections do not
+ * use the memory for client requests, because client requests may be waiting for those responses.
  *
- * <p>A TLS handshake outlives the attempt that started it, and serves the next attempt at the same
- * address. On an overloaded machine a handshake takes longer than a Vote request's timeout, so
- * nodes that restarted it each time would never connect.
+ * <p>A TLS handshake continues after the attempt that started it has timed out, and the next
+ * attempt to the same address reuses it. On an overloaded machine a handshake takes longer than a
+ * Vote request's timeout, so nodes that restarted the handshake each time would never connect.
  */
 public final class NettyDialer implements Dialer {
 
@@ -49,7 +49,8 @@ public final class NettyDialer implements Dialer {
   private static final long LOOK_UP_INTERVAL_MS = 500;
 
   /**
-   * How long a secured connection waits for a new attempt; less than the authentication timeout.
+   * How long an unused connection is kept for the next attempt once its TLS handshake is complete.
+   * Shorter than the authentication timeout.
    */
   private static final long SPARE_MS = 3_000;
 
@@ -85,7 +86,10 @@ public final class NettyDialer implements Dialer {
     resolve(host, port, null, timeoutMs, attempt);
   }
 
-  /** A dialer for one listener of other nodes; the timeout includes the handshake. */
+  /**
+   * Returns a dialer that connects with the given TLS configs, or without TLS if null. Its timeout
+   * includes the handshake.
+   */
   public Dialer with(@Nullable ListenerTls tls) {
     return (host, port, timeoutMs, attempt) -> resolve(host, port, tls, timeoutMs, attempt);
   }
@@ -227,8 +231,9 @@ public final class NettyDialer implements Dialer {
     }
 
     /**
-     * Switches addresses if DNS changes. A moved node's old address often drops packets, and the
-     * timeout can be 30 s.
+     * Resolves the host again while the connect is pending, and switches to the new addresses if
+     * they change. A moved node's old address often drops packets, and the connect timeout can be
+     * 30 s.
      */
     private void watchDns(ChannelFuture connecting, InetAddress address) {
       Background.Completion<List<InetAddress>> onLookedUp =
@@ -241,7 +246,8 @@ public final class NettyDialer implements Dialer {
             } else {
               addresses.clear();
               addresses.addAll(current);
-              var unused = connecting.channel().close(); // fails the connect, which tries the next
+              // Fails this connect, so the next address is tried.
+              var unused = connecting.channel().close();
             }
           };
       lookUpTimer =
@@ -397,8 +403,8 @@ public final class NettyDialer implements Dialer {
     }
 
     /**
-     * Reports the peer as unreachable, never as refusing: a process accepted the connection, and
-     * may still be serving.
+     * Reports the peer as unreachable. This is never reported as a refused connection, because a
+     * process accepted the connection and may still be serving.
      */
     private void report(String reason) {
       if (!reported) {

@@ -69,7 +69,10 @@ public enum NettyIo {
 
   abstract SocketChannel newChannel();
 
-  /** Whether a connect failed with ECONNREFUSED, in any language of the system's messages. */
+  /**
+   * Whether a connect failed with ECONNREFUSED. This works even if the system's error messages are
+   * not in English.
+   */
   boolean isRefusal(Throwable failure, long elapsedMs) {
     if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
       return false;
@@ -77,7 +80,8 @@ public enum NettyIo {
     String message = String.valueOf(failure.getMessage());
     return switch (this) {
       case EPOLL -> message.contains("error(" + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
-      // The JDK hides the error number and throws the same exception for ETIMEDOUT.
+      // The JDK hides the error number and throws the same exception for ETIMEDOUT, but a timeout
+      // cannot occur this quickly.
       case NIO -> elapsedMs < MIN_KERNEL_CONNECT_TIMEOUT_MS || message.contains("refused");
     };
   }

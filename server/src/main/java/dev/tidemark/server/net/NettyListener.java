@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listening socket. The first shard accepts connections, and assigns each permanently to the
- * shard that has the fewest.
+ * A listening socket. The first shard accepts connections, and assigns each one permanently to the
+ * shard with the fewest connections.
  */
 public final class NettyListener {
   private final ShardNetwork network;
@@ -116,7 +116,8 @@ public final class NettyListener {
     if (pauseNs > 0) {
       listening.config().setAutoRead(false);
       if (resumption != null) {
-        resumption.cancel(false); // NIO accepts several connections before it passes them on
+        // A pause may already be running, since NIO accepts connections in batches.
+        resumption.cancel(false);
       }
       resumption =
           listening
@@ -140,7 +141,10 @@ public final class NettyListener {
     open.config().setAutoRead(true);
   }
 
-  /** Ties are broken at random: clients that connect in pairs must not all load one shard. */
+  /**
+   * Returns the shard with the fewest connections. Ties are broken at random; otherwise clients
+   * that open connections in pairs could put all their busy ones on the same shard.
+   */
   private ShardConnections leastBusy() {
     int count = shardsInUse;
     int first = count == 1 ? 0 : ThreadLocalRandom.current().nextInt(count);
@@ -183,7 +187,7 @@ public final class NettyListener {
     private final Connection.Acceptor onAccept;
     private final Set<NettyConnection> connections = ConcurrentHashMap.newKeySet();
 
-    /** Includes sockets that the shard has not registered yet. */
+    /** The number of open sockets, including those that the shard has not registered yet. */
     private final AtomicInteger sockets = new AtomicInteger();
 
     ShardConnections(ConnectionAdmission admission, Connection.Acceptor onAccept) {

@@ -81,7 +81,7 @@ public final class NettyShard implements Shard {
   private void runAnyway(Runnable event) {
     try {
       event.run();
-    } catch (Throwable t) { // Netty would only log it; the owner decides instead
+    } catch (Throwable t) { // Netty would only log it; let the shard's owner decide what to do
       onFailure.accept(name, t);
     }
   }
@@ -91,7 +91,7 @@ public final class NettyShard implements Shard {
     onFailure.accept(name, failure);
   }
 
-  /** The allocator for the frames of all its connections. Used on the shard only. */
+  /** The allocator for the frames of all this shard's connections. Used on the shard only. */
   public ByteBufAllocator frames() {
     return frames;
   }

@@ -30,7 +30,7 @@ public record NetworkConfig(
     int maxConnections,
     int maxConnectionsPerIp,
     Map<InetAddress, Integer> maxConnectionsPerIpOverrides) {
-  /** Applies for queued.max.request.bytes=-1, so that memory is always bounded. */
+  /** The limit used when queued.max.request.bytes is -1, so that memory is always bounded. */
   public static final long DEFAULT_MAX_QUEUED_BYTES = 128L << 20;
 
   public static NetworkConfig defaults() {
@@ -60,7 +60,10 @@ public record NetworkConfig(
         addresses(config.maxConnectionsPerIpOverrides()));
   }
 
-  /** For connections from other nodes: no limit is lower than its default. */
+  /**
+   * The limits for connections from other nodes. The request size and idle time are never below
+   * their defaults, however clients are restricted.
+   */
   public NetworkConfig forNodeRequests() {
     return betweenNodes(
         Math.max(maxRequestBytes, defaults().maxRequestBytes),
@@ -68,8 +71,8 @@ public record NetworkConfig(
   }
 
   /**
-   * For connections to other nodes. A Fetch response holds at least one batch, whatever size the
-   * request asked for, so only memory limits it.
+   * The limits for connections to other nodes. Only direct memory limits a response's size, because
+   * a Fetch response holds at least one batch, whatever size the request asked for.
    */
   public NetworkConfig forResponses() {
     DirectMemory memory = DirectMemory.ofProcess();

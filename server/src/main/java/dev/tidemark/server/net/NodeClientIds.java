@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
  * claim such an id have limits of their own.
  */
 final class NodeClientIds {
-  /** After the frame size, API key, API version and correlation id. */
+  /**
+   * The position of the client id's length, after the frame size, API key, API version and
+   * correlation id.
+   */
   private static final int LENGTH_POSITION = 12;
 
   private static final int ID_POSITION = LENGTH_POSITION + Short.BYTES;
@@ -20,7 +23,10 @@ final class NodeClientIds {
 
   private NodeClientIds() {}
 
-  /** Inspects a connection's first read. Nodes send a request header in one write. */
+  /**
+   * Whether a connection's first read has a node's client id. The first read is enough, because
+   * nodes send a request header in one write.
+   */
   static boolean isFromNode(ByteBuf firstBytes) {
     if (firstBytes.readableBytes() < ID_POSITION) {
       return false;

@@ -6,13 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one shard at a time receive a frame that is larger than its share of memory. Every shard can
- * thus accept the largest request, while the node needs memory for only one. Thread-safe.
+ * thus accept the largest request, while the node needs memory for only one such request.
+ * Thread-safe.
  */
 final class OversizePermit {
   private final Set<FrameMemory> waiting = new LinkedHashSet<>();
   private @Nullable FrameMemory holder;
 
-  /** If this returns false, {@code memory} is woken once it holds the permit. */
+  /**
+   * Tries to take the permit. If this returns false, {@code memory} is queued, and is woken once it
+   * gets the permit.
+   */
   synchronized boolean tryAcquire(FrameMemory memory) {
     if (holder == null) {
       holder = memory;

@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Bounds the total memory of responses that peers have not read. Above the limit, it closes the
- * connection that has made no progress for longest. Each connection also limits itself, by pausing
- * reads. File slices use no memory and do not count. Used on the shard only.
+ * Limits the total memory of responses that peers have not read. Above the limit, it closes the
+ * connection that has gone longest without progress. Each connection also limits itself, by pausing
+ * reads. File slices use no memory and are not counted. Used on the shard only.
  */
 final class PendingResponses {
-  /** The limit where direct memory is plentiful. */
+  /** The limit when direct memory is plentiful. */
   static final long DEFAULT_MAX_BYTES = 48L << 20;
 
   private final long maxBytes;
@@ -38,8 +38,8 @@ final class PendingResponses {
   }
 
   /**
-   * Closes the connection unless its peer has read some bytes: partial progress is not reported
-   * otherwise.
+   * Closes the connection unless its peer has read some bytes since the last update. This has to be
+   * checked here, because the writer does not report partial progress.
    */
   private void closeUnlessProgressed(NettyConnection slowest) {
     long known = unsent.getOrDefault(slowest, 0L);

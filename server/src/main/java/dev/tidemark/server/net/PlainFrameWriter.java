@@ -72,7 +72,10 @@ final class PlainFrameWriter implements FrameWriter {
     target.writerIndex(target.writerIndex() + length);
   }
 
-  /** The log's shard may have truncated and appended since it made the slice. */
+  /**
+   * Fails if the file was truncated after the slice was made. The log's shard may since have
+   * appended other records at the same position.
+   */
   private static void requireNotTruncated(FileSlice slice) throws IOException {
     if (slice instanceof ChannelSlice ofFile && ofFile.wasTruncated()) {
       throw new IOException(ofFile.file().path() + " was truncated concurrently");
@@ -129,7 +132,7 @@ final class PlainFrameWriter implements FrameWriter {
             bytes[0] += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
             return true;
           });
-    } catch (Exception e) { // declared for other visitors
+    } catch (Exception e) { // declared by Netty; this visitor throws nothing
       throw new IllegalStateException(e);
     }
     return bytes[0];

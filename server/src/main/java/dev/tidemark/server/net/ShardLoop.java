@@ -12,13 +12,13 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard's event loop. A turn serves the sockets that are ready and then runs queued events; the
- * loop reports how long each turn took, without its wait for work.
+ * A shard's event loop. Each turn serves the sockets that are ready and then runs queued events.
+ * The loop reports how long each turn took, excluding the time spent waiting for work.
  */
 final class ShardLoop extends SingleThreadIoEventLoop {
   /**
-   * Queued events yield to the sockets after this long. Netty's own bound is a second, checked
-   * every 64 events, so work that requeues itself in slices would still stall every client.
+   * Queued events yield to the sockets after this long. Netty's own limit is one second, checked
+   * every 64 events, so even work that is split into short events would stall every client.
    */
   private static final long MAX_EVENTS_NS = 1_000_000;
 
@@ -27,7 +27,7 @@ final class ShardLoop extends SingleThreadIoEventLoop {
   private long eventsStartNs;
 
   ShardLoop(ThreadFactory threads, IoHandlerFactory handlers, LoopStalls stalls) {
-    // No parent group: stopping one starts a Netty thread that lingers for a second.
+    // No parent group, because stopping a group starts a Netty thread that lingers for a second.
     super(null, threads, executor -> new TimedHandler(handlers.newHandler(executor), stalls));
   }
 
@@ -56,7 +56,10 @@ final class ShardLoop extends SingleThreadIoEventLoop {
     return super.pollTask();
   }
 
-  /** Times the turns, since only the transport's handler sees when its wait ended. */
+  /**
+   * Wraps the transport's handler to time the turns, since only that handler knows when its wait
+   * for I/O ended.
+   */
   private static final class TimedHandler implements IoHandler, IoHandlerContext {
     private final IoHandler handler;
     private final LoopStalls stalls;

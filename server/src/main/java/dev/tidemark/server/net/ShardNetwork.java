@@ -48,7 +48,10 @@ public final class ShardNetwork {
         memory.allocator().directBuffer(FrameReader.SCRATCH_BYTES, FrameReader.SCRATCH_BYTES);
   }
 
-  /** One network for each shard. They divide the memory, and count connections together. */
+  /**
+   * Creates one network for each shard. The networks split the memory limits evenly and share the
+   * connection limits.
+   */
   public static List<ShardNetwork> across(List<NettyShard> shards, NetworkConfig config) {
     ConnectionLimits connections = connectionLimits(config);
     OversizePermit permit = new OversizePermit();

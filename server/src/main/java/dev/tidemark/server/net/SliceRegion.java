@@ -9,16 +9,17 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 
 /**
- * A file slice queued for sendfile. Netty's region closes the file when it is done; this one only
- * releases the slice. It extends that class because the native transport uses sendfile for no
- * other.
+ * A file slice queued for sendfile. Netty's {@link DefaultFileRegion} closes the file when it is
+ * done, whereas this class only releases the slice. It still extends that class, because the native
+ * transport uses sendfile only for a {@code DefaultFileRegion}.
  */
 final class SliceRegion extends DefaultFileRegion {
   private final ChannelSlice slice;
 
   /**
-   * Sendfile needs the descriptor while the region is queued, so only a limited number of slices
-   * use this class.
+   * Returns a region for the slice. Sendfile needs the descriptor for as long as the region is
+   * queued, so only a limited number of slices get this class; the rest get an {@link
+   * UnpinnedSliceRegion}.
    */
   static FileRegion of(ChannelSlice slice) {
     DescriptorPool descriptors = slice.file().files().descriptors();
@@ -26,7 +27,8 @@ final class SliceRegion extends DefaultFileRegion {
       try {
         return new SliceRegion(slice, slice.file().pin());
       } catch (IOException e) {
-        descriptors.endTransfer(); // the transfer retries, and closes the connection if it fails
+        // The unpinned region tries the file again, and a failure then closes the connection.
+        descriptors.endTransfer();
       }
     }
     return new UnpinnedSliceRegion(slice);

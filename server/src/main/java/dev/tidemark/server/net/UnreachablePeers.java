@@ -15,7 +15,10 @@ public final class UnreachablePeers {
   static final String UNKNOWN_NAME = "its name cannot be resolved; check the name and DNS";
   static final String TIMED_OUT = "connecting timed out; check the address and firewalls";
 
-  /** A node that restarts refuses connections for a moment. */
+  /**
+   * Refusals are logged only after this long, because a restarting node refuses connections for a
+   * moment.
+   */
   private static final long REFUSAL_GRACE_MS = 2_000;
 
   private static final long NEW_CAUSE_INTERVAL_MS = 10_000;
@@ -65,7 +68,10 @@ public final class UnreachablePeers {
     }
   }
 
-  /** Keeps the peer's entry, so that a flapping peer cannot flood the log. */
+  /**
+   * Records a successful connection. The peer's entry is kept, so that a flapping peer cannot flood
+   * the log.
+   */
   synchronized void onReached(String host, int port) {
     Peer peer = peers.get(address(host, port));
     if (peer != null) {
@@ -78,8 +84,8 @@ public final class UnreachablePeers {
   }
 
   /**
-   * Appends the peers whose last connection attempt failed to the reason why this node is not
-   * serving.
+   * Returns {@code reason}, which says why this node is not serving, followed by the peers that it
+   * last failed to reach.
    */
   public synchronized String explain(String reason) {
     forgetOld(clock.monotonicMs());

@@ -1,4 +1,7 @@
-/** The network ports and the shards, on Netty: listeners, connections, framing and their limits. */
+/**
+ * The Netty implementation of the network ports and the shards: listeners, connections, framing and
+ * their limits.
+ */
 @NullMarked
 package dev.tidemark.server.net;
 

@@ -58,14 +58,18 @@ public final class BrokerProcess {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.BrokerProcess");
   private static final String CONTROL = "control";
 
-  /** Background threads start on demand. */
+  /** The base size of the background pool, whose threads start on demand. */
   private static final int BACKGROUND_THREADS = 4;
 
-  /** For reads that miss the page cache, and for other work that each shard does separately. */
+  /**
+   * Extra background threads per shard, for reads that miss the page cache and other work that each
+   * shard does separately.
+   */
   private static final int THREADS_PER_SHARD = 2;
 
   /**
-   * Per additional log directory: if it hangs, it blocks one thread for each kind of work on it.
+   * Extra background threads per shard for each log directory after the first. A hung directory
+   * blocks one thread for each kind of work on it.
    */
   private static final int THREADS_PER_EXTRA_LOG_DIR = 8;
 
@@ -322,7 +326,7 @@ public final class BrokerProcess {
     return requireNonNull(network, "the process has not started");
   }
 
-  /** For requests to this node and to others, with this node's credentials. */
+  /** The callers for requests to this node and to others, with this node's credentials. */
   public NodeCallers callers() {
     return callers;
   }
@@ -395,9 +399,10 @@ public final class BrokerProcess {
   }
 
   /**
-   * Whether a failure leaves the process in an unknown state: it is out of memory, a class failed
-   * to load, or its state may differ from the metadata log, which only the control shard writes.
-   * After any other failure, the unaffected components still serve correctly.
+   * Whether a failure leaves the process in an unknown state. That is so if it is out of memory, if
+   * a class failed to load, or if its state may differ from the metadata log, as after a failure on
+   * the control shard or while applying metadata. After any other failure, the unaffected
+   * components still serve correctly.
    */
   static boolean isFatal(String shard, Throwable failure) {
     if (failure instanceof ContainedException) {
@@ -427,7 +432,7 @@ public final class BrokerProcess {
       steps.add(sockets::close);
     }
     steps.add(sasl::close);
-    steps.add(pool::stop); // while the shards can still run its completions
+    steps.add(pool::stop); // stop the pool while the shards can still run its completions
     addShardStops(steps);
     NodeHttp open = http;
     if (open != null) {

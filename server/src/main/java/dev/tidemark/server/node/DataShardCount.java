@@ -10,8 +10,8 @@ final class DataShardCount {
   private DataShardCount() {}
 
   /**
-   * The default leaves half of the cores to the kernel's network and disk work, the background
-   * threads and the garbage collector.
+   * Returns the configured number of data shards. The default uses half of the cores, leaving the
+   * rest for the kernel's network and disk work, the background threads and the garbage collector.
    */
   static int of(BrokerConfig config, int cores) {
     if (!config.cluster().isBroker()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FormatOptions(
     @Nullable String clusterId, Voters voters, String initialControllers, List<String> scram) {
-  /** Without users. */
+  /** Creates options without SCRAM users. */
   public FormatOptions(@Nullable String clusterId, Voters voters, String initialControllers) {
     this(clusterId, voters, initialControllers, List.of());
   }
@@ -24,7 +24,7 @@ public record FormatOptions(
     return new FormatOptions(clusterId, voters, initialControllers, List.copyOf(users));
   }
 
-  /** Without the passwords. */
+  /** Omits the SCRAM users, which include passwords. */
   @Override
   public String toString() {
     return "FormatOptions[%s, %s, %s]".formatted(clusterId, voters, initialControllers);
@@ -36,7 +36,10 @@ public record FormatOptions(
     DEFAULT,
     /** This node is the only voter. */
     STANDALONE,
-    /** A list of controllers, the same on each of them. */
+    /**
+     * The voters are listed in {@code initialControllers}, which must be the same on every
+     * controller.
+     */
     LISTED,
     /** The node joins an existing quorum. */
     NONE

@@ -27,7 +27,10 @@ public final class LocalSecurity {
   private final Path directory;
   private final Map<String, String> passwords = new LinkedHashMap<>();
 
-  /** Creates the missing files for {@link #ADMIN} and for {@code users}, who get no ACLs. */
+  /**
+   * Creates any missing files for {@link #ADMIN} and for {@code users}. The given users get no
+   * ACLs.
+   */
   public LocalSecurity(Path directory, List<String> users) throws IOException {
     this.directory = directory.toAbsolutePath();
     Files.createDirectories(directory);
@@ -72,8 +75,9 @@ public final class LocalSecurity {
   }
 
   /**
-   * Configs for a node whose SSL listeners are for nodes, with mutual TLS, and whose SASL_SSL
-   * listeners are for users. Brokers that call each other over SASL_SSL log in as {@link #ADMIN}.
+   * The security configs of a node. They assume that its SSL listeners serve other nodes, with
+   * mutual TLS, and that its SASL_SSL listeners serve users. Brokers that call each other over
+   * SASL_SSL log in as {@link #ADMIN}.
    */
   public Map<String, String> nodeConfigs() {
     Map<String, String> configs = trust();

@@ -57,7 +57,10 @@ record MonitoringRoutes(
     return HttpReply.text(problem.isEmpty() ? OK : SERVICE_UNAVAILABLE, problem.orElse("ok"));
   }
 
-  /** Only browsers send this header, so a monitor that checks the root still gets 200. */
+  /**
+   * Redirects browsers to the dashboard. Only browsers send Sec-Fetch-Dest, so a monitor that
+   * checks the root path still gets a 200.
+   */
   private static HttpReply index(HttpCall call) {
     return call.header("Sec-Fetch-Dest").equals("document")
         ? HttpReply.text(FOUND, "/dashboard/").withHeader("Location", "dashboard/")

@@ -27,13 +27,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's configs from all their sources. Variables override the file, and {@code --override}
- * overrides both; then config providers resolve the placeholders.
+ * A node's configs from all their sources. Environment variables override the file, and {@code
+ * --override} overrides both; then config providers resolve the placeholders.
  */
 public final class NodeConfigs {
   /**
-   * Synonyms of one config. A source that sets one of them replaces all of them from weaker
-   * sources.
+   * Groups of names for the same config. A source that sets one name replaces every name of that
+   * group from lower-priority sources.
    */
   private static final List<List<String>> SYNONYMS =
       List.of(
@@ -84,7 +84,8 @@ public final class NodeConfigs {
   }
 
   /**
-   * Release 0.1.0 ignored these variables, so an upgraded node would start empty beside its data.
+   * Fails if a variable points the log directories away from the node's existing data. Release
+   * 0.1.0 ignored these variables, so an upgraded node would otherwise start empty.
    */
   private void requireNoDataLeftIn(@Nullable ConfigEntry ofFile) {
     ConfigEntry chosen = logDirs();
@@ -119,8 +120,8 @@ public final class NodeConfigs {
   }
 
   /**
-   * Keeps a retention config in a finer unit, as Kafka does: replacing it could delete records on
-   * an upgrade.
+   * Returns the synonyms that the overriding source replaces. As in Kafka, a retention config in a
+   * finer unit is kept, because replacing it could delete records after an upgrade.
    */
   private List<String> replaced(List<String> names, Map<String, ConfigEntry> stronger) {
     String finest = names.stream().filter(stronger::containsKey).findFirst().orElseThrow();
@@ -137,7 +138,7 @@ public final class NodeConfigs {
     return names.subList(names.indexOf(finest), names.size());
   }
 
-  /** A broker.id of -1 is Kafka's way to leave it unset. */
+  /** Whether the entry sets a value. In Kafka, a broker.id of -1 means unset. */
   private static boolean isSet(String key, @Nullable ConfigEntry entry) {
     return entry != null
         && !entry.value().isEmpty()
@@ -195,7 +196,10 @@ public final class NodeConfigs {
     all.merge(key, entry, (old, same) -> old.origin().equals("--override") ? old : entry);
   }
 
-  /** Removes the key, or the node would warn about it again, without the origin. */
+  /**
+   * Warns about an unknown key and removes it. Otherwise the node would warn about it again,
+   * without saying where it was set.
+   */
   private void dropUnknown(String key, String warning) {
     ConfigEntry entry = all.remove(key);
     warnings.add(warning + " (from " + entry + ")");
@@ -221,13 +225,19 @@ public final class NodeConfigs {
     return apache.systemProperties();
   }
 
-  /** As in Bitnami's image, a formatted node keeps its cluster id regardless of the variables. */
+  /**
+   * Whether any log directory is formatted. As in Bitnami's image, a formatted node keeps its
+   * cluster id regardless of the variables.
+   */
   private boolean isFormatted() {
     return BrokerConfig.parse(values()).logDirs().stream()
         .anyMatch(directory -> Files.exists(Path.of(directory, "meta.properties")));
   }
 
-  /** Completes the options of {@code format} from variables, and resolves their placeholders. */
+  /**
+   * Fills in the options of the {@code format} command from environment variables, and resolves
+   * their placeholders.
+   */
   public FormatOptions complete(FormatOptions given) {
     List<String> users = new ArrayList<>(bitnami.scramUsers(all));
     users.forEach(user -> Placeholders.requireNone("A password variable", user));

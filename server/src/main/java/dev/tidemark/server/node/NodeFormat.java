@@ -86,8 +86,8 @@ final class NodeFormat {
   }
 
   /**
-   * Returns the initial SCRAM users, which only an initial controller stores, when it is first
-   * formatted.
+   * Returns the initial SCRAM users to store. Only an initial controller stores them, and only when
+   * it is first formatted.
    */
   private List<ApiMessageAndVersion> users(Directory metadataDir) throws IOException {
     if (options.scram().isEmpty()) {

@@ -133,7 +133,8 @@ final class NodeHttp {
   }
 
   /**
-   * Threads start with their first task and end when idle. The connection limit bounds the queue.
+   * Creates a worker pool whose threads start with their first task and end when idle. Its queue
+   * needs no limit, since the number of connections is limited.
    */
   private Executor workers(String name, int threads) {
     ThreadPoolExecutor pool =

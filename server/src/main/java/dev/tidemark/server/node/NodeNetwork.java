@@ -111,7 +111,10 @@ final class NodeNetwork {
         embedding.wrapDialer(control, ofControl));
   }
 
-  /** Dialers have their own memory, because client requests may be waiting for the responses. */
+  /**
+   * Creates one dialer per shard. Dialers do not use the memory for client requests, because those
+   * requests may be waiting for the dialers' responses.
+   */
   private List<NettyDialer> dialers(List<NettyShard> shards) {
     List<NettyDialer> created =
         networks(shards, limits.forResponses()).stream()
@@ -171,7 +174,10 @@ final class NodeNetwork {
         && !config.cluster().isStandalone();
   }
 
-  /** Clients on other listeners must not use up the node's limits for replication (KIP-402). */
+  /**
+   * Whether this is a dedicated inter-broker listener. It is exempt from the node's connection
+   * limits, so that clients on other listeners cannot block replication (KIP-402).
+   */
   private boolean isExempt(ListenerAddress address) {
     return hasNodes(address) && config.listeners().size() > 1;
   }

@@ -30,16 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's SASL: the mechanisms of its listeners and its own logins. They run on threads of their
- * own, since log recovery or a hung disk may occupy all other background threads. Without a SASL
- * listener it loads no mechanism and starts no thread.
+ * Holds the SASL mechanisms of a node's listeners, and the node's own logins. They run on dedicated
+ * threads, since log recovery or a hung disk may occupy all other background threads. Without a
+ * SASL listener, this class loads no mechanism and starts no thread.
  */
 final class NodeSasl {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeSasl");
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
   /**
-   * A mechanism that blocks occupies one thread per shard; the remaining threads serve the others.
+   * A mechanism that blocks occupies one thread per shard; the remaining threads serve the other
+   * mechanisms.
    */
   private static final int THREADS_PER_SHARD = 3;
 
@@ -113,7 +114,9 @@ final class NodeSasl {
         : new SaslDialer(plain, login, new ShardBackground(shard, pool), shard.clock());
   }
 
-  /** Makes the node authenticate the connections of its SASL listeners. Call before it starts. */
+  /**
+   * Makes the node authenticate the connections of its SASL listeners. Call before the node starts.
+   */
   void protect(Broker node, List<Shard> data, Shard control) {
     broker = node;
     brokerConfig.listeners().forEach(address -> protect(node, address.name(), data));
@@ -154,8 +157,8 @@ final class NodeSasl {
   }
 
   /**
-   * Returns the HTTP listener's own mechanisms, else those of the client listeners. Inter-node
-   * credentials are the last resort.
+   * Returns the mechanisms for HTTP: the HTTP listener's own if it has any, otherwise those of the
+   * client listeners. The mechanisms of a listener between nodes are used only as a last resort.
    */
   private List<SaslMechanisms> httpMechanisms() {
     Map<String, SaslMechanisms> chosen = new LinkedHashMap<>(listeners);
@@ -178,7 +181,7 @@ final class NodeSasl {
   }
 
   void close() throws InterruptedException {
-    pool.crash(); // no client waits for a queued step any more
+    pool.crash(); // drop the queued SASL steps, since no client waits for them any more
     pool.stop();
     listeners.values().forEach(ListenerMechanisms::close);
     listeners.clear();

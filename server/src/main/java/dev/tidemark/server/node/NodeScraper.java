@@ -27,7 +27,10 @@ record NodeScraper(
     NodeNetwork network) {
   private static final long TIMEOUT_MS = 5_000;
 
-  /** The control shard waits for syncs; a slow disk there must not fail the other metrics. */
+  /**
+   * The short timeout for metrics from the control shard. That shard waits for syncs, and a slow
+   * disk there must not fail the whole scrape.
+   */
   private static final long QUORUM_TIMEOUT_MS = 500;
 
   void collect(Scrape scrape) throws InterruptedException, ExecutionException, TimeoutException {

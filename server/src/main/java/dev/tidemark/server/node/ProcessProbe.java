@@ -33,7 +33,8 @@ final class ProcessProbe {
   }
 
   /**
-   * Called after startup. Readiness is then decided by the supplier, which runs on the first shard.
+   * Called after startup. From then on, {@code notReadyReason} decides readiness; it runs on the
+   * first shard.
    */
   void onServing(Supplier<Optional<String>> notReadyReason) {
     readiness = notReadyReason;
@@ -55,7 +56,10 @@ final class ProcessProbe {
     fatalFailure = problem;
   }
 
-  /** The node keeps serving what it can, but is not ready until it is restarted. */
+  /**
+   * Records an internal error. The node keeps serving what it can, but reports that it is not ready
+   * until it is restarted.
+   */
   void onInternalError(String problem) {
     if (internalError == null) {
       internalError = problem;

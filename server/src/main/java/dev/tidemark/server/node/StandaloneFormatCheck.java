@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@code format --standalone} from creating a second quorum for a running cluster. Naming
- * other controllers is not an error by itself: they may be about to join (KIP-853).
+ * Keeps {@code format --standalone} from creating a second quorum for a running cluster. A config
+ * that names other controllers is not an error by itself, since they may be about to join
+ * (KIP-853).
  */
 final class StandaloneFormatCheck {
   private static final Logger LOG =

@@ -1,4 +1,4 @@
-/** Wiring: formats, starts and stops a node, which is the core on the real ports. */
+/** Formats, starts and stops a node, by wiring the core to real files, sockets and threads. */
 @NullMarked
 package dev.tidemark.server.node;
 

@@ -93,7 +93,8 @@ final class ProduceBody {
         default -> throw unexpected("key, keyBase64, value, valueBase64, timestamp or headers");
       }
     }
-    // A forgotten value must not delete the key of a compacted topic.
+    // Require an explicit value, so that a forgotten one does not become a tombstone in a compacted
+    // topic.
     expect(value.present, "a value or valueBase64; null writes a tombstone");
     return new SimpleRecord(timestampMs, key.bytes, value.bytes, headers.toArray(Header[]::new));
   }

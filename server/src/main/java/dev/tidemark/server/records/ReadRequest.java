@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The validated parameters of a read.
  *
- * @param base64 whether text is returned in Base64 too
+ * @param base64 whether keys and values are returned in Base64 even if they are valid text
  */
 record ReadRequest(ContractRead read, String consistency, int maxRecords, boolean base64) {
   private static final int DEFAULT_BYTES = 256 << 10;
@@ -53,7 +53,10 @@ record ReadRequest(ContractRead read, String consistency, int maxRecords, boolea
         parameters.choice("encoding", "auto", "base64").equals("base64"));
   }
 
-  /** A bound or a token implies its level. A parameter that the level would ignore is an error. */
+  /**
+   * Returns the consistency level. If none is given, a staleness bound or a token implies it. A
+   * parameter that the level would ignore is an error.
+   */
   private static String level(Parameters parameters) {
     String implied =
         parameters.has("max-staleness-ms")

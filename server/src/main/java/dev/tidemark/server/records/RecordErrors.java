@@ -50,7 +50,9 @@ final class RecordErrors {
     return current == null ? error : error.with("currentToken", current);
   }
 
-  /** Returns 307 to the leader's {@code url}, or 421 if it has none. */
+  /**
+   * Returns a 307 redirect to the leader's {@code url}, or a 421 error if the leader has no URL.
+   */
   static HttpReply redirect(int leaderId, @Nullable String url, String target) {
     String code = Errors.NOT_LEADER_OR_FOLLOWER.name();
     if (url == null) {

@@ -48,7 +48,10 @@ public final class RecordRoutes {
   private static final int DEFAULT_TIMEOUT_MS = 5_000;
   private static final int MAX_TIMEOUT_MS = 60_000;
 
-  /** Lets the data shard report its own, more precise, timeout first. */
+  /**
+   * Added to the request's timeout, so that the data shard can report its own, more precise,
+   * timeout error first.
+   */
   private static final int GRACE_MS = 1_000;
 
   private static final int CHEAP_BODY_BYTES = 32 << 10;

@@ -30,13 +30,13 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of a served read as JSON, as many as fit the limits. Control batches and the
- * aborted transactions that the read lists are skipped.
+ * Writes the records of a read result as JSON, as many as fit the limits. Skips control batches,
+ * and the batches of the aborted transactions that the result lists.
  */
 final class RecordsJson {
   /**
-   * The largest batch, after decompression. A response takes no further batch once it has decoded
-   * half of this.
+   * The largest batch, after decompression. Once a response has decoded half this many bytes, no
+   * further batch is added to it.
    */
   static final int MAX_BATCH_BYTES = 8 << 20;
 
@@ -117,7 +117,10 @@ final class RecordsJson {
     return true;
   }
 
-  /** Relies on batches and each producer's aborted transactions being in offset order. */
+  /**
+   * Whether the batch belongs to an aborted transaction. Both the batches and each producer's
+   * aborted transactions must be in offset order.
+   */
   private boolean isAborted(MutableRecordBatch batch) {
     ArrayDeque<AbortedTxn> aborted = abortedByProducer.get(batch.producerId());
     if (aborted == null) {
@@ -166,7 +169,10 @@ final class RecordsJson {
     }
   }
 
-  /** Kafka's own decoder allocates all of a record's headers before their number can be checked. */
+  /**
+   * Decodes and writes one record; returns false if the response is full. Kafka's decoder is not
+   * used, because it allocates all of a record's headers before their number can be checked.
+   */
   private boolean writeRecord(DefaultRecordBatch batch, ByteBuffer in) throws IOException {
     in.get(); // attributes
     long timestampMs = batch.baseTimestamp() + ByteUtils.readVarlong(in);
@@ -215,7 +221,10 @@ final class RecordsJson {
     return true;
   }
 
-  /** Ends the response before an unreadable record, or fails it if that is the first. */
+  /**
+   * Ends the response before an unreadable record, or throws an error if no record has been written
+   * yet.
+   */
   private boolean stopAt(Errors error, String problem, long offset, long nextOffset) {
     if (records == 0) {
       throw new HttpException(

@@ -43,7 +43,10 @@ public final class HttpAuthenticator {
 
   private static final int MAX_WAITING = 64;
 
-  /** A SCRAM check costs milliseconds, and HTTP repeats the password with every request. */
+  /**
+   * How long a successful check is cached. A SCRAM check costs milliseconds, and HTTP repeats the
+   * password with every request.
+   */
   private static final long CACHE_MS = 60_000;
 
   private static final int MAX_CACHED = 1024;
@@ -84,8 +87,8 @@ public final class HttpAuthenticator {
   }
 
   /**
-   * The principal, or empty for wrong credentials. Never blocks. Fails with {@link
-   * RejectedExecutionException} while too many checks wait.
+   * Completes with the principal, or empty if the credentials are wrong. Never blocks. Fails with
+   * {@link RejectedExecutionException} if too many checks are waiting.
    */
   public CompletableFuture<Optional<KafkaPrincipal>> authenticate(String authorization) {
     String key = digest(authorization);
@@ -131,7 +134,10 @@ public final class HttpAuthenticator {
     return Optional.of(principal);
   }
 
-  /** The first server that accepts the scheme and its value. */
+  /**
+   * Returns the first SASL server that accepts the header's scheme and credentials; null if none
+   * does.
+   */
   private @Nullable SaslServer verify(String[] header) {
     for (SaslMechanisms listener : listeners) {
       for (String mechanism : listener.enabled()) {
@@ -151,7 +157,8 @@ public final class HttpAuthenticator {
             return server;
           }
         } catch (SaslException | RuntimeException | StackOverflowError e) {
-          // Messages may quote the secret. Kafka's patterns recurse on every character of a name.
+          // Log only the type, since the message may quote the secret. A long name can overflow the
+          // stack, because Kafka's regular expressions recurse on each character.
           LOG.debug("{} rejected an HTTP client with {}", mechanism, e.getClass().getName());
         }
       }

@@ -26,7 +26,8 @@ public final class JaasConfigs {
   private JaasConfigs() {}
 
   /**
-   * Runs one of Kafka's loaders; throws {@link InvalidConfigException}.
+   * Runs one of Kafka's JAAS loaders, and converts its failure to an {@link
+   * InvalidConfigException}.
    *
    * @param key the full name of {@code sasl.jaas.config}
    * @param isSet whether that key is set; otherwise the JAAS file applies
@@ -65,8 +66,9 @@ public final class JaasConfigs {
   }
 
   /**
-   * Works around a byte order mark, which the JDK treats as part of the first word. The JDK reads
-   * only from a URL, hence the copy.
+   * Works around a byte order mark in the JAAS file, which the JDK treats as part of the first
+   * word. The cleaned text goes through a temporary file, because the JDK reads JAAS configs only
+   * from a URL.
    */
   private static void prepare(String file) {
     if (file.matches("\\w+:.*") || file.contains("${")) {

@@ -40,7 +40,8 @@ final class JwksCallbackHandler implements AuthenticateCallbackHandler {
   @Override
   public void configure(
       Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> jaas) {
-    // The factory shares resolvers between equal configs, even closed ones.
+    // Make the configs unique: for equal configs the factory returns a shared resolver, even if it
+    // is already closed.
     Map<String, Object> unique = new HashMap<>(configs);
     unique.put("tidemark.resolver", new Object());
     keys = VerificationKeyResolverFactory.get(unique, mechanism, jaas);
@@ -80,7 +81,10 @@ final class JwksCallbackHandler implements AuthenticateCallbackHandler {
     return true;
   }
 
-  /** Avoids the library's messages, which quote the token. */
+  /**
+   * Describes why a token was rejected, without using the library's messages, which quote the
+   * token.
+   */
   private static String reason(JwtValidatorException rejection) {
     if (!(rejection.getCause() instanceof InvalidJwtException invalid)) {
       return "it is not a JWT, or its subject or scope claim is not usable";

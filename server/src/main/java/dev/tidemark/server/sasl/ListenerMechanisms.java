@@ -40,10 +40,10 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
   private record Mechanism(AuthenticateCallbackHandler handler, long maxSessionMs) {}
 
   /**
-   * Configures the handlers, which for OAUTHBEARER fetches the JWKS. Throws {@link
+   * Configures the callback handlers. For OAUTHBEARER, this fetches the JWKS. Throws {@link
    * InvalidConfigException}.
    *
-   * @param credentials the current SCRAM credentials, on any thread
+   * @param credentials returns the current SCRAM credentials; called on any thread
    */
   public ListenerMechanisms(ListenerSaslConfig config, Supplier<ScramImage> credentials) {
     this.config = config;
@@ -99,7 +99,10 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
         : new ScramCallbackHandler(name, credentials);
   }
 
-  /** Unlike in Kafka, a JAAS config is required only for PLAIN, whose users it lists. */
+  /**
+   * Returns the mechanism's JAAS entries. Unlike in Kafka, only PLAIN requires a JAAS config,
+   * because its users are listed there.
+   */
   private List<AppConfigurationEntry> jaasEntries(
       String name, AuthenticateCallbackHandler handler) {
     String module = ListenerSaslConfig.loginModule(name);

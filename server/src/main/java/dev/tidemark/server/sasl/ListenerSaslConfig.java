@@ -28,7 +28,7 @@ public final class ListenerSaslConfig {
   private static final List<String> SUPPORTED =
       List.of(PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER);
 
-  /** Kafka ignores these without a mechanism's prefix. */
+  /** The keys that Kafka ignores unless they have a mechanism prefix. */
   private static final List<String> PER_MECHANISM =
       List.of(
           SaslConfigs.SASL_JAAS_CONFIG,
@@ -37,8 +37,8 @@ public final class ListenerSaslConfig {
           SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS);
 
   /**
-   * Enough for large JWTs. With Kafka's 512 KiB, unauthenticated clients could hold all request
-   * memory.
+   * Enough for large JWTs. With Kafka's default of 512 KiB, unauthenticated clients could hold all
+   * request memory.
    */
   private static final int DEFAULT_MAX_FRAME_BYTES = 64 << 10;
 
@@ -57,7 +57,7 @@ public final class ListenerSaslConfig {
     }
   }
 
-  /** Whether this listener's own keys name mechanisms. */
+  /** Whether {@code sasl.enabled.mechanisms} is set with this listener's prefix. */
   public static boolean namesMechanisms(String listener, SecurityConfigs security) {
     return security.all().containsKey(SecurityConfigs.prefixOf(listener) + ENABLED);
   }

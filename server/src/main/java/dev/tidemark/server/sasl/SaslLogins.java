@@ -30,12 +30,13 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Logs in as kafka-clients does, token refreshes included. Throws {@link InvalidConfigException}.
+ * Creates this node's SASL logins in the same way as kafka-clients, including token refresh. A
+ * failure throws {@link InvalidConfigException}.
  */
 public final class SaslLogins {
   private SaslLogins() {}
 
-  /** For connections to other brokers. */
+  /** The login for connections to other brokers. */
   public static SaslLogin interBroker(ListenerSaslConfig listener) {
     String key = "sasl.mechanism.inter.broker.protocol";
     String mechanism = listener.mechanismOf(key);
@@ -44,7 +45,8 @@ public final class SaslLogins {
   }
 
   /**
-   * For connections to controllers. {@code hasListener} is true if this node is a controller too.
+   * The login for connections to controllers. {@code hasListener} is true if this node is a
+   * controller too.
    */
   public static SaslLogin controller(ListenerSaslConfig listener, boolean hasListener) {
     String key = "sasl.mechanism.controller.protocol";
@@ -133,7 +135,10 @@ public final class SaslLogins {
     }
   }
 
-  /** Kafka's handlers take the credentials from the calling thread's subject. */
+  /**
+   * A login that runs Kafka's callback handler as the logged-in JAAS subject, because the handler
+   * reads the credentials from the calling thread's subject.
+   */
   private record JaasLogin(
       String mechanism, LoginManager manager, AuthenticateCallbackHandler handler)
       implements SaslLogin, AuthenticateCallbackHandler {

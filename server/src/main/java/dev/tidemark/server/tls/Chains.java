@@ -26,8 +26,8 @@ final class Chains {
   private Chains() {}
 
   /**
-   * Returns the key's certificate, followed by each certificate's issuer. Among duplicates, a valid
-   * one is preferred.
+   * Returns the chain in order: first the key's certificate, then the issuer of each preceding
+   * certificate. Among duplicates, a currently valid certificate is preferred.
    */
   static List<X509Certificate> order(PrivateKey key, List<X509Certificate> certificates) {
     List<X509Certificate> rest = new ArrayList<>(certificates);
@@ -68,8 +68,8 @@ final class Chains {
   }
 
   /**
-   * Whether the key matches the certificate. With a mismatch the node would start, and every client
-   * would report a bad signature.
+   * Whether the key matches the certificate. Without this check a node would start despite a
+   * mismatch, and every client would report a bad signature.
    */
   static boolean belongs(PrivateKey key, X509Certificate certificate) {
     if (key instanceof RSAKey own) {
@@ -108,8 +108,8 @@ final class Chains {
   }
 
   /**
-   * Checks the dates of the intermediate CAs. Peers use their own copy of a root, also in place of
-   * a cross-signed one further up the chain.
+   * Checks the validity dates of the intermediate CAs. Root CAs are skipped, because peers use
+   * their own copy of a root, even if the chain has a cross-signed version of it.
    */
   static void requireValidIssuers(List<X509Certificate> chain, Predicate<X500Principal> isRoot) {
     for (int i = 1; i < chain.size(); i++) {

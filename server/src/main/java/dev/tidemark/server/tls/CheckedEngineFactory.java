@@ -38,8 +38,9 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's engine factory, for listeners and for the clients of commands. It also reads the PEM keys
- * and chains that Kafka rejects, and rejects stores with which no handshake can succeed.
+ * Extends Kafka's SSL engine factory, for listeners and for the clients that commands create. It
+ * also reads the PEM keys and chains that Kafka rejects, and it rejects stores with which no
+ * handshake can succeed.
  */
 public final class CheckedEngineFactory extends DefaultSslEngineFactory {
   /** For a store that exists only in memory. */
@@ -51,7 +52,9 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
   /** Instantiated by Kafka. */
   public CheckedEngineFactory() {}
 
-  /** Makes a client with these configs use this factory, unless they name one. */
+  /**
+   * Makes a client with these configs use this factory, unless the configs already name a factory.
+   */
   public static void addTo(Map<? super String, ? super String> configs) {
     configs.putIfAbsent(SSL_ENGINE_FACTORY_CLASS_CONFIG, CheckedEngineFactory.class.getName());
   }
@@ -107,7 +110,8 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
           "set either ssl.keystore.location, or both ssl.keystore.key and ssl.keystore.certificate.chain");
     }
     PrivateKey privateKey = keyText.privateKey(keyPassword());
-    KeyStore store = KeyStore.getInstance("JKS"); // PKCS12 would derive a key to encrypt it
+    // Not PKCS12, which would derive a key just to encrypt the entry.
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     store.setKeyEntry(
         "kafka",
@@ -149,7 +153,10 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     Chains.requireValidIssuers(chainOf(store), this::isRoot);
   }
 
-  /** Returns the chain of the key that is valid longest; empty if the store has no key. */
+  /**
+   * Returns the certificate chain of the key whose certificate expires last; empty if the store has
+   * no key.
+   */
   static List<X509Certificate> chainOf(@Nullable KeyStore store) {
     if (store == null) {
       return List.of();
@@ -176,7 +183,9 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
         .anyMatch(root -> root.getSubjectX500Principal().equals(subject));
   }
 
-  /** Whether there is a trust store, and it accepts this key store's chain as a server's. */
+  /**
+   * Whether a trust store is configured and accepts this key store's chain as a server certificate.
+   */
   boolean trustsItself() {
     List<X509Certificate> chain = chainOf(keystore());
     if (truststore() == null || chain.isEmpty()) {
@@ -184,7 +193,8 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     }
     try {
       trustManager(truststore())
-          .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN"); // as TLS 1.3
+          // The auth type that TLS 1.3 passes.
+          .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
       return true;
     } catch (GeneralSecurityException e) {
       return false;
@@ -195,7 +205,10 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     return (X509TrustManager) trust(store).getTrustManagers()[0];
   }
 
-  /** Null stands for the JVM's CAs. */
+  /**
+   * Creates a trust manager factory for the store, or for the JVM's default CAs if the store is
+   * null.
+   */
   private TrustManagerFactory trust(@Nullable KeyStore store) {
     try {
       TrustManagerFactory factory =

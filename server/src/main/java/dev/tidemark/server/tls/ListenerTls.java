@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS for one listener: for the connections that it accepts, and for those to the same listener of
- * other nodes. Each listener has its own handshake thread, so that a flood at one delays neither
- * established connections nor other listeners.
+ * TLS for one listener. It covers the connections that the listener accepts, and this node's
+ * connections to the same listener on other nodes. Each listener has its own handshake thread, so
+ * that a flood of handshakes delays neither established connections nor other listeners.
  */
 public final class ListenerTls {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);

@@ -27,7 +27,8 @@ public final class NodeTls {
   private final long reloadIntervalMs;
 
   /**
-   * Reads and checks the key stores and trust stores. Without TLS it loads none of its classes.
+   * Reads and checks the key stores and trust stores. If no listener uses TLS, no TLS classes are
+   * loaded.
    *
    * @throws dev.tidemark.config.InvalidConfigException with the cause and the remedy
    */
@@ -93,7 +94,7 @@ public final class NodeTls {
     return http;
   }
 
-  /** Checks for changed files in the shard's background for as long as the shard runs. */
+  /** Periodically checks for changed files in the background, for as long as the shard runs. */
   public void watch(Shard shard) {
     if ((http != null || !listeners.isEmpty()) && reloadIntervalMs > 0) {
       shard.execute(() -> shard.timers().schedule(reloadIntervalMs, () -> reload(shard)));

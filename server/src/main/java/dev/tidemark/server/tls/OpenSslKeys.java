@@ -14,8 +14,9 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
 
 /**
- * Converts the key formats that the JDK lacks. The only class that uses Bouncy Castle, which is
- * therefore loaded only for such a key, and is never installed as a provider of the JVM.
+ * Converts the key formats that the JDK cannot read. This is the only class that uses Bouncy
+ * Castle, so that library is loaded only for such keys. It is never installed as a JVM-wide
+ * security provider.
  */
 final class OpenSslKeys {
   private OpenSslKeys() {}

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The PEM blocks of some files or of a config's value. Throws {@link UnusableStoreException}. */
 final class PemText {
-  /** As in Kafka, line ends do not matter: a continued line of a properties file loses them. */
+  /**
+   * Matches a PEM block. As in Kafka, line breaks are optional, because a multi-line value in a
+   * properties file loses them.
+   */
   private static final Pattern BLOCK =
       Pattern.compile(
           "-+BEGIN\\s*([A-Z0-9 ]+?)-+\\s*(?:Proc-Type:\\s*4,ENCRYPTED\\s*DEK-Info:\\s*([\\w-]+),)?([^-]*)-+END");
@@ -33,14 +36,17 @@ final class PemText {
   private final List<Block> blocks = new ArrayList<>();
 
   /**
-   * @param cipher of a key in OpenSSL's traditional encryption, whose body starts with the IV
+   * One PEM block.
+   *
+   * @param cipher the cipher of a key in OpenSSL's traditional encryption, in which case the body
+   *     starts with the IV; otherwise null
    */
   private record Block(String label, @Nullable String cipher, String body) {
     byte[] bytes() {
       return Base64.getDecoder().decode(body);
     }
 
-    /** In the strict form, with line ends. */
+    /** Returns the block in strict PEM form, with line breaks. */
     String text() {
       int iv = cipher == null ? 0 : cipher.startsWith("AES") ? 32 : 16;
       String header =
@@ -68,7 +74,7 @@ final class PemText {
     }
   }
 
-  /** A location names one file, or several separated by commas. */
+  /** Returns the files that a location names: one file, or several separated by commas. */
   static List<Path> files(String location) {
     return Files.exists(Path.of(location))
         ? List.of(Path.of(location))

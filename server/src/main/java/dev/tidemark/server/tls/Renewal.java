@@ -22,7 +22,7 @@ final class Renewal {
   private Renewal() {}
 
   /**
-   * Returns the cause and the remedy, or null if the new stores can be used.
+   * Returns why the new stores are rejected, with the remedy; null if they can be used.
    *
    * @param host the listener's advertised host, or empty
    */
@@ -32,7 +32,8 @@ final class Renewal {
     String newSubject = after.certificate().map(TlsCredentials::subject).orElse("none");
     if (!oldSubject.equals(newSubject)
         && !Boolean.TRUE.equals(configs.get(BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG))) {
-      // The subject is the node's principal, so another one could lock it out of its cluster.
+      // The subject is the node's principal, so a different subject could lock the node out of its
+      // cluster.
       return "the certificate's subject changed from %s to %s. Restart the node, or set ssl.allow.dn.changes=true"
           .formatted(oldSubject, newSubject);
     }
@@ -76,8 +77,8 @@ final class Renewal {
   }
 
   /**
-   * Matches the host as Java's clients do: an address needs an IP entry, and the CN counts only
-   * without DNS names.
+   * Matches the host as Java's clients do: an IP address needs an IP entry, and the CN is used only
+   * if the certificate has no DNS names.
    */
   private static boolean matchesHost(X509Certificate certificate, String host)
       throws CertificateParsingException {

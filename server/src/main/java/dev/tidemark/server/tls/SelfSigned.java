@@ -25,7 +25,7 @@ public record SelfSigned(String keyPem, String certificatePem) {
 
   private static final String ALIAS = "key";
 
-  /** Protects only a file in a private temporary directory, for a moment. */
+  /** Protects only a short-lived file in a private temporary directory. */
   private static final String PASSWORD = "temporary";
 
   /**

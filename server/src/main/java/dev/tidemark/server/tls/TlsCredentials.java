@@ -135,7 +135,7 @@ final class TlsCredentials {
                       attributes.lastModifiedTime(),
                       Files.isReadable(file)));
         } catch (IOException e) {
-          versions.add(e.toString()); // loading reports it
+          versions.add(e.toString()); // the error is reported when the file is loaded
         }
       }
     }

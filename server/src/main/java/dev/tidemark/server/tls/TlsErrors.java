@@ -13,7 +13,7 @@ import java.util.Objects;
 public final class TlsErrors {
   private static final int MAX_MESSAGE_CHARS = 300;
 
-  /** The first entry with a phrase that occurs in the message applies. */
+  /** The first remedy with a phrase that occurs in the error message is used. */
   private static final List<Remedy> REMEDIES =
       List.of(
           new Remedy(
@@ -61,8 +61,8 @@ public final class TlsErrors {
   private TlsErrors() {}
 
   /**
-   * Returns the cause and remedy of a failed handshake or record, as one line that ends with a
-   * period.
+   * Returns the cause and remedy of a failed handshake or an invalid TLS record, as one line that
+   * ends with a period.
    */
   public static String ofConnection(Throwable failure) {
     StringBuilder messages = new StringBuilder();

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts TLS in front of a channel's other handlers, bounds its handshake, and reports the outcome.
- * Used on the channel's event loop; the key exchange runs on an executor.
+ * Adds TLS in front of a channel's other handlers, limits the handshake's time and input, and
+ * reports the outcome. Used on the channel's event loop; the key exchange runs on an executor.
  */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** Input beyond this stays in the socket until the handshake has ended. */
@@ -30,7 +30,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** How long a close waits for a peer that does not read the close_notify alert. */
   private static final long CLOSE_TIMEOUT_MS = 100;
 
-  /** Bounds a handshake that keeps making progress. */
+  /** The limit on a handshake's total duration, even if it keeps making progress. */
   private static final long MAX_DURATION_MS = 60_000;
 
   private static final String TIMED_OUT = "the handshake timed out.";
@@ -64,8 +64,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * @param timeoutMs for each step of the peer. The time that this side's steps take, or wait for
-   *     the executor, does not count.
+   * Starts the handshake.
+   *
+   * @param timeoutMs how long the peer may take for each step. Time that this side spends on its
+   *     own steps, or waiting for the executor, is not counted.
    */
   void start(long timeoutMs) {
     stepTimeoutMs = timeoutMs;
@@ -103,7 +105,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     stopWaiting();
     executor.execute(
         () -> {
-          if (channel.isOpen()) { // so that the backlog of a flood drains at no cost
+          // Skip closed channels, so that the backlog after a flood drains quickly.
+          if (channel.isOpen()) {
             task.run();
             afterStep();
           }
@@ -163,7 +166,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** The TLS handler buffers all input while its task waits for the executor. */
+  /**
+   * Limits the input during a handshake, because the TLS handler buffers all input while its task
+   * waits for the executor.
+   */
   private final class InputLimit extends ChannelDuplexHandler {
     private long bytes;
 

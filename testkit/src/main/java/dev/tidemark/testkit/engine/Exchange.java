@@ -175,8 +175,8 @@ final class Exchange {
   }
 
   /**
-   * A consumer acts only on partition-level errors. The response has no session id, so the consumer
-   * starts a new session.
+   * Builds a Fetch response with the error at partition level, the only level at which a consumer
+   * acts on it. The response has no session id, so the consumer starts a new session.
    */
   private FetchResponseData fetchError(Errors injected, RequestFault.Filter filter) {
     FetchResponseData response = new FetchResponseData();
@@ -195,7 +195,7 @@ final class Exchange {
     return response;
   }
 
-  /** False for a Produce with acks=0, if the request was parsed. */
+  /** False only for a parsed Produce request with acks=0. */
   boolean expectsResponse() {
     return request == null
         || !(request.body() instanceof ProduceRequest produce)

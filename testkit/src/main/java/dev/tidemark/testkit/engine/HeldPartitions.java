@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds replication of individual partitions on this node's followers. A held partition's data is
- * removed from the leader's Fetch response and stored. It is added to a later response on release,
- * or only its first batch on a step. The leader resends nothing until the follower sends a new
- * fetch offset, so nothing else has to change. Used on the data shard.
+ * removed from the leader's Fetch response and stored. A release adds the stored data to a later
+ * response; a step adds only its first batch. The leader resends nothing until the follower sends a
+ * new fetch offset, so the fetch session needs no other change. Used on the data shard.
  */
 final class HeldPartitions {
   /**
@@ -122,8 +122,8 @@ final class HeldPartitions {
     }
 
     /**
-     * Drops the stored data when the follower sends a fetch offset, since the leader then sends it
-     * again.
+     * Drops the stored data when the follower sends a fetch offset, since the leader then sends the
+     * data again.
      */
     private void onFetchOffset(PartitionId key) {
       Held one = held.get(key);

@@ -8,7 +8,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection. Frames pass immediately, after a delay, or when the lane reopens.
+ * One direction of a connection. Frames are delivered immediately, after a delay, or, if the lane
+ * is closed, when it reopens.
  */
 final class Lane {
   private static final long NS_PER_MS = 1_000_000;

@@ -56,7 +56,10 @@ final class MovableTime implements Clock, Timers {
     wallAheadMs.addAndGet(ms);
   }
 
-  /** Thread-safe. The monotonic clock stays ahead, so timers keep their delays. */
+  /**
+   * Resets the wall clock to real time. The monotonic clock stays ahead, so timers keep their
+   * delays. Thread-safe.
+   */
   void resetWallClock() {
     wallAheadMs.set(0);
   }

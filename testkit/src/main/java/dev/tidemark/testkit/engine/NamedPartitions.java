@@ -33,7 +33,8 @@ final class NamedPartitions {
   private NamedPartitions() {}
 
   /**
-   * Returns the partitions of any request except Fetch. {@code ClientRequests} lists the same APIs.
+   * Returns the partitions of any request except Fetch. The APIs handled here must match the list
+   * in {@code ClientRequests}.
    */
   static NamedPartitions of(ApiMessage request) {
     NamedPartitions named = new NamedPartitions();
@@ -60,8 +61,8 @@ final class NamedPartitions {
   }
 
   /**
-   * Returns the partitions after the next Fetch. An incremental Fetch lists only the changes
-   * (KIP-227).
+   * Returns the fetch session's partitions after the given Fetch. An incremental Fetch lists only
+   * the changes (KIP-227).
    */
   NamedPartitions followedBy(FetchRequestData fetch) {
     NamedPartitions next = new NamedPartitions();
@@ -79,7 +80,10 @@ final class NamedPartitions {
     return next;
   }
 
-  /** A request for all offsets of a group names no partition. */
+  /**
+   * Adds the partitions of an OffsetFetch request. A request for all offsets of a group names no
+   * partition.
+   */
   private void addAll(OffsetFetchRequestData request) {
     if (request.topics() != null) {
       request.topics().forEach(t -> add(t.name(), t.partitionIndexes(), p -> p));

@@ -15,8 +15,8 @@ import java.util.Set;
 
 /**
  * The connections from one shard to other nodes, on which frames can be held or delayed in both
- * directions. While this node's followers are held, only responses from leaders wait. Controller
- * responses pass, so the broker stays unfenced. Used on that shard.
+ * directions. Holding this node's followers blocks only responses from leaders. Controller
+ * responses pass, so the broker stays unfenced. Used only on the shard that owns the connections.
  */
 final class OutgoingLinks {
   private final Shard shard;
@@ -152,7 +152,8 @@ final class OutgoingLinks {
     private final HeldReadPoints readPoints = new HeldReadPoints(partitions::isHeld);
 
     /**
-     * The leader compares replicas over this connection, so a follower hold does not apply to it.
+     * Whether this connection is used to compare replicas. Such a connection is exempt from a
+     * follower hold.
      */
     private boolean isComparing;
 

@@ -19,8 +19,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Removes fetch offsets and ISR changes from this node's requests while a {@link ReplicationHold}
- * lasts. The requests are still sent, since others wait behind them on the same connection. Used on
- * the data shard.
+ * lasts. The requests themselves are still sent, since other requests wait behind them on the same
+ * connection. Used on the data shard.
  *
  * <p>A removed ISR change gets no result, so the leader proposes it again. A follower sends each
  * fetch offset only once per fetch session, so the offset is stored and added to the first Fetch

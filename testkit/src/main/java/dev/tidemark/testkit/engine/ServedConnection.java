@@ -94,7 +94,8 @@ final class ServedConnection extends ForwardingConnection {
         return;
       }
       if (!exchange.hasResponse()) {
-        exchanges.remove(exchange); // responses are in order, so this request gets none: acks=0
+        // Responses come in order, so this request (acks=0) will get none.
+        exchanges.remove(exchange);
       }
     }
     outbound.pass(frame.length(), () -> connection.send(frame), frame::release);

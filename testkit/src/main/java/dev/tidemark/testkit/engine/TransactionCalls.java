@@ -22,7 +22,10 @@ final class TransactionCalls {
     this.calls = calls;
   }
 
-  /** Dead for an unknown id; null unless this broker is the id's coordinator and has loaded it. */
+  /**
+   * The id's state, or "Dead" for an unknown id. Null unless this broker is the id's coordinator
+   * and has finished loading.
+   */
   @Nullable String state(String transactionalId) throws IOException {
     var found = describe(transactionalId);
     return switch (Errors.forCode(found.errorCode())) {
@@ -40,7 +43,9 @@ final class TransactionCalls {
     return response.transactionStates().get(0);
   }
 
-  /** Null while the coordinator is loading. */
+  /**
+   * The transactional ids in PrepareCommit or PrepareAbort; null while the coordinator is loading.
+   */
   @Nullable Set<String> prepared() throws IOException {
     var request =
         new ListTransactionsRequestData().setStateFilters(List.of("PrepareCommit", "PrepareAbort"));
@@ -53,7 +58,10 @@ final class TransactionCalls {
             .collect(Collectors.toSet());
   }
 
-  /** Keeps the producer's transaction timeout, which the broker has accepted before. */
+  /**
+   * Sends InitProducerId with the id's current transaction timeout, which the broker is known to
+   * accept.
+   */
   Errors initProducerId(String transactionalId) throws IOException {
     var known = describe(transactionalId);
     if (known.errorCode() != Errors.NONE.code()) {

@@ -21,14 +21,17 @@ final class UnsyncedDisk {
   private final Path dir;
   private final AtomicInteger losses = new AtomicInteger();
 
-  /** Each file's length at its last sync. By path, because Windows has no file keys. */
+  /**
+   * Each file's length at its last sync. Keyed by path, because Java provides no file keys on
+   * Windows.
+   */
   private final NavigableMap<String, Long> synced = new TreeMap<>();
 
   UnsyncedDisk(Path dir) {
     this.dir = dir;
   }
 
-  /** Returns an id that changes with each power loss, as a reboot's would. */
+  /** Returns a boot id that changes with each power loss, as it would after a real reboot. */
   String bootId() {
     return "power-" + losses.get();
   }
@@ -56,7 +59,10 @@ final class UnsyncedDisk {
     return synced.subMap(key(path), key(path) + Character.MAX_VALUE);
   }
 
-  /** Ends with a separator, so that a directory's key is a prefix of its files' keys. */
+  /**
+   * A path's key in the map. It ends with a separator, so that a directory's key is a prefix of its
+   * files' keys.
+   */
   private static String key(Path path) {
     return path.toAbsolutePath().normalize() + path.getFileSystem().getSeparator();
   }

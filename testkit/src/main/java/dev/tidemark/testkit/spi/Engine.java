@@ -32,11 +32,11 @@ public interface Engine {
       throws IOException, InterruptedException;
 
   /**
-   * Creates a certificate and users in a directory, unless it has them. Nodes whose configs include
-   * the result are formatted with those users.
+   * Creates a certificate and users in a directory, unless they already exist there. A node that is
+   * started with the returned configs is formatted with those users.
    *
    * @param listeners the names of the SASL_SSL listeners
-   * @return keys of server.properties
+   * @return the security configs for server.properties
    */
   Map<String, String> secure(Path directory, List<String> users, List<String> listeners)
       throws IOException;
@@ -44,7 +44,7 @@ public interface Engine {
   /** A user's client configs for a directory that {@link #secure} has prepared. */
   Map<String, String> clientConfigs(Path directory, String user);
 
-  /** One warning for each key that neither Tidemark nor Kafka has. */
+  /** Returns a warning for each key that is neither a Tidemark nor a Kafka config. */
   List<String> unknownKeys(Map<String, String> configs);
 
   /** Discards the unsynced data in a stopped node's log directory. */

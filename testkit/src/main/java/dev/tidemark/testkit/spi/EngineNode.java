@@ -71,7 +71,9 @@ public interface EngineNode {
    */
   void intercept(Interception all) throws IOException, InterruptedException;
 
-  /** While held, its transaction coordinator sends no markers. */
+  /**
+   * Holds or releases markers. While they are held, this node's transaction coordinator sends none.
+   */
   void holdMarkers(boolean holds) throws IOException, InterruptedException;
 
   /** Advances the application clock, and runs the timers that become due. */
@@ -120,17 +122,26 @@ public interface EngineNode {
   /** A group's committed offset, from its coordinator; -1 if there is none. */
   long committedOffset(String groupId, String topic, int partition) throws IOException;
 
-  /** The epoch in which its controller leads the metadata quorum; -1 if it does not. */
+  /** The epoch in which this node leads the metadata quorum; -1 if it does not lead. */
   int quorumEpoch(int nodeId, int controllerPort) throws IOException;
 
-  /** Which records of its replica a {@code read_committed} consumer skips; null without one. */
+  /**
+   * Describes which records of the local replica a {@code read_committed} consumer skips; null if
+   * this node has no replica.
+   */
   @Nullable TransactionIndex transactionIndex(String topic, int partition)
       throws IOException, InterruptedException;
 
-  /** Kafka's name of a transaction's state; null unless this node is its loaded coordinator. */
+  /**
+   * Kafka's name of a transaction's state; null unless this node is the id's coordinator and has
+   * finished loading.
+   */
   @Nullable String transactionState(String transactionalId) throws IOException;
 
-  /** Its transactional ids in PrepareCommit or PrepareAbort; null while it loads some. */
+  /**
+   * The transactional ids that this node coordinates and that are in PrepareCommit or PrepareAbort;
+   * null while the coordinator is loading.
+   */
   @Nullable Set<String> preparedTransactions() throws IOException;
 
   // ---- admin requests
