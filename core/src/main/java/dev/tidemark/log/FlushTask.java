@@ -43,6 +43,9 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
     }
     try {
       if (!flushes.finish(flush, failure) && failure != null) {
+        if (flush.hasTruncation()) {
+          status.onTruncationFailed();
+        }
         status.fail(
             (flush.hasTruncation() ? "truncation failed, " : "a sync failed, ")
                 + failure.getMessage());

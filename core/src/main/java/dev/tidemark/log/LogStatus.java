@@ -17,6 +17,7 @@ final class LogStatus {
   private boolean condemned;
   private boolean inconsistent;
   private boolean failedByBug;
+  private boolean failedInTruncation;
   private boolean closed;
 
   LogStatus(PartitionLog log) {
@@ -135,6 +136,15 @@ final class LogStatus {
 
   boolean hasFailedUnexpectedly() {
     return failedByBug;
+  }
+
+  /** Call before failing the log for a truncation that may not have reached the disk. */
+  void onTruncationFailed() {
+    failedInTruncation |= !isClosedOrFailed();
+  }
+
+  boolean hasFailedInTruncation() {
+    return failedInTruncation;
   }
 
   void fail(String reason) {

@@ -227,6 +227,11 @@ public final class PartitionLog implements AutoCloseable {
     return status.hasFailedUnexpectedly();
   }
 
+  /** Whether the {@link #failure} interrupted a truncation, which reopening may then undo. */
+  public boolean hasFailedInTruncation() {
+    return status.hasFailedInTruncation();
+  }
+
   /** Whether the log failed because its files are damaged or were changed externally. */
   public boolean isDamaged() {
     return status.isDamaged();
@@ -547,8 +552,10 @@ public final class PartitionLog implements AutoCloseable {
       step.run();
     } catch (IOException e) {
       scrubbing().condemnIfDamaged(e);
+      status.onTruncationFailed();
       throw status.failedHalfway("truncation", e);
     } catch (RuntimeException e) {
+      status.onTruncationFailed();
       throw failUnexpectedly("truncation", e);
     }
   }

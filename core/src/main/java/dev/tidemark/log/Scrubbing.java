@@ -114,6 +114,7 @@ public final class Scrubbing {
    */
   public void condemnIfDamaged(Throwable failure) {
     if (failure instanceof CorruptLogException damage && !CorruptLogException.isLoss(damage)) {
+      status.onTruncationFailed();
       status.condemn("truncation failed, " + damage.getMessage());
     }
   }

@@ -42,6 +42,21 @@ class LogFailureTest {
     }
   }
 
+  @Test
+  void aLogReportsWhetherItsFailureInterruptedATruncation() throws Exception {
+    for (boolean truncates : List.of(true, false)) {
+      LogFixture own = new LogFixture();
+      PartitionLog log = own.open();
+      own.append(log, 1, "a");
+      own.append(log, 1, "b");
+      FlushTask sync = truncates ? log.truncateToAsync(1, null) : log.flush();
+      sync.onDone(null, new IOException("the disk is gone"));
+
+      assertThat(log.failure()).isNotNull();
+      assertThat(log.hasFailedInTruncation()).isEqualTo(truncates);
+    }
+  }
+
   /** A clean shutdown would otherwise preserve the half-finished append. */
   @Test
   void anUnexpectedExceptionAtAnyStepOfAnAppendFailsTheLog() throws Exception {

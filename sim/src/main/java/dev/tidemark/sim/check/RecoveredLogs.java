@@ -86,7 +86,7 @@ final class RecoveredLogs {
 
   /** A truncation is durable only with its sync, and the follower does not fetch before that. */
   private static boolean mayUndoTruncation(ReplicaTracker replica, boolean losesPower) {
-    return String.valueOf(replica.log.failure()).startsWith("truncation failed")
+    return replica.log.hasFailedInTruncation()
         || (losesPower
             && replica.replica.role() instanceof PartitionFollower follower
             && follower.isTruncating());
