@@ -7,6 +7,9 @@ public enum Invariant {
   /** Below its high watermark, each replica has and serves the batches that were committed. */
   LOG_MATCHING,
 
+  /** Each in-sync replica starts each leader epoch where its first committed batch is. */
+  EPOCH_STARTS,
+
   /** An {@code acks=all} response names the offset at which its batch is committed. */
   ACKNOWLEDGED_IS_COMMITTED,
 

@@ -100,6 +100,7 @@ final class ReplicaContents {
               }
             });
     sequence.skipTo(highWatermark);
+    checkEpochStarts(sequence, highWatermark);
     lastByKey.forEach(
         (key, last) -> {
           DecodedRecord newest = model.newest(key);
@@ -122,6 +123,22 @@ final class ReplicaContents {
                     Invariant.TORN_TRANSACTION, "has %s without its marker".formatted(span)));
     if (!firstOffsets.isEmpty()) {
       checkAbortedIndex(sequence, firstOffsets, highWatermark);
+    }
+  }
+
+  /** As leader, the replica finds a follower's divergence by these offsets alone. */
+  private void checkEpochStarts(BatchSequence sequence, long highWatermark) {
+    long start = log.logStartOffset();
+    int previousEpoch = start == 0 ? -1 : model.epochAt(start - 1);
+    for (CommittedBatch one : model.between(start, highWatermark)) {
+      int epoch = one.batch.partitionLeaderEpoch();
+      if (epoch != previousEpoch && log.epochForOffset(one.baseOffset) != epoch) {
+        sequence.add(
+            Invariant.EPOCH_STARTS,
+            "has the epochs %s, but epoch %d starts at %d"
+                .formatted(log.epochStarts(), epoch, one.baseOffset));
+      }
+      previousEpoch = epoch;
     }
   }
 
