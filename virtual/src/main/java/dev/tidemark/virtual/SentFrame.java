@@ -18,6 +18,9 @@ public record SentFrame(
     int connection, String from, String to, String listenerName, ByteBuffer bytes) {
   private static final int LENGTH_BYTES = 4;
 
+  /** In a request, after the API key and version. */
+  private static final int CORRELATION_ID_AT = LENGTH_BYTES + 2 * Short.BYTES;
+
   /** Whether this is a request of that API. */
   public boolean isRequest(ApiKeys api) {
     return !listenerName.equals(VirtualNetwork.DIALED) && bytes.getShort(LENGTH_BYTES) == api.id;
@@ -34,6 +37,12 @@ public record SentFrame(
   public boolean isResponseTo(RequestHeader request) {
     return listenerName.equals(VirtualNetwork.DIALED)
         && bytes.getInt(LENGTH_BYTES) == request.correlationId();
+  }
+
+  /** Whether this is the response to that request of its connection. */
+  public boolean isResponseTo(SentFrame request) {
+    return listenerName.equals(VirtualNetwork.DIALED)
+        && bytes.getInt(LENGTH_BYTES) == request.bytes.getInt(CORRELATION_ID_AT);
   }
 
   /** The header and the body, without the length. */

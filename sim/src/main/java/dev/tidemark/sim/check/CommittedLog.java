@@ -187,8 +187,14 @@ final class CommittedLog {
   }
 
   private int firstWhere(Predicate<CommittedBatch> monotonicCondition) {
-    int low = 0;
-    for (int high = batches.size(); low < high; ) {
+    // Most searches end among the newest batches, so this gallops back from there.
+    int high = batches.size();
+    int step = 1;
+    for (; step <= high && monotonicCondition.test(batches.get(high - step)); step *= 2) {
+      high -= step;
+    }
+    int low = Math.max(0, high - step + 1);
+    while (low < high) {
       int middle = (low + high) >>> 1;
       if (monotonicCondition.test(batches.get(middle))) {
         high = middle;

@@ -5,6 +5,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.virtual.SentFrame;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -19,12 +20,12 @@ import org.apache.kafka.common.requests.RequestHeader;
  * still treat every internal error that it sees as a violation. Nodes get such errors unchanged.
  */
 final class FailedRequests implements Predicate<SentFrame> {
-  private final SimulatedCluster cluster;
+  private final List<ClusterNode> nodes;
   private final Set<String> hosts;
   private final Map<Integer, ArrayDeque<SentFrame>> requestsByConnection = new HashMap<>();
 
   FailedRequests(SimulatedCluster cluster) {
-    this.cluster = cluster;
+    this.nodes = cluster.all();
     this.hosts = cluster.all().stream().map(ClusterNode::host).collect(Collectors.toSet());
   }
 
@@ -37,10 +38,11 @@ final class FailedRequests implements Predicate<SentFrame> {
     ArrayDeque<SentFrame> requests = requestsByConnection.get(frame.connection());
     // Responses keep their order, but a Produce with acks=0 has none.
     while (requests != null && !requests.isEmpty()) {
-      RequestHeader header = RequestHeader.parse(requests.remove().payload());
-      if (frame.isResponseTo(header)) {
-        return EventExceptions.haveOccurred(cluster.all())
-            && AbstractResponse.parseResponse(frame.payload(), header)
+      SentFrame request = requests.remove();
+      if (frame.isResponseTo(request)) {
+        return EventExceptions.haveOccurred(nodes)
+            && AbstractResponse.parseResponse(
+                    frame.payload(), RequestHeader.parse(request.payload()))
                 .errorCounts()
                 .containsKey(Errors.UNKNOWN_SERVER_ERROR);
       }
