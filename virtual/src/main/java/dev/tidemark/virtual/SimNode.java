@@ -26,6 +26,7 @@ public final class SimNode {
   private final List<SimShard> shards = new ArrayList<>();
   private @Nullable Incarnation process;
   private int incarnations;
+  private int powerLosses;
   private int thrownInIncarnation;
   private boolean frozen;
   private boolean isInProcessCode;
@@ -125,8 +126,13 @@ public final class SimNode {
    */
   public void powerLoss() {
     end();
+    powerLosses++;
     network.powerOff(host);
     disk.powerLoss(randomness.fork("power loss " + incarnations).nextLong());
+  }
+
+  int powerLosses() {
+    return powerLosses;
   }
 
   /** Makes each sync take up to {@code maxMs}; 0 for no delay. */
@@ -186,9 +192,10 @@ public final class SimNode {
 
   /** Runs a transfer of file slices to another server, which receives any latent rot with them. */
   void transferToPeer(Runnable transfer) {
+    boolean showedRot = showsRot;
     showsRot = true;
     transfer.run();
-    showsRot = false;
+    showsRot = showedRot;
   }
 
   /**

@@ -12,13 +12,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One end of a connection. Frames are copied when they are sent, which exposes a write to a buffer
- * after that. Their file slices are read again on arrival, because sendfile passes pages by
- * reference.
+ * after that. Their file slices are read again when the receiver takes them, because sendfile
+ * passes pages by reference.
  */
 final class VirtualConnection implements Connection {
   private static final int LENGTH_BYTES = 4;
@@ -30,7 +31,7 @@ final class VirtualConnection implements Connection {
   private final int number;
   private final String peerHost;
   private final String id;
-  private final ArrayDeque<VirtualFrame> arrived = new ArrayDeque<>();
+  private final ArrayDeque<Supplier<VirtualFrame>> arrived = new ArrayDeque<>();
   private @Nullable VirtualConnection peer;
   private Connection.@Nullable Listener listener;
   private String securityProtocol = "PLAINTEXT";
@@ -155,6 +156,7 @@ final class VirtualConnection implements Connection {
       other.ignoresSteps = true;
     }
     inFlight++;
+    int powerLosses = shard.node().powerLosses();
     if (mute) {
       return;
     }
@@ -172,14 +174,23 @@ final class VirtualConnection implements Connection {
               if (--inFlight == 0) {
                 shard.runNotification(this::onDrained);
               }
-
-              if (!closed && network.hasListened(peerHost)) {
-                shard.node().transferToPeer(() -> FrameBytes.readSlicesAgain(parts, bytes));
-              } else if (!closed) {
-                FrameBytes.readSlicesAgain(parts, bytes);
-              }
-              other.onArrived(other.frameOf(bytes.position(LENGTH_BYTES), departure));
+              other.onArrived(
+                  () -> {
+                    readSlicesAgain(parts, bytes, powerLosses);
+                    return other.frameOf(bytes.position(LENGTH_BYTES), departure);
+                  });
             });
+  }
+
+  /** The pages outlive the sending process, but not a power loss of its machine. */
+  private void readSlicesAgain(List<OutboundFrame.Part> parts, ByteBuffer bytes, int powerLosses) {
+    if (!network.hasListened(peerHost)) {
+      if (!closed) {
+        FrameBytes.readSlicesAgain(parts, bytes);
+      }
+    } else if (shard.node().powerLosses() == powerLosses) {
+      shard.node().transferToPeer(() -> FrameBytes.readSlicesAgain(parts, bytes));
+    }
   }
 
   /** The peer has lost this connection and resets it, but only while it has power. */
@@ -214,7 +225,7 @@ final class VirtualConnection implements Connection {
         bytes, departure, shard, network.hasListened(host()) ? network.heldFrames() : null);
   }
 
-  private void onArrived(VirtualFrame frame) {
+  private void onArrived(Supplier<VirtualFrame> frame) {
     arrived.add(frame);
     shard.arrive(this::deliver);
   }
@@ -225,7 +236,7 @@ final class VirtualConnection implements Connection {
       return;
     }
     while (!arrived.isEmpty() && !paused && !closed) {
-      VirtualFrame frame = arrived.remove();
+      VirtualFrame frame = arrived.remove().get();
       if (frame.buffer().remaining() > maxFrameBytes) {
         arrived.clear();
         paused = true;

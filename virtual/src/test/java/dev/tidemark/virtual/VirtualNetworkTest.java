@@ -3,8 +3,11 @@ package dev.tidemark.virtual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.InboundFrame;
+import dev.tidemark.env.LogFile;
 import dev.tidemark.env.OutboundFrame;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +89,24 @@ class VirtualNetworkTest {
 
   private void assertHundredReceived() {
     assertThat(server.heard).hasSize(100).isSorted();
+  }
+
+  @Test
+  void aServerReadsASliceWhenItTakesTheFrameEvenIfTheSenderHasDied() throws IOException {
+    connect();
+    LogFile file = a.disk().root().open("file", Directory.OpenMode.READ_WRITE);
+    file.write(ByteBuffer.allocate(8).putInt(4).putInt(1).flip(), 0);
+    OutboundFrame frame = OutboundFrame.of(List.of(new OutboundFrame.Slice(file.slice(0, 8))));
+    b.freeze();
+    onA.execute(() -> client.connection.send(frame));
+    scheduler.runForMs(100);
+
+    file.write(ByteBuffer.allocate(4).putInt(2).flip(), 4);
+    a.kill();
+    b.wake();
+    scheduler.runForMs(100);
+
+    assertThat(server.heard).containsExactly(2);
   }
 
   @Test
