@@ -22,6 +22,8 @@ public enum Feature {
   /** A topic whose old segments are deleted by time or size. */
   RETENTION,
   COMPRESSION,
+  /** The idempotent producers' batches all have the same size. */
+  UNIFORM_BATCHES,
   SHARDS,
   SEPARATE_CONTROLLERS,
   /** Some brokers have two or three log directories. */

@@ -5,6 +5,7 @@ import dev.tidemark.config.HeapBudget;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.fault.Emphasis;
 import dev.tidemark.sim.load.DeniedClient;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.LinkedHashMap;
@@ -43,14 +44,14 @@ final class NodeFeatures {
   private final int recordsPerSecond;
   private final int partitions;
 
-  NodeFeatures(SimulatedCluster cluster, Coverage coverage, Layout layout) {
+  NodeFeatures(SimulatedCluster cluster, Coverage coverage, Layout layout, Emphasis emphasis) {
     this.cluster = cluster;
     this.randomness = cluster.randomness("features");
     this.coverage = coverage;
     this.recordsPerSecond = layout.recordsPerSecond();
     this.partitions = layout.partitions();
     draw(Feature.DRAWN_CONFIGS, has(Feature.DEFAULTS) ? 0 : PERCENT_DRAWN_CONFIGS);
-    draw(Feature.LOG_DIRS, PERCENT_LOG_DIRS);
+    draw(Feature.LOG_DIRS, emphasis == Emphasis.DISKS ? 2 * PERCENT_LOG_DIRS : PERCENT_LOG_DIRS);
     draw(Feature.AUTHORIZER, PERCENT_OTHERS);
     draw(Feature.CLIENT_QUOTAS, PERCENT_OTHERS);
     draw(Feature.RACKS, PERCENT_OTHERS);

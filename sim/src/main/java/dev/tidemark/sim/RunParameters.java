@@ -47,8 +47,10 @@ record RunParameters(
   private static final int PERCENT_COLD_DISKS = 25;
   private static final int MAX_CACHE_MISS_PERCENT = 40;
   private static final int HEARTBEATS_PER_SESSION = 5;
-  private static final int PERCENT_LATE_TOPICS = 50;
-  private static final int MAX_TOPIC_DELAY_MS = 600;
+  private static final int PERCENT_LATE_TOPICS = 70;
+  private static final int PERCENT_DISTANT_CLIENTS = 40;
+  private static final int MAX_CLIENT_DELAY_US = 20_000;
+  private static final int MAX_TOPIC_DELAY_MS = 900;
   private static final long TOPIC_DELAY_LASTS_NS = 1_000_000_000;
 
   static RunParameters draw(SeededRandomness randomness, boolean hasDefaults, boolean mustSync) {
@@ -103,18 +105,26 @@ record RunParameters(
     return hasDefaults ? Map.of() : Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
   }
 
-  /** In some runs, clients learn of a new topic before one of its leaders does. */
+  /**
+   * In some runs, clients learn of a new topic before its leaders do, and their requests arrive
+   * milliseconds apart, so that a broker's state can change between two that are in flight.
+   */
   static void delayNewTopics(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("new topics");
-    if (randomness.chance(PERCENT_LATE_TOPICS)) {
-      ClusterNode node = cluster.node(2); // topics are created through node 1
-      node.delayMetadata(1 + randomness.nextInt(MAX_TOPIC_DELAY_MS));
-      var unused =
-          cluster.scheduler.after(
-              TOPIC_DELAY_LASTS_NS,
-              node.host(),
-              "metadata comes in time",
-              () -> node.delayMetadata(0));
+    if (randomness.chance(PERCENT_DISTANT_CLIENTS)) {
+      cluster.network.delayClients(1 + randomness.nextInt(MAX_CLIENT_DELAY_US));
+    }
+    for (ClusterNode node : cluster.brokers()) {
+      // Topics are created through node 1.
+      if (node.id() != 1 && randomness.chance(PERCENT_LATE_TOPICS)) {
+        node.delayMetadata(1 + randomness.nextInt(MAX_TOPIC_DELAY_MS));
+        var unused =
+            cluster.scheduler.after(
+                TOPIC_DELAY_LASTS_NS,
+                node.host(),
+                "metadata comes in time",
+                () -> node.delayMetadata(0));
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import dev.tidemark.sim.check.HighWatermarkPropagation;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.fault.Emphasis;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
@@ -52,6 +53,8 @@ public final class Simulation {
   private static final int PERCENT_BOUNDED = 20;
   private static final int PERCENT_SHARDED = 50;
   private static final int PERCENT_OPERATOR = 40;
+  private static final int PERCENT_UNIFORM = 25;
+  private static final long REPEAT_LIMIT_MS = 60_000;
   private static final int MAX_SHARDS = 4;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
@@ -66,6 +69,11 @@ public final class Simulation {
   private final Violations violations;
   private final ClusterChecks checks;
   private final GroupHistory group;
+  private final Emphasis emphasis;
+
+  /** Whether the failovers are meant for a topic that loses records when all nodes lose power. */
+  private final boolean hasOutages;
+
   private final RunParameters parameters;
   private final @Nullable TransactionSetup transactionSetup;
   private final TransactionHistory transactions;
@@ -131,13 +139,16 @@ public final class Simulation {
         new Violations(
             () -> cluster.scheduler.nowNs() / NS_PER_MS,
             lines == null ? one -> {} : one -> lines.accept(BROKEN + one));
+    this.emphasis = Emphasis.draw(cluster.randomness("emphasis"), plan.faults);
+    this.hasOutages = emphasis == Emphasis.FAILOVERS && cluster.randomness("outages").chance(50);
     this.parameters =
         RunParameters.draw(
             cluster.randomness("surroundings"),
             cluster.randomness("defaults").chance(PERCENT_DEFAULTS),
-            plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
+            hasOutages || plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
     this.transactionSetup =
-        TransactionSetup.draw(cluster.randomness("transactions"), parameters.hasDefaults());
+        TransactionSetup.draw(
+            cluster.randomness("transactions"), parameters.hasDefaults(), emphasis);
     this.transactions = new TransactionHistory(violations);
     this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
@@ -235,7 +246,7 @@ public final class Simulation {
     coverage.addIf(
         Feature.EXPIRING_TRANSACTIONAL_IDS,
         transactionSetup != null && transactionSetup.idExpirationMs() > 0);
-    NodeFeatures features = new NodeFeatures(cluster, coverage, plan.layout);
+    NodeFeatures features = new NodeFeatures(cluster, coverage, plan.layout, emphasis);
     List<String> roles = (votersApart ? plan.layout.withVotersApart() : plan.layout).roles();
     cluster.formatted(
         roles,
@@ -268,6 +279,11 @@ public final class Simulation {
     if (expiresProducers()) {
       load.keepWritersFromExpiring();
     }
+    int percentUniform = emphasis == Emphasis.FAILOVERS ? 3 * PERCENT_UNIFORM : PERCENT_UNIFORM;
+    if (coverage.addIf(
+        Feature.UNIFORM_BATCHES, cluster.randomness("sizes").chance(percentUniform))) {
+      load.makeBatchesUniform();
+    }
     if (features.has(Feature.SMALL_HEAP)) {
       load.expectThrottling();
     }
@@ -275,13 +291,14 @@ public final class Simulation {
     PartitionHistory unsafeHistory =
         new PartitionHistory(0, one -> violations.add(ClusterChecks.UNSAFE_TOPIC + ", " + one));
     checks.reportEpochs(ClusterChecks.UNSAFE_TOPIC, 0, unsafeHistory);
-    boolean hasUnsafe = unsafe.chance(parameters.syncs() ? 2 * PERCENT_UNSAFE : PERCENT_UNSAFE);
+    boolean hasUnsafe =
+        hasOutages || unsafe.chance(parameters.syncs() ? 2 * PERCENT_UNSAFE : PERCENT_UNSAFE);
     List<String> lossy = List.of();
     if (coverage.addIf(Feature.UNCLEAN_TOPIC, hasUnsafe)) {
-      boolean uncleanElection = !parameters.syncs() || unsafe.chance(50);
+      boolean uncleanElection = !parameters.syncs() || unsafe.chance(hasOutages ? 10 : 50);
       lossy = uncleanElection ? List.of(ClusterChecks.UNSAFE_TOPIC) : lossy;
       Map<String, String> configs = new TreeMap<>(unsafeConfigs(uncleanElection));
-      if (unsafe.chance(PERCENT_QUORUM)) {
+      if (unsafe.chance(hasOutages ? 2 * PERCENT_QUORUM : PERCENT_QUORUM)) {
         configs.put("min.insync.replicas", "2");
         configs.put(CommitConfig.SLACK, "1");
       }
@@ -361,6 +378,7 @@ public final class Simulation {
             cluster,
             cluster.randomness("faults"),
             plan.faults,
+            emphasis,
             plan.without,
             TOPIC,
             histories.size(),
@@ -374,6 +392,9 @@ public final class Simulation {
     load.abandonOnePartition();
     unused = cluster.scheduler.runUntil(this::hasViolations, remainingMs);
     faults.stop();
+    unused =
+        cluster.scheduler.runUntil(
+            () -> hasViolations() || !faults.repeatsExceptions(), REPEAT_LIMIT_MS);
     return faults;
   }
 

@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.sim.check.TransactionHistory;
+import dev.tidemark.sim.fault.Emphasis;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.Map;
@@ -36,8 +37,10 @@ record TransactionSetup(
   private static final String SHORT_SEGMENT_BYTES = "2000";
 
   /** Null for a run without transactions. */
-  static @Nullable TransactionSetup draw(SeededRandomness randomness, boolean hasDefaults) {
-    if (!randomness.chance(PERCENT_OF_RUNS)) {
+  static @Nullable TransactionSetup draw(
+      SeededRandomness randomness, boolean hasDefaults, Emphasis emphasis) {
+    if (!randomness.chance(
+        emphasis == Emphasis.EXCEPTIONS ? 2 * PERCENT_OF_RUNS : PERCENT_OF_RUNS)) {
       return null;
     }
     return new TransactionSetup(

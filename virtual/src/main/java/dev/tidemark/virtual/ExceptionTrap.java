@@ -1,5 +1,6 @@
 package dev.tidemark.virtual;
 
+import java.lang.StackWalker.StackFrame;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,8 +15,11 @@ public final class ExceptionTrap {
   /** The number of innermost frames that identify a call site. */
   private static final int SITE_FRAMES = 6;
 
-  /** Stack walks are slow, so the trap throws after this many calls at the latest. */
-  private static final int MAX_CALLS = 1_500;
+  /** A test names the class that starts a call, which may lie further out. */
+  private static final int CLASS_FRAMES = 8;
+
+  /** Stack walks are slow, so after this many the trap throws at once or gives up. */
+  private static final int MAX_WALKS = 1_500;
 
   private static final StackWalker STACK = StackWalker.getInstance();
 
@@ -24,8 +28,13 @@ public final class ExceptionTrap {
   private final Predicate<SimShard> shards;
   private final int sitesToPass;
   private final Set<List<String>> passed = new HashSet<>();
-  private String within = "";
-  private int calls;
+  private @Nullable Predicate<StackFrame> within;
+  private @Nullable List<String> onlySite;
+  private List<String> lastSite = List.of();
+  private int maxWalks = MAX_WALKS;
+  private int depth = SITE_FRAMES;
+  private int walks;
+  private boolean isHurried;
   private @Nullable InjectedException thrown;
 
   /** The exception that a trap throws. */
@@ -53,7 +62,26 @@ public final class ExceptionTrap {
   /** A trap for the first such call that an event makes from the class with this simple name. */
   public static ExceptionTrap within(String className, PortCall call) {
     ExceptionTrap trap = new ExceptionTrap(call, false, shard -> true, 0);
-    trap.within = className + ".java";
+    trap.within = frame -> (className + ".java").equals(frame.getFileName());
+    trap.maxWalks = Integer.MAX_VALUE;
+    trap.depth = CLASS_FRAMES;
+    return trap;
+  }
+
+  /** A trap for the calls that events make from a package, given by the last part of its name. */
+  public static ExceptionTrap inPackage(String name, PortCall call, int sitesToPass) {
+    ExceptionTrap trap = new ExceptionTrap(call, false, shard -> true, sitesToPass);
+    String part = "." + name + ".";
+    trap.within = frame -> frame.getClassName().contains(part);
+    return trap;
+  }
+
+  /** A new trap that throws only where this one has thrown. */
+  public ExceptionTrap again() {
+    ExceptionTrap trap = new ExceptionTrap(call, inBackground, shards, 0);
+    trap.within = within;
+    trap.depth = depth;
+    trap.onlySite = lastSite;
     return trap;
   }
 
@@ -64,7 +92,7 @@ public final class ExceptionTrap {
 
   /** Makes the next matching call throw. */
   public void throwOnNextCall() {
-    calls = MAX_CALLS;
+    isHurried = true;
   }
 
   /** The exception to throw from this call, or null. */
@@ -72,26 +100,36 @@ public final class ExceptionTrap {
     if (thrown != null || actual != call || isBackground != inBackground || !shards.test(shard)) {
       return null;
     }
-    List<String> site = callSite();
-    if (!String.join(" ", site).contains(within)) {
+    if (walks > maxWalks) {
       return null;
     }
-    if (++calls > MAX_CALLS || (passed.add(site) && passed.size() > sitesToPass)) {
+    boolean isLastChance = ++walks > maxWalks || isHurried;
+    List<StackFrame> frames = callSite();
+    if (within != null && frames.stream().noneMatch(within)) {
+      return null;
+    }
+    List<String> site =
+        frames.stream().map(frame -> frame.getFileName() + ":" + frame.getLineNumber()).toList();
+    boolean isDue =
+        onlySite == null
+            ? isLastChance || (passed.add(site) && passed.size() > sitesToPass)
+            : site.equals(onlySite);
+    if (isDue) {
+      lastSite = site;
       thrown = new InjectedException(shard.name() + " " + call + " " + String.join(" < ", site));
     }
     return thrown;
   }
 
   /** The JDK's frames are left out, because they differ between JVMs. */
-  private static List<String> callSite() {
+  private List<StackFrame> callSite() {
     return STACK.walk(
         frames ->
             frames
                 .takeWhile(frame -> !frame.getClassName().equals(Scheduler.class.getName()))
                 .filter(frame -> frame.getClassName().startsWith("dev.tidemark."))
                 .filter(frame -> !frame.getClassName().startsWith("dev.tidemark.virtual."))
-                .limit(SITE_FRAMES)
-                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                .limit(depth)
                 .toList());
   }
 }

@@ -47,6 +47,7 @@ public final class VirtualNetwork {
   private final Set<String> switchedOff = new LinkedHashSet<>();
   private final Map<String, String> certificates = new HashMap<>();
   private int opened;
+  private int clientDelayUs;
   private Departure delivered = new Departure(0, false);
   private Consumer<SentFrame> taps = frame -> {};
   private Predicate<SentFrame> withheld = frame -> false;
@@ -206,7 +207,11 @@ public final class VirtualNetwork {
 
   private long carry(String from, String to, long earliestNs, Held delivery) {
     double uniform = (randomness.nextLong() >>> 11) / TWO_TO_THE_53;
-    long delayNs = MIN_DELAY_NS + (long) (-StrictMath.log(1 - uniform) * MEAN_DELAY_US * NS_PER_US);
+    double meanUs =
+        clientDelayUs == 0 || (hasListened(from) && hasListened(to))
+            ? MEAN_DELAY_US
+            : clientDelayUs;
+    long delayNs = MIN_DELAY_NS + (long) (-StrictMath.log(1 - uniform) * meanUs * NS_PER_US);
     String link = link(from, to);
     if (!slow.isEmpty()) {
       delayNs += slow.getOrDefault(link, 0L);
@@ -301,6 +306,11 @@ public final class VirtualNetwork {
   /** Sets a permanent latency from one host to another, which adds to that of {@link #slow}. */
   public void distance(String from, String to, long ms) {
     distances.put(link(from, to), ms * NS_PER_MS);
+  }
+
+  /** Sets the mean delay to and from the hosts that have never listened; 0 for the usual one. */
+  public void delayClients(int meanUs) {
+    clientDelayUs = meanUs;
   }
 
   /** Called before a frame is passed to its receiver. */

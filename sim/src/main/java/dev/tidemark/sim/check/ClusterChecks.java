@@ -482,7 +482,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     return state == null ? -1 : state.leader;
   }
 
-  /** The assigned replicas of a partition. */
+  @Override
   public List<Integer> assigned(String topic, int partition) {
     PartitionRegistration state = state(topic, partition);
     return state == null ? List.of() : Replicas.toList(state.replicas);

@@ -19,6 +19,9 @@ public interface CommittedState {
   /** The id of a partition's leader; -1 if it has none. */
   int leader(String topic, int partition);
 
+  /** The assigned replicas of a partition, in order. */
+  List<Integer> assigned(String topic, int partition);
+
   /** All states that a partition has had, oldest first. */
   List<PartitionRegistration> states(LogId id);
 }

@@ -6,6 +6,7 @@ import dev.tidemark.node.NodeInsight;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.PortCall;
+import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimShard;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventExceptions {
   private static final int MAX_SITES_TO_PASS = 40;
+  private static final int MAX_SITES_IN_PACKAGE = 5;
+  private static final int PERCENT_IN_TRANSACTIONS = 40;
   private static final int PERCENT_BACKGROUND = 25;
   private static final int PERCENT_CONTROL = 15;
   private static final int PERCENT_AT_START = 10;
   private static final int SEARCH_MS = 1_500;
+  private static final int REPEAT_MS = 3_000;
   private static final int HURRIED_MS = 200;
   private static final int STOP_LIMIT_MS = 60_000;
 
@@ -37,6 +41,8 @@ public final class EventExceptions {
           PortCall.FILE,
           PortCall.FILE,
           PortCall.SEND);
+  private static final List<PortCall> OF_PROTOCOLS =
+      List.of(PortCall.CLOCK, PortCall.TIMER, PortCall.EXECUTE, PortCall.SEND);
   private static final List<PortCall> OF_TASKS =
       List.of(PortCall.START, PortCall.FILE, PortCall.FILE, PortCall.FILE);
 
@@ -46,25 +52,39 @@ public final class EventExceptions {
   private final Consumer<String> addDetail;
   private final Runnable onDone;
   private @Nullable NodeInsight process;
+  private Runnable onContained = () -> {};
+  private boolean hasContained;
   private boolean needsRestart;
   private boolean isStopping;
   private boolean isOver;
 
   EventExceptions(
-      FaultContext context, ClusterNode node, Consumer<String> addDetail, Runnable onDone) {
+      FaultContext context,
+      ClusterNode node,
+      ExceptionTrap trap,
+      Consumer<String> addDetail,
+      Runnable onDone) {
     this.context = context;
     this.node = node;
+    this.trap = trap;
     this.addDetail = addDetail;
     this.onDone = onDone;
-    boolean inBackground = context.randomness.chance(PERCENT_BACKGROUND);
-    boolean onControl = !node.isBroker() || context.randomness.chance(PERCENT_CONTROL);
-    List<PortCall> calls = inBackground ? OF_TASKS : OF_EVENTS;
-    this.trap =
-        new ExceptionTrap(
-            calls.get(context.randomness.nextInt(calls.size())),
-            inBackground,
-            shard -> isControl(shard) == onControl,
-            context.randomness.nextInt(1 + context.randomness.nextInt(MAX_SITES_TO_PASS)));
+  }
+
+  /** Other code makes far more port calls than that of transactions, so some traps wait for it. */
+  static ExceptionTrap drawTrap(FaultContext context, ClusterNode node, boolean hasTransactions) {
+    SeededRandomness randomness = context.randomness;
+    if (hasTransactions && node.isBroker() && randomness.chance(PERCENT_IN_TRANSACTIONS)) {
+      return ExceptionTrap.inPackage(
+          "transaction", context.pick(OF_PROTOCOLS), randomness.nextInt(MAX_SITES_IN_PACKAGE));
+    }
+    boolean inBackground = randomness.chance(PERCENT_BACKGROUND);
+    boolean onControl = !node.isBroker() || randomness.chance(PERCENT_CONTROL);
+    return new ExceptionTrap(
+        context.pick(inBackground ? OF_TASKS : OF_EVENTS),
+        inBackground,
+        shard -> isControl(node, shard) == onControl,
+        randomness.nextInt(1 + randomness.nextInt(MAX_SITES_TO_PASS)));
   }
 
   /**
@@ -74,7 +94,9 @@ public final class EventExceptions {
     return nodes.stream().anyMatch(node -> node.machine().hasThrown());
   }
 
-  void inject(int durationMs) {
+  /** {@code ifContained} runs if the process has contained the exception and goes on. */
+  void inject(int durationMs, Runnable ifContained) {
+    onContained = ifContained;
     if (context.randomness.chance(PERCENT_AT_START) || !node.isRunning()) {
       node.kill();
       node.start();
@@ -88,6 +110,13 @@ public final class EventExceptions {
           trap.throwOnNextCall();
           context.when(() -> trap.thrown() != null, HURRIED_MS, () -> afterSearch(durationMs));
         });
+  }
+
+  /** Waits for the trap's own call site only. */
+  void repeat() {
+    process = node.insight();
+    node.machine().setTrap(trap, this::onFailure);
+    context.when(() -> trap.thrown() != null, REPEAT_MS, () -> afterSearch(0));
   }
 
   private void afterSearch(int durationMs) {
@@ -104,6 +133,8 @@ public final class EventExceptions {
   private void restartIfNeeded() {
     if (needsRestart) {
       restart();
+    } else if (hasContained && node.isReady() && node.insight() == process) {
+      onContained.run();
     }
     context.when(() -> !isStopping, STOP_LIMIT_MS, this::end);
   }
@@ -127,7 +158,7 @@ public final class EventExceptions {
     onDone.run();
   }
 
-  private boolean isControl(SimShard shard) {
+  private static boolean isControl(ClusterNode node, SimShard shard) {
     return !node.dataShards().contains(shard);
   }
 
@@ -141,7 +172,8 @@ public final class EventExceptions {
       addDetail.accept(isContained ? "contained" : "not contained");
     }
     needsRestart |= !isContained;
-    boolean isFatal = isControl(shard) || failure instanceof MetadataApplyException;
+    hasContained |= isContained;
+    boolean isFatal = isControl(node, shard) || failure instanceof MetadataApplyException;
     if (!node.isReady() || (!isContained && (isFatal || isOver))) {
       context.after(0, "the process stops", this::restart);
     }

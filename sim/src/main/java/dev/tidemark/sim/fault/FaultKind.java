@@ -10,7 +10,7 @@ public enum FaultKind {
   KILL_TWO(Lane.MACHINES),
   /** A node is killed, and killed again during its recovery. */
   KILL_AT_START(Lane.MACHINES),
-  /** The leader of a partition is killed, then the next one soon after its election. */
+  /** A leader is killed after its followers have fallen behind, and often its successor too. */
   KILL_IN_TURNS(Lane.MACHINES),
   /** A node is killed, frozen or loses power right after it reaches a rare branch. */
   AMBUSH(Lane.MACHINES),

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.check.TransactionHistory;
+import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Injects the faults of one lane, one at a time. */
@@ -41,6 +43,7 @@ final class FaultLane {
   private final ProcessFaults processes;
   private final LinkFaults links;
   private final TransientDiskFaults disks;
+  private final ContainedExceptions contained;
   private final int firstNumber;
   private int count;
   private boolean stopped;
@@ -58,7 +61,9 @@ final class FaultLane {
     this.context = context;
     this.shapes = shapes;
     shapes.forEach((kind, shape) -> kinds.addAll(Collections.nCopies(shape.rate(), kind)));
-    this.maxPauseMs = MAX_PAUSES_MS.get(context.randomness.nextInt(MAX_PAUSES_MS.size()));
+    int drawnPauseMs = context.pick(MAX_PAUSES_MS);
+    this.maxPauseMs = mix.emphasis().includes(lane) ? MAX_PAUSES_MS.get(0) : drawnPauseMs;
+    this.contained = new ContainedExceptions(context);
     this.metadata = new MetadataFaults(context, committed, this::pause);
     this.damage = new ReplicaDamage(context, committed, this::pause);
     this.administration = new AdminOperations(context);
@@ -73,11 +78,12 @@ final class FaultLane {
   void start() {
     hasTransactions = committed.leader(TransactionHistory.TOPIC, 0) >= 0;
     FaultShape ambush = shapes.get(FaultKind.AMBUSH);
-    if (hasTransactions && ambush != null && ambush.rate() > 0) {
+    boolean isEven = mix.emphasis() == Emphasis.NONE;
+    if (isEven && hasTransactions && ambush != null && ambush.rate() > 0) {
       // A step of a transaction is too short for a fault at a random time to hit it often.
       kinds.addAll(Collections.nCopies(kinds.size(), FaultKind.AMBUSH));
     }
-    if (mix.syncs() && kinds.contains(FaultKind.POWER_LOSS_ALL)) {
+    if (isEven && allowsOutage()) {
       // Few runs sync, and this is the fault that syncing protects against.
       kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
     }
@@ -110,6 +116,11 @@ final class FaultLane {
     return !inProgress;
   }
 
+  /** Whether exceptions are still to be thrown again, after {@link #stop}. */
+  boolean repeatsExceptions() {
+    return !contained.isOver();
+  }
+
   /** Whether a node has lost its disk and has not caught up yet. */
   boolean isWithoutDisk() {
     return withoutDisk;
@@ -127,6 +138,7 @@ final class FaultLane {
 
   private void inject() {
     if (stopped) {
+      contained.throwAgain();
       return;
     }
     inProgress = true;
@@ -161,11 +173,12 @@ final class FaultLane {
     switch (kind) {
       case KILL -> processes.kill(List.of(one), durationMs);
       case KILL_TWO -> processes.kill(List.of(one, other), durationMs);
-      case KILL_IN_TURNS -> processes.killInTurns(committed, durationMs);
+      case KILL_IN_TURNS ->
+          new LeaderKills(context, committed, allowsOutage(), mix.details(), this::pause)
+              .inject(durationMs);
       case AMBUSH -> ambush(durationMs);
       case KILL_AT_START -> processes.killAtStart(one, durationMs);
-      case THROW ->
-          new EventExceptions(context, one, mix.details(), this::pause).inject(durationMs);
+      case THROW -> throwException(one, durationMs);
       case STOP -> processes.stop(one, durationMs);
       case POWER_LOSS -> processes.powerLoss(List.of(one), durationMs);
       case POWER_LOSS_ALL -> processes.powerLoss(nodes, durationMs);
@@ -209,6 +222,17 @@ final class FaultLane {
       case CHANGE_VOTERS -> VoterChange.inject(context, nodes, durationMs, this::pause);
       case TOPICS -> sendRequest(administration::changeTopics);
     }
+  }
+
+  private boolean allowsOutage() {
+    return mix.isSurvivable(FaultKind.POWER_LOSS_ALL) && kinds.contains(FaultKind.POWER_LOSS_ALL);
+  }
+
+  private void throwException(ClusterNode node, int durationMs) {
+    Consumer<String> addDetail = mix.details();
+    ExceptionTrap trap = EventExceptions.drawTrap(context, node, hasTransactions);
+    new EventExceptions(context, node, trap, addDetail, this::pause)
+        .inject(durationMs, () -> contained.add(node, trap, addDetail));
   }
 
   private void damageFile(FileDamage.Scope scope, List<ClusterNode> nodes, int durationMs) {

@@ -23,6 +23,7 @@ public final class FaultMix {
   private static final long NS_PER_MS = 1_000_000;
 
   private final SimulatedCluster cluster;
+  private final Emphasis emphasis;
   private final Set<Integer> without;
   private final CommittedState committed;
   private final boolean syncs;
@@ -42,21 +43,25 @@ public final class FaultMix {
       SimulatedCluster cluster,
       SeededRandomness randomness,
       Map<FaultKind, FaultShape> shapes,
+      Emphasis emphasis,
       Set<Integer> without,
       String topic,
       int partitions,
       boolean syncs,
       CommittedState committed) {
     this.cluster = cluster;
+    this.emphasis = emphasis;
     this.without = without;
     this.committed = committed;
     this.syncs = syncs;
     for (FaultKind.Lane lane : FaultKind.Lane.values()) {
       Map<FaultKind, FaultShape> drawn = new EnumMap<>(FaultKind.class);
+      boolean isIdle = emphasis.silences(lane, randomness.fork("idle " + lane.name()));
       shapes.forEach(
           (kind, shape) -> {
-            if (kind.lane() == lane) {
-              drawn.put(kind, shape.draw(kind, randomness.fork(kind.name())));
+            if (kind.lane() == lane && !(isIdle && shape.equals(FaultShape.ANY))) {
+              drawn.put(
+                  kind, emphasis.shapeOf(kind, shape.draw(kind, randomness.fork(kind.name()))));
             }
           });
       FaultContext context =
@@ -82,7 +87,12 @@ public final class FaultMix {
 
   /** Whether all faults have ended, after {@link #stop}. */
   public boolean isOver() {
-    return lanes.values().stream().allMatch(FaultLane::isIdle);
+    return lanes.values().stream().allMatch(FaultLane::isIdle) && !repeatsExceptions();
+  }
+
+  /** Whether contained exceptions are still to be thrown again, for which clients must go on. */
+  public boolean repeatsExceptions() {
+    return lanes.values().stream().anyMatch(FaultLane::repeatsExceptions);
   }
 
   /** A line for each injected fault, with its time. */
@@ -110,6 +120,10 @@ public final class FaultMix {
     List<ClusterNode> brokers = context.shuffled().stream().filter(ClusterNode::isBroker).toList();
     recordFault(number, FaultKind.NEVER_RETURNS, brokers);
     return LastingFault.inject(context, brokers, syncs, details());
+  }
+
+  Emphasis emphasis() {
+    return emphasis;
   }
 
   boolean syncs() {

@@ -11,9 +11,6 @@ final class ProcessFaults {
   private static final int STOP_LIMIT_MS = 30_000;
   private static final int MAX_STARTING_MS = 500;
 
-  private static final int NEXT_LEADER_LIMIT_MS = 12_000;
-  private static final int MAX_LEADERSHIP_MS = 300;
-
   private final FaultContext context;
   private final Runnable onDone;
 
@@ -42,42 +39,6 @@ final class ProcessFaults {
           int laterMs = 1 + context.randomness.nextInt(MAX_STARTING_MS);
           context.after(laterMs, "kill at start", () -> kill(List.of(node), 1));
         });
-  }
-
-  /**
-   * Kills a leader and then its successor. The first leader restarts first, with a log that has
-   * diverged from the successor's.
-   */
-  void killInTurns(CommittedState committed, int durationMs) {
-    int partition = context.randomness.nextInt(context.partitions);
-    ClusterNode first = context.leader(committed, partition);
-    if (first == null) {
-      onDone.run();
-      return;
-    }
-    first.kill();
-    context.when(
-        () -> isLedByAnother(committed, partition, first),
-        NEXT_LEADER_LIMIT_MS,
-        () ->
-            context.after(
-                context.randomness.nextInt(MAX_LEADERSHIP_MS),
-                "the next one",
-                () -> {
-                  ClusterNode next = context.leader(committed, partition);
-                  if (next == null || next == first) {
-                    restart(List.of(first));
-                  } else {
-                    next.kill();
-                    first.start();
-                    context.after(durationMs, "start again", () -> restart(List.of(next)));
-                  }
-                }));
-  }
-
-  private boolean isLedByAnother(CommittedState committed, int partition, ClusterNode first) {
-    ClusterNode leader = context.leader(committed, partition);
-    return leader != null && leader != first;
   }
 
   void powerLoss(List<ClusterNode> nodes, int durationMs) {

@@ -37,6 +37,9 @@ final class ClusterClient {
   /** The minimum interval between Metadata requests. */
   private static final long REFRESH_NS = 50_000_000;
 
+  /** After this long another node is asked, so that one stalled node does not idle all clients. */
+  private static final long SILENT_NODE_NS = 200_000_000;
+
   private static final short METADATA_VERSION = 12;
   private static final int PORT = ClusterNode.PORT;
 
@@ -50,7 +53,6 @@ final class ClusterClient {
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
   private final Map<Integer, Leader> leaders = new TreeMap<>();
   private Uuid topicId = Uuid.ZERO_UUID;
-  private boolean refreshing;
   private long refreshAtNs;
 
   private record Leader(int nodeId, int epoch) {}
@@ -252,20 +254,28 @@ final class ClusterClient {
     return new PeerConnection(new VirtualDialer(shard), shard.timers(), name, "n" + nodeId, port);
   }
 
-  /** Refreshes the leaders from a random node, with at most one request in flight. */
+  /** Refreshes the leaders from a random node, unless a recent request is still in flight. */
   void refresh() {
-    if (refreshing || nowNs() < refreshAtNs) {
+    if (nowNs() < refreshAtNs) {
       return;
     }
-    refreshAtNs = nowNs() + REFRESH_NS;
-    refreshing = true;
+    long earliestNs = nowNs() + REFRESH_NS;
+    long latestNs = nowNs() + SILENT_NODE_NS;
+    refreshAtNs = latestNs;
     MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
     request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(topic));
-    call(anyNode(), ApiKeys.METADATA, METADATA_VERSION, request, this::onMetadata);
+    call(
+        anyNode(),
+        ApiKeys.METADATA,
+        METADATA_VERSION,
+        request,
+        response -> {
+          refreshAtNs = refreshAtNs == latestNs ? earliestNs : refreshAtNs;
+          onMetadata(response);
+        });
   }
 
   private void onMetadata(@Nullable ApiMessage response) {
-    refreshing = false;
     if (response == null) {
       return;
     }

@@ -72,6 +72,14 @@ public final class Workload {
     writers.forEach(writer -> writer.setClockAhead(AHEAD_MS));
   }
 
+  /**
+   * Gives all idempotent batches one size, as many applications do. Bytes from a wrong file or
+   * position then often parse as a valid batch.
+   */
+  public void makeBatchesUniform() {
+    writers.forEach(Writer::makeBatchesUniform);
+  }
+
   /** Also writes to a single-partition topic that may lose acknowledged records. */
   public void writeUnsafeTopic(String topic, PartitionHistory history) {
     atMostOnceWriters.add(new AtMostOnceWriter(cluster, "spray", 1, topic, List.of(history)));

@@ -70,6 +70,7 @@ public final class Writer {
   private short producerEpoch;
   private int batchesLeft;
   private long number;
+  private boolean isUniform;
   private boolean stopping;
   private boolean mayBeThrottled;
   private int abandonedPartition = -1;
@@ -126,6 +127,10 @@ public final class Writer {
 
   void expectThrottling() {
     mayBeThrottled = true;
+  }
+
+  void makeBatchesUniform() {
+    isUniform = true;
   }
 
   void setClockAhead(int ms) {
@@ -225,12 +230,16 @@ public final class Writer {
     }
 
     private Batch newBatch() {
-      int count = 1 + client.randomness().nextInt(MAX_RECORDS);
+      int count = isUniform ? (1 + MAX_RECORDS) / 2 : 1 + client.randomness().nextInt(MAX_RECORDS);
       List<String> keys = new ArrayList<>();
       SimpleRecord[] records = new SimpleRecord[count];
       for (int i = 0; i < count; i++) {
         String key = client.name() + "-" + number++;
-        byte[] value = new byte[client.randomness().nextInt(MAX_VALUE_BYTES)];
+        byte[] value =
+            new byte
+                [isUniform
+                    ? MAX_VALUE_BYTES / 2 - key.length()
+                    : client.randomness().nextInt(MAX_VALUE_BYTES)];
         keys.add(key);
         records[i] = new SimpleRecord(client.wallMs(), key.getBytes(StandardCharsets.UTF_8), value);
       }
