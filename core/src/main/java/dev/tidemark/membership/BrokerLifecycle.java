@@ -360,7 +360,16 @@ public final class BrokerLifecycle implements MetadataListener {
    */
   public void sendHeartbeatNow() {
     if (state == State.RUNNING || state == State.FENCED || state == State.STOPPING) {
-      sendHeartbeat();
+      try {
+        sendHeartbeat();
+      } catch (RuntimeException e) {
+        // Heartbeats may have stopped for good, and the caller would only fail its own request.
+        timers.schedule(
+            0,
+            () -> {
+              throw e;
+            });
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.tidemark.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.LifecycleConfig;
 import dev.tidemark.controller.BrokerIncarnation;
@@ -128,6 +129,20 @@ class BrokerLifecycleTest {
     life.onLoaded();
     advance(200);
     return life;
+  }
+
+  /** A request that waits for the lease would hide that heartbeats have stopped. */
+  @Test
+  void anExceptionInARequestedHeartbeatFailsTheShardAndNotTheCaller() {
+    BrokerLifecycle life = running();
+    life.shardStatus(
+        done -> {
+          throw new IllegalStateException("a bug");
+        });
+
+    life.sendHeartbeatNow();
+
+    assertThatThrownBy(() -> advance(10)).hasMessage("a bug");
   }
 
   @Test
