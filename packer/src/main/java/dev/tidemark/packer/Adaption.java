@@ -2,6 +2,7 @@ package dev.tidemark.packer;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.MethodNode;
@@ -40,7 +41,7 @@ final class Adaption {
   }
 
   static String wrapper(Type primitive) {
-    return WRAPPERS.get(primitive);
+    return Objects.requireNonNull(WRAPPERS.get(primitive));
   }
 
   /** Maps byte and short to int, which is how the JVM represents them on the stack. */
