@@ -78,8 +78,10 @@ public final class ClusterNode {
   private record Shards(List<SimShard> data, SimShard control) {}
 
   /**
-   * @param roles process.roles
-   * @param controllers ids of the first voters, whose hosts are n1, n2 and so on; none for a
+   * Creates the node and formats its disk.
+   *
+   * @param roles the value of {@code process.roles}
+   * @param controllers the ids of the initial voters, whose hosts are n1, n2 and so on; empty for a
    *     standalone node
    */
   ClusterNode(
@@ -200,7 +202,7 @@ public final class ClusterNode {
           return logDir;
         }
       } catch (IOException e) {
-        return logDir; // only the directory that holds the partition fails
+        return logDir; // a directory fails only if it holds the partition
       }
     }
     return metadataLogDir();
@@ -215,7 +217,10 @@ public final class ClusterNode {
     return onlineLogDirs.stream().<Directory>map(machine.disk().root()::directory).toList();
   }
 
-  /** Sets {@code log.dirs} for the next start, at which those in {@code failed} are unreadable. */
+  /**
+   * Sets {@code log.dirs} for the next start. The directories in {@code failed} are unreadable at
+   * that start.
+   */
   void setLogDirs(List<String> names, List<String> failed) {
     properties.put("log.dirs", String.join(",", names));
     onlineLogDirs = names.stream().filter(name -> !failed.contains(name)).toList();
@@ -354,7 +359,8 @@ public final class ClusterNode {
   }
 
   /**
-   * Restarts the process after each fatal error, unless it was killed or started in the meantime.
+   * Makes the process restart after each fatal error. A pending restart is dropped if the node is
+   * killed or started before it is due.
    */
   public void supervise() {
     supervised = true;

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a seed draws for the comparison of replicas: how often it runs, and whether one replica of a
+ * The seed's choices for replica comparison: how often it runs, and whether one replica of a
  * compacted topic gets a forged record.
  */
 final class ComparisonSetup {
@@ -78,7 +78,10 @@ final class ComparisonSetup {
             });
   }
 
-  /** Forges only a synced batch, so that the write changes nothing else about the file. */
+  /**
+   * Tries to forge a record in one replica, and returns false to retry later. It picks only a
+   * synced batch, so that the write changes nothing else about the file.
+   */
   private boolean forge(String topic) {
     ClusterNode node =
         cluster.node(checks.assigned(topic, 0).get(randomness.nextInt(DrawnTopics.REPLICAS)));
@@ -93,7 +96,7 @@ final class ComparisonSetup {
     try {
       return Forgery.forge(node, replica.log().id().dirName(), offset);
     } catch (IOException e) {
-      return true; // a partial write is damage for the scrubber
+      return true; // a partial write leaves damage for the scrubber to find
     }
   }
 
@@ -114,7 +117,7 @@ final class ComparisonSetup {
     }
   }
 
-  /** The live records that not all replicas have, with the nodes that have them. */
+  /** The live records that some replica lacks, each mapped to the nodes that have it. */
   private Map<String, List<Integer>> unequal(String topic) {
     List<Integer> nodes = checks.assigned(topic, 0);
     Map<String, List<Integer>> holders = new TreeMap<>();

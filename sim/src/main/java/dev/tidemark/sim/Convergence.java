@@ -38,8 +38,8 @@ final class Convergence {
   private static final long POLL_INTERVAL_MS = 50;
 
   /**
-   * Longer than a session timeout, so that state from before a fault does not count as
-   * availability.
+   * A wait that is longer than a session timeout, so that state left from before a fault is not
+   * mistaken for availability.
    */
   private static final long SETTLE_MS = 10_000;
 
@@ -84,14 +84,15 @@ final class Convergence {
   }
 
   /**
-   * Does the operator's part of decision 0021: the controller must not guess which of two diverged
-   * logs was committed. The checkers still report any acknowledged record that this loses.
+   * Requests an unclean election for each offline partition whose logs have diverged, as an
+   * operator must: the controller does not guess which log was committed (decision 0021). The
+   * checkers still report any acknowledged record that the election loses.
    */
   private void electAmongDivergedLogs() {
     if (replicas.offlineAndDiverged().isEmpty()) {
       return;
     }
-    cluster.scheduler.runForMs(STEP_TIMEOUT_MS); // the controller's own election comes first
+    cluster.scheduler.runForMs(STEP_TIMEOUT_MS); // lets the controller try its own election first
     for (LogId id : replicas.offlineAndDiverged()) {
       checks.expectUncleanElection(id);
       var request = AdminRequests.elect(true, id.topic(), id.partition());
@@ -154,7 +155,8 @@ final class Convergence {
   void verify(String topic, int partition, PartitionHistory history) throws IOException {
     String name = topic + "-" + partition;
     boolean isUnsafe = topic.equals(ClusterChecks.UNSAFE_TOPIC);
-    // Check both at one instant: an election under quorum commit can append a marker at any time.
+    // Check both conditions at the same instant, because an election under quorum commit can append
+    // a marker at any time.
     if (!await(
         () -> "equal logs of %s, read to their end".formatted(name),
         () ->
@@ -197,7 +199,10 @@ final class Convergence {
     }
   }
 
-  /** Looks up the assignment each time, because a reassignment may still complete. */
+  /**
+   * Whether all replicas have the same log. Looks up the assignment on each call, because a
+   * reassignment may still complete.
+   */
   private boolean isEqual(String topic, int partition) {
     return checks.assigned(topic, partition).stream()
             .map(id -> log(topic, partition, id))

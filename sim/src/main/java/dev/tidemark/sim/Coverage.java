@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * The features, APIs and configs that runs have used. APIs and topic configs are taken from the
- * wire, so they cannot be claimed falsely.
+ * requests on the network, so only those that were really sent are listed.
  */
 public final class Coverage implements Consumer<SentFrame> {
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);

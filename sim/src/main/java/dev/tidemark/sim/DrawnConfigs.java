@@ -52,7 +52,10 @@ final class DrawnConfigs {
     return draw(OF_TOPICS, randomness);
   }
 
-  /** Each key has its own randomness, so that adding a key does not change the others. */
+  /**
+   * Draws a subset of the table. Each key has its own random stream, so that adding a key does not
+   * change the draws for the others.
+   */
   private static Map<String, String> draw(List<String> table, SeededRandomness randomness) {
     Map<String, String> configs = new TreeMap<>();
     for (String entry : table) {

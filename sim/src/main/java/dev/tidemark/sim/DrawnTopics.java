@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Topics whose policies a seed draws, with limits small enough to be reached within a run. They are
- * checked only against the model, so any combination can be drawn.
+ * Topics whose cleanup policies and other configs are drawn from the seed, with limits small enough
+ * to be reached within a run. They are checked only against the model of the committed log, so any
+ * combination of configs can be drawn.
  */
 final class DrawnTopics {
   static final int REPLICAS = 3;
@@ -111,7 +112,7 @@ final class DrawnTopics {
     for (Topic topic : topics) {
       if (hasShortLivedProducers) {
         topic.configs.put(
-            "message.timestamp.type", "CreateTime"); // so that producers count as idle
+            "message.timestamp.type", "CreateTime"); // so that brokers see producers as idle
       }
       Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
       if (created != Errors.NONE) {

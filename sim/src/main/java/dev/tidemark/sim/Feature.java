@@ -39,16 +39,19 @@ public enum Feature {
   EXPIRING_TRANSACTIONAL_IDS,
   THROTTLED_REPLICATION,
 
-  /** Topics limit their batches, and their producers send invalid ones too. */
+  /** Topics set limits on batches, and their producers also send invalid batches. */
   INVALID_BATCHES,
 
-  /** Brokers have memory for few producers and small cleaner buffers; some producers write once. */
+  /**
+   * Brokers have a small heap, which limits producer state and cleaner buffers, and some producers
+   * write only once.
+   */
   SMALL_HEAP,
 
   /** A peer sends the controllers invalid requests. */
   MISCONFIGURED_BROKER;
 
-  /** As in reports: lower case, with dashes. */
+  /** The name used in reports: lower case, with dashes. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

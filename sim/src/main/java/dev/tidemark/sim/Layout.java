@@ -8,9 +8,10 @@ import java.util.List;
  * The size of a simulation's cluster and workload.
  *
  * @param nodes the number of brokers, 3 or more
- * @param votersApart whether three additional nodes are the controllers; if false, the seed
- *     decides, mostly for combined nodes
- * @param partitions of the main topic, 3 or more, initially with three replicas each
+ * @param votersApart whether the controllers are three additional nodes; if false, the seed
+ *     decides, and usually chooses combined nodes
+ * @param partitions the number of partitions of the main topic, 3 or more, initially with three
+ *     replicas each
  * @param recordsPerSecond the rate of the idempotent writers, 1 or more
  */
 public record Layout(int nodes, boolean votersApart, int partitions, int recordsPerSecond) {

@@ -30,7 +30,10 @@ import org.apache.kafka.common.resource.ResourceType;
 final class NodeFeatures {
   private static final String DENIED_TOPIC = "vault";
 
-  /** Per partition of the main topic, whose producers are never idle and so must all fit. */
+  /**
+   * The minimum heap per partition of the main topic. That topic's producers are never idle, so the
+   * state of all of them must fit.
+   */
   private static final int MIN_HEAP_BYTES = 100 << 10;
 
   private static final int PERCENT_LOG_DIRS = 40;
@@ -95,7 +98,7 @@ final class NodeFeatures {
     return configs;
   }
 
-  /** Call before the nodes start. */
+  /** Gives the brokers small heaps, if that feature is enabled. Call before the nodes start. */
   void limitHeaps() {
     if (has(Feature.SMALL_HEAP)) {
       SeededRandomness sizes = randomness.fork("heap");
@@ -121,7 +124,10 @@ final class NodeFeatures {
     return configs;
   }
 
-  /** The ACL precedes its topic in the metadata log, so no broker may ever serve that topic. */
+  /**
+   * Creates a topic that ACLs deny to clients, and a client that tries to use it. The ACLs precede
+   * the topic in the metadata log, so no broker may ever serve it.
+   */
   void denyOneTopic(Violations violations) {
     if (!has(Feature.AUTHORIZER)) {
       return;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * The parameters that a seed draws for a whole run: network latencies, sizes and timeouts. Varying
- * them makes cases common that are rare with other values.
+ * them reaches cases that would be rare with fixed values.
  *
  * @param syncs whether topics sync before they acknowledge
  * @param segmentBytes the segment size of the main topic
@@ -15,8 +15,8 @@ import java.util.TreeMap;
  * @param sessionMs {@code broker.session.timeout.ms}
  * @param lagMs {@code replica.lag.time.max.ms}
  * @param maxDistanceMs the maximum latency of a link
- * @param prefersDefaults whether a short session timeout is left unset, which gives the default mix
- *     of 3 s and 9 s
+ * @param prefersDefaults whether to leave the session timeout unset if the short one was drawn, so
+ *     that the default timeouts of 3 s and 9 s apply
  * @param hasDefaults whether the defaults replace the sizes and timeouts above
  */
 record RunParameters(
@@ -30,7 +30,7 @@ record RunParameters(
     boolean hasDefaults) {
   private static final int PERCENT_SYNCS = 33;
 
-  /** The largest batch of a writer has to fit. */
+  /** A segment must be able to hold a writer's largest batch. */
   private static final int MIN_SEGMENT_BYTES = 2_000;
 
   private static final int MAX_SHORT_SEGMENT_BYTES = 6_000;
@@ -54,7 +54,8 @@ record RunParameters(
   private static final long TOPIC_DELAY_LASTS_NS = 1_000_000_000;
 
   static RunParameters draw(SeededRandomness randomness, boolean hasDefaults, boolean mustSync) {
-    // With small Fetch responses, a distant follower would never catch up.
+    // Runs with high latency use large Fetch responses, because with small ones a follower would
+    // never catch up.
     boolean isFar = randomness.chance(50);
     return new RunParameters(
         randomness.chance(PERCENT_SYNCS) || mustSync,
@@ -129,7 +130,8 @@ record RunParameters(
   }
 
   /**
-   * Draws a latency for each link, an error for each clock, and page cache misses for some disks.
+   * Draws a latency for each link, an offset and a drift for each clock, and a page cache miss rate
+   * for some disks.
    */
   void applyTo(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("distances");

@@ -85,9 +85,10 @@ public final class Simulation {
   /**
    * The parameters of a run.
    *
-   * @param seconds the virtual time with faults, 1 or more
+   * @param seconds the virtual time during which faults are injected, 1 or more
    * @param faults the kinds that may be injected, with their rates and durations
-   * @param without the numbers of faults to skip; the others keep their times and kinds
+   * @param without the sequence numbers of the faults to skip; the other faults keep their times
+   *     and kinds
    */
   public record Plan(
       Layout layout, int seconds, Map<FaultKind, FaultShape> faults, Set<Integer> without) {
@@ -102,7 +103,7 @@ public final class Simulation {
    *
    * @param violations empty if the run passed
    * @param faultLog a line for each fault
-   * @param faultNumbers of all faults, including skipped ones
+   * @param faultNumbers the sequence numbers of all faults, including skipped ones
    * @param virtualMs the run's duration in virtual time
    * @param commits the number of successful offset commits
    * @param transactions the number of committed transactions
@@ -357,9 +358,9 @@ public final class Simulation {
   }
 
   /**
-   * The configs of the unsafe topic, which may lose records. It never syncs, although all machines
-   * may lose power at once in runs where the other topics do. With {@code uncleanElection}, a
-   * single fault can lose records.
+   * The configs of the unsafe topic, which may lose records. It never syncs, even in runs where the
+   * other topics do and all machines may therefore lose power at once. With {@code
+   * uncleanElection}, a single fault can lose records.
    */
   private static Map<String, String> unsafeConfigs(boolean uncleanElection) {
     return Map.of(
@@ -406,7 +407,10 @@ public final class Simulation {
     return !violations.all().isEmpty();
   }
 
-  /** With quorum commit, the topic gets any replication factor and slack that the brokers allow. */
+  /**
+   * Creates the main topic. With quorum commit, its replication factor and slack are drawn from all
+   * values that the number of brokers allows.
+   */
   private void createMainTopic() {
     SeededRandomness commit = cluster.randomness("commit");
     Map<String, String> configs = new TreeMap<>(parameters.topicConfigs());

@@ -56,7 +56,10 @@ public final class TransactionRequests {
     }
   }
 
-  /** Without {@code version2} it uses the protocol before KIP-890, as librdkafka does. */
+  /**
+   * If {@code version2} is false, the requests follow the protocol before KIP-890, as librdkafka's
+   * do.
+   */
   public TransactionRequests(String id, String topic, boolean version2) {
     this.id = id;
     this.topic = topic;
@@ -79,7 +82,10 @@ public final class TransactionRequests {
     return new Call(3, new FindCoordinatorRequestData().setKeyType(type.id()).setKey(key));
   }
 
-  /** The first InitProducerId starts a new producer; later ones bump its epoch (KIP-360). */
+  /**
+   * An InitProducerId request. The first one starts a new producer; later ones bump its epoch
+   * (KIP-360).
+   */
   public Call init(int timeoutMs) {
     return new Call(
         4,
@@ -145,7 +151,10 @@ public final class TransactionRequests {
             .setTopics(List.of(ofTopic)));
   }
 
-  /** Fails with UNSTABLE_OFFSET_COMMIT while a transaction holds an offset (KIP-447). */
+  /**
+   * An OffsetFetch request that fails with UNSTABLE_OFFSET_COMMIT while a transaction has a pending
+   * offset commit (KIP-447).
+   */
   public Call fetchStableOffset(String group, int partition) {
     var ofTopic =
         new OffsetFetchRequestTopics().setName(topic).setPartitionIndexes(List.of(partition));

@@ -16,9 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a seed draws for a run with transactions.
+ * The seed's choices for a run with transactions.
  *
- * @param compacted whether the cleaner works on the clients' topic and on the coordinators' log
+ * @param compacted whether the cleaner compacts the clients' topic and the transaction state topic
  * @param version2 whether the cluster stays at {@code transaction.version} 2
  * @param producerExpirationMs {@code producer.id.expiration.ms}; 0 for the default
  * @param idExpirationMs {@code transactional.id.expiration.ms}; 0 for the default
@@ -36,7 +36,7 @@ record TransactionSetup(
   private static final int MAX_DELETE_RETENTION_MS = 10_000;
   private static final String SHORT_SEGMENT_BYTES = "2000";
 
-  /** Null for a run without transactions. */
+  /** Draws the setup, or returns null for a run without transactions. */
   static @Nullable TransactionSetup draw(
       SeededRandomness randomness, boolean hasDefaults, Emphasis emphasis) {
     if (!randomness.chance(

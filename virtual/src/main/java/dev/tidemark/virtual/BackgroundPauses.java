@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
  * and before its completion is queued.
  *
  * <p>A paused task stays on the stack while {@link Scheduler#pause} runs other events on top of it.
- * That needs no thread, so a run stays deterministic. But monitors are reentrant and would not
- * exclude those events, so a task never pauses inside a synchronized method. A synchronized block
- * around a port call is not detected.
+ * That needs no thread, so a run stays deterministic. But those events run on the same thread and
+ * could enter a monitor that the task holds, so a task never pauses inside a synchronized method. A
+ * synchronized block around a port call is not detected.
  */
 final class BackgroundPauses {
   private static final long NS_PER_US = 1_000;
@@ -69,7 +69,10 @@ final class BackgroundPauses {
         : 0;
   }
 
-  /** The JDK's frames are left out, because they differ between JVMs. */
+  /**
+   * Whether the task is inside a synchronized method. Ignores the JDK's stack frames, which differ
+   * between JVMs.
+   */
   private static boolean holdsMonitor() {
     return STACK.walk(
         frames ->

@@ -1,7 +1,7 @@
 package dev.tidemark.virtual;
 
 /**
- * The sender's state when a frame was sent, which only the simulator can show to the receiver.
+ * The sender's state when a frame was sent. A receiver can see it only in the simulator.
  *
  * @param atNs the scheduler's time
  * @param underLease whether the sender held a leader lease

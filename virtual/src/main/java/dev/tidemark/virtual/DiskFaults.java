@@ -8,7 +8,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The faults to inject into a {@link VirtualDisk}. Counts refer to changes, never to reads. */
+/**
+ * The faults to inject into a {@link VirtualDisk}. Operations are counted only if they change the
+ * disk, so reads are never counted.
+ */
 public final class DiskFaults {
   /** The kinds of changes to a disk. */
   public enum Change {
@@ -31,8 +34,8 @@ public final class DiskFaults {
   }
 
   /**
-   * The disk hangs; a real call would not return. Only a test's background executor may catch this,
-   * and run the task again when the disk responds.
+   * Thrown where a real call would block forever on a hung disk. Only a test's background executor
+   * may catch this, and run the task again when the disk responds.
    */
   public static final class DiskHangError extends Error {
     private static final long serialVersionUID = 1L;
@@ -123,7 +126,7 @@ public final class DiskFaults {
     failAt = change;
   }
 
-  /** Fails one change of this kind, after {@code after} others of that kind. */
+  /** Fails one change of this kind, after letting {@code after} changes of that kind succeed. */
   public void failNext(Change kind, long after) {
     failing = kind;
     failAfter = after;

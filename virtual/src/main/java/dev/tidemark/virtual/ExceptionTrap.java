@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throws once from a port call, to simulate a bug there. It first skips a number of distinct call
- * sites, so that the few sites on the hot path do not get nearly all exceptions.
+ * Throws once from a port call, to simulate a bug there. The trap first lets a number of distinct
+ * call sites pass; otherwise nearly all exceptions would hit the few sites on the hot path.
  */
 public final class ExceptionTrap {
   /** The number of innermost frames that identify a call site. */
@@ -47,9 +47,10 @@ public final class ExceptionTrap {
   }
 
   /**
-   * A trap for {@link SimNode#setTrap}.
+   * Creates a trap for {@link SimNode#setTrap}.
    *
-   * @param inBackground whether it applies to the shards' background tasks or to their events
+   * @param inBackground true to throw in the shards' background tasks, false to throw in their
+   *     events
    */
   public ExceptionTrap(
       PortCall call, boolean inBackground, Predicate<SimShard> shards, int sitesToPass) {
@@ -59,7 +60,10 @@ public final class ExceptionTrap {
     this.sitesToPass = sitesToPass;
   }
 
-  /** A trap for the first such call that an event makes from the class with this simple name. */
+  /**
+   * A trap that throws the first time a shard's event makes {@code call} from the class with this
+   * simple name.
+   */
   public static ExceptionTrap within(String className, PortCall call) {
     ExceptionTrap trap = new ExceptionTrap(call, false, shard -> true, 0);
     trap.within = frame -> (className + ".java").equals(frame.getFileName());
@@ -85,7 +89,7 @@ public final class ExceptionTrap {
     return trap;
   }
 
-  /** Null until it has thrown. */
+  /** The exception that this trap has thrown, or null if it has not thrown yet. */
   public @Nullable InjectedException thrown() {
     return thrown;
   }
@@ -121,7 +125,10 @@ public final class ExceptionTrap {
     return thrown;
   }
 
-  /** The JDK's frames are left out, because they differ between JVMs. */
+  /**
+   * The innermost stack frames of the calling code. Ignores the JDK's frames, which differ between
+   * JVMs.
+   */
   private List<StackFrame> callSite() {
     return STACK.walk(
         frames ->

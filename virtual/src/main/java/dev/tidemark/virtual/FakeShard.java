@@ -66,12 +66,14 @@ public final class FakeShard implements Shard, Background {
     randomness = randomness.fork("next process");
   }
 
-  /** Holds back the tasks of queues whose name has this prefix. */
+  /** Holds back the background tasks of all queues whose name starts with {@code queues}. */
   public void hold(String queues) {
     heldQueues = queues;
   }
 
-  /** Resumes the tasks that were held or hung on a disk, in the order of each queue. */
+  /**
+   * Resumes the tasks that were held back or blocked on a hung disk, keeping each queue's order.
+   */
   public void release() {
     heldQueues = null;
     waiting.values().forEach(events::addAll);

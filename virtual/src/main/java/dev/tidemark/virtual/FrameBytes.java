@@ -30,8 +30,8 @@ public final class FrameBytes {
   }
 
   /**
-   * Overwrites the slices in {@code frame} with their files' current content, as far as that
-   * exists.
+   * Copies the file slices into {@code frame} again, from their files' current content. Bytes that
+   * a file no longer has are left unchanged.
    */
   static void readSlicesAgain(List<OutboundFrame.Part> parts, ByteBuffer frame) {
     int position = 0;

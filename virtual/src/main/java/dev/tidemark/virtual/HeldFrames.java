@@ -23,7 +23,7 @@ public final class HeldFrames {
     frames.remove(held);
   }
 
-  /** Describes those that a live process has held since before {@code beforeNs}. */
+  /** Describes the frames and slices that a live process has held since before {@code beforeNs}. */
   public List<String> since(long beforeNs) {
     frames.values().removeIf(one -> !one.isAlive.getAsBoolean());
     return frames.values().stream()

@@ -21,7 +21,9 @@ final class Inode {
   private long modifiedMs;
   private int writeBackErrors;
 
-  /** The number of copies between the original file and this one. */
+  /**
+   * How many times this file's content was copied: 0 for an original, 1 for its copy, and so on.
+   */
   int generation() {
     return generation;
   }
@@ -109,12 +111,18 @@ final class Inode {
     unsynced.clear();
   }
 
-  /** As in Linux, the pages that could not be written are marked clean. */
+  /**
+   * Discards the unsynced changes without making them durable, as Linux marks pages clean after it
+   * fails to write them.
+   */
   void syncFailed() {
     unsynced.clear();
   }
 
-  /** Fails the kernel's own write-back, which no process has been notified of yet. */
+  /**
+   * Simulates a failure of the kernel's background write-back. The process sees the error at its
+   * next sync.
+   */
   void writeBackFailed() {
     if (!unsynced.isEmpty()) {
       writeBackErrors++;

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * A damaged byte that only the simulated process sees. Checkers still read the intact byte, so they
- * need no exemption for damage that awaits its repair, and still notice every copy of it.
+ * need not tolerate damage that is not repaired yet, and they still detect the damage if the
+ * process copies it elsewhere.
  */
 record LatentRot(int position, byte intact, byte damaged) {
   /**
@@ -18,8 +19,9 @@ record LatentRot(int position, byte intact, byte damaged) {
   }
 
   /**
-   * Whether the rot survives a write. A write of the damaged byte is changed to the intact one, to
-   * keep it hidden.
+   * Whether the damage is still there after a write. If the write stores the damaged value again,
+   * that value is replaced in {@code written} by the intact one, so that checkers still do not see
+   * it.
    */
   boolean survives(byte[] written, int from) {
     int index = position - from;

@@ -50,7 +50,7 @@ public final class OtherProcess {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "-Xshare:off",
-                "-XX:TieredStopAtLevel=1", // it runs only for seconds
+                "-XX:TieredStopAtLevel=1", // starts faster, and the JVM runs only for seconds
                 main.getName()));
     command.addAll(Arrays.asList(args));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

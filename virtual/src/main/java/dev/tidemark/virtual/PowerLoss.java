@@ -1,8 +1,8 @@
 package dev.tidemark.virtual;
 
 /**
- * The effect of one power loss, drawn from a seed. Some lose all unsynced data, some little, and
- * most a mix.
+ * The effect of one power loss, drawn from a seed. Some power losses drop all unsynced data, some
+ * drop very little, and the rest drop a random share.
  */
 final class PowerLoss {
   private final SeededRandomness random;

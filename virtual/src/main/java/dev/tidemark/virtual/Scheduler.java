@@ -13,7 +13,7 @@ public final class Scheduler {
 
   private static final int MIN_SWEEP_SIZE = 128;
 
-  /** Paused events share one stack. */
+  /** Limits how many events are paused at once, because they are nested on one call stack. */
   private static final int MAX_PAUSED = 6;
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -63,7 +63,10 @@ public final class Scheduler {
     return eventNs + spentNs;
   }
 
-  /** Adds to the duration of the current event, which delays what it schedules afterwards. */
+  /**
+   * Adds to the duration of the current event. Anything that the event schedules afterwards is
+   * delayed by the same amount.
+   */
   public void spend(long ns) {
     spentNs += ns;
   }
@@ -115,8 +118,8 @@ public final class Scheduler {
   }
 
   /**
-   * Runs other events from within the current one, for at least {@code ns}. It takes longer if one
-   * of them pauses too, because paused events resume in reverse order.
+   * Pauses the current event for at least {@code ns}, and runs other events meanwhile. The pause is
+   * longer if one of those events pauses too, because paused events resume in reverse order.
    */
   void pause(long ns, String where) {
     Event resume = after(ns, where, "work resumes", () -> {});

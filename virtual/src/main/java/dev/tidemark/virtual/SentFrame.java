@@ -26,14 +26,16 @@ public record SentFrame(
     return !listenerName.equals(VirtualNetwork.DIALED) && bytes.getShort(LENGTH_BYTES) == api.id;
   }
 
-  /** Null for a response. */
+  /** The API of a request, or null if this frame is a response. */
   public @Nullable ApiKeys requestedApi() {
     return listenerName.equals(VirtualNetwork.DIALED)
         ? null
         : ApiKeys.forId(bytes.getShort(LENGTH_BYTES));
   }
 
-  /** Whether this is the response to a request of its connection. */
+  /**
+   * Whether this frame is the response to {@code request}, which must be from the same connection.
+   */
   public boolean isResponseTo(RequestHeader request) {
     return listenerName.equals(VirtualNetwork.DIALED)
         && bytes.getInt(LENGTH_BYTES) == request.correlationId();

@@ -180,7 +180,7 @@ public final class SimNode {
     portCalls.accept(call);
   }
 
-  /** Runs a port's implementation, whose own calls do not count as the process's. */
+  /** Runs a port's implementation without reporting the port calls that it makes itself. */
   void unobserved(Runnable port) {
     Consumer<PortCall> observer = portCalls;
     portCalls = SimNode::ignore;
@@ -190,7 +190,10 @@ public final class SimNode {
     portCalls = observer;
   }
 
-  /** Runs a transfer of file slices to another server, which receives any latent rot with them. */
+  /**
+   * Runs a transfer of file slices to another server with latent rot visible, so that the peer
+   * receives the damaged bytes.
+   */
   void transferToPeer(Runnable transfer) {
     boolean showedRot = showsRot;
     showsRot = true;
@@ -253,7 +256,7 @@ public final class SimNode {
     lease = condition;
   }
 
-  /** The state for a frame that is sent now. */
+  /** The node's current time and lease state, to attach to a frame that is being sent. */
   Departure departure() {
     return new Departure(scheduler.nowNs(), lease.getAsBoolean());
   }
@@ -276,7 +279,7 @@ public final class SimNode {
     frozen = false;
   }
 
-  /** Suspends the process until {@link #wake}, while time advances (SIGSTOP). */
+  /** Suspends the process until {@link #wake} is called, like SIGSTOP. Time keeps advancing. */
   public void freeze() {
     frozen = true;
     shards.forEach(SimShard::freeze);

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard in virtual time. It runs one event at a time, and each takes a short random time. Later
- * events wait meanwhile, and messages leave at the time that the event has reached.
+ * A shard in virtual time. It runs one event at a time, and each event takes a short random time,
+ * during which later events wait. A message's send time includes the time that the sending event
+ * has used so far.
  */
 public final class SimShard implements Shard, Timers, Background {
   /** The maximum random duration of an event, in microseconds. */
@@ -69,7 +70,7 @@ public final class SimShard implements Shard, Timers, Background {
   }
 
   /**
-   * From now on a sync within an event of this shard ends the run with an {@link AssertionError}.
+   * Makes any later sync within an event of this shard end the run with an {@link AssertionError}.
    */
   public void forbidSyncs() {
     maySync = false;
@@ -123,8 +124,8 @@ public final class SimShard implements Shard, Timers, Background {
   }
 
   /**
-   * Runs {@code event} as soon as this shard is free, possibly immediately. Call from a scheduler
-   * event, never from a shard's.
+   * Runs {@code event} as soon as this shard is free, possibly immediately. Call this from a
+   * scheduler event, never from a shard's event.
    */
   void arrive(Runnable event) {
     if (process.isAlive()) {
@@ -190,7 +191,10 @@ public final class SimShard implements Shard, Timers, Background {
     }
   }
 
-  /** Starts code of the process, as opposed to that of a port. */
+  /**
+   * Reports {@link PortCall#START} and runs an event that the process submitted. A port's internal
+   * events bypass this method.
+   */
   private void start(Runnable event) {
     node.onPortCall(PortCall.START);
     event.run();
@@ -223,7 +227,10 @@ public final class SimShard implements Shard, Timers, Background {
     return timer;
   }
 
-  /** A timer that became due while the shard was busy can still be canceled. */
+  /**
+   * A timer that can be canceled until its task starts, even if it became due while the shard was
+   * busy.
+   */
   private static final class ShardTimer implements Timer {
     private @Nullable Runnable task;
     private Scheduler.@Nullable Event event;

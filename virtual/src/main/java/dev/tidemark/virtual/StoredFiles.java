@@ -9,7 +9,7 @@ import java.util.NavigableSet;
 public final class StoredFiles {
   private final DirectoryInode dir;
 
-  /** A directory that does not exist is empty. */
+  /** Treats a directory that does not exist as empty. */
   StoredFiles(DirectoryInode root, String path) {
     DirectoryInode found = root;
     for (String name : path.split("/", -1)) {
@@ -18,7 +18,7 @@ public final class StoredFiles {
     this.dir = found == null ? new DirectoryInode() : found;
   }
 
-  /** A view, which is valid until the next event. */
+  /** The names of the directory's entries, as a view that is valid until the next event. */
   public NavigableSet<String> names() {
     return dir.nameSet();
   }

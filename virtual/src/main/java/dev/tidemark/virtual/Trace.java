@@ -54,7 +54,9 @@ public final class Trace {
     }
   }
 
-  /** {@link String#hashCode} is specified, so it is the same in every JVM. */
+  /**
+   * Adds text to the hash. {@link String#hashCode} is specified, so it is the same in every JVM.
+   */
   private void mix(String text) {
     mix(text.hashCode());
   }

@@ -62,7 +62,9 @@ final class VirtualConnection implements Connection {
     peer = other;
   }
 
-  /** Nothing is encrypted: the owner only sees the result that a handshake would have had. */
+  /**
+   * Sets the protocol and principal that a TLS handshake would have produced. Nothing is encrypted.
+   */
   void secure(String protocol, Optional<String> principal) {
     securityProtocol = protocol;
     tlsPrincipal = protocol.endsWith("SSL") ? principal : Optional.empty();
@@ -150,7 +152,8 @@ final class VirtualConnection implements Connection {
       return;
     }
     network.leaving(sent);
-    // Stepping is for Fetch requests. Scrubbing and comparison requests bypass it.
+    // Links are stepped to control Fetch requests, so connections for scrubbing and comparison are
+    // not held back.
     if (bytes.limit() >= LENGTH_BYTES + Short.BYTES && sent.isRequest(ApiKeys.DESCRIBE_LOG_DIRS)) {
       ignoresSteps = true;
       other.ignoresSteps = true;
@@ -193,14 +196,20 @@ final class VirtualConnection implements Connection {
     }
   }
 
-  /** The peer has lost this connection and resets it, but only while it has power. */
+  /**
+   * Delivers a reset from a peer that lost this connection in a power loss. Does nothing while the
+   * peer is still off.
+   */
   private void resetByPeer() {
     if (network.isOn(peerHost)) {
       network.carry(peerHost, host(), this::onPeerClosed);
     }
   }
 
-  /** A host has power again: the data sent to it meanwhile is retransmitted, and causes a reset. */
+  /**
+   * Called when a host has power again. Data that was sent to it while it was off is retransmitted,
+   * which resets the connection.
+   */
   void onPoweredOn(String host) {
     if (peerHost.equals(host) && inFlight > 0 && requireNonNull(peer).lostPower) {
       resetByPeer();
@@ -217,8 +226,9 @@ final class VirtualConnection implements Connection {
   // --- receiving ---
 
   /**
-   * Only a server's frames are overwritten on release: simulated clients keep responses, and taps
-   * keep requests.
+   * Wraps received bytes in a frame. Its memory is overwritten on release only at a server, because
+   * simulated clients keep using responses after release. A server gets a copy, because taps keep
+   * the requests.
    */
   private VirtualFrame frameOf(ByteBuffer bytes, Departure departure) {
     return new VirtualFrame(
@@ -301,7 +311,10 @@ final class VirtualConnection implements Connection {
     }
   }
 
-  /** As in the server's port, a failure on an accepted connection affects only that client. */
+  /**
+   * Closes the connection after its listener has thrown, and returns the exception to rethrow. As
+   * in the real server, a failure on an accepted connection affects only that client.
+   */
   private RuntimeException onListenerFailure(RuntimeException cause) {
     if (!shard.node().handlesFailures()) {
       return cause;
@@ -312,7 +325,7 @@ final class VirtualConnection implements Connection {
     return isDialed() ? cause : new ContainedException("connection " + id + " is closed", cause);
   }
 
-  /** This end's process has died, so its listener is not notified. */
+  /** Closes this end because its process has died. Its listener is not notified. */
   void die(boolean notifiesPeer) {
     closed = true;
     lostPower = !notifiesPeer;

@@ -92,7 +92,8 @@ public final class VirtualDisk {
   }
 
   /**
-   * Under this path, evicts the pages that a failed sync dropped when the process reopens the log.
+   * Enables eviction for files under this path: pages that a failed sync never wrote leave the page
+   * cache when the process reopens the log.
    */
   public void evictDroppedPagesUnder(String prefix) {
     evictingPrefix = prefix;
@@ -124,7 +125,7 @@ public final class VirtualDisk {
     return evictedIn.remove(dir);
   }
 
-  /** The kernel writes back its page cache. */
+  /** Makes all unsynced changes durable, as the kernel's background write-back does. */
   public void writeBack() {
     root.syncAll();
   }
@@ -171,7 +172,10 @@ public final class VirtualDisk {
     return slicesInUse;
   }
 
-  /** {@code onTaken} also gets the path of the slice's file. */
+  /**
+   * Sets listeners for the creation and release of slices. {@code onTaken} also gets the path of
+   * the slice's file.
+   */
   void trackSlices(BiConsumer<FileSlice, String> onTaken, Consumer<FileSlice> onReleased) {
     onSliceTaken = onTaken;
     onSliceReleased = onReleased;
@@ -212,20 +216,20 @@ public final class VirtualDisk {
     rot(path, position, 0x55);
   }
 
-  /** Flips the bits of {@code mask} in that byte. */
+  /** Flips the bits of {@code mask} in the byte at {@code position} of a file. */
   public void rot(String path, int position, int mask) {
     file(path).rot(position, mask);
   }
 
   /**
-   * Flips bits that only the process and its peers see, until they are overwritten. One byte per
-   * file.
+   * Damages a byte so that the process and its peers see the damage but checkers do not. It lasts
+   * until the byte is overwritten. A file can have one such byte.
    */
   public void rotLatently(String path, int position, int mask) {
     file(path).rotLatently(position, mask);
   }
 
-  /** False also if there is no such file. */
+  /** Whether the file exists and has latent rot. */
   public boolean hasLatentRot(String path) {
     Inode file = fileIfAny(path);
     return file != null && file.hasLatentRot();
@@ -279,7 +283,7 @@ public final class VirtualDisk {
     return random;
   }
 
-  /** The free space. Files are only counted if the disk has a capacity limit. */
+  /** The free space in bytes, or {@link Integer#MAX_VALUE} if the disk has no capacity limit. */
   long freeBytes() {
     long capacity = faults.capacityBytes();
     return capacity == Long.MAX_VALUE ? Integer.MAX_VALUE : capacity - usedBytes();

@@ -155,7 +155,8 @@ final class VirtualFile implements LogFile {
     }
 
     /**
-     * Reads as the kernel does, which still has the pages of a slice that was sent and released.
+     * Reads the slice even after its release, as the kernel can while it is still sending the
+     * pages.
      */
     int readPages(ByteBuffer target, int offset) {
       int wanted = Math.max(0, Math.min(target.remaining(), length - offset));

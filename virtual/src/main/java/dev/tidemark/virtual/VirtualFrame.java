@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A received frame. At a server its memory is overwritten on release, as a pool would reuse it. */
-@SuppressWarnings("ByteBufferBackingArray") // FrameBytes allocates them whole
+@SuppressWarnings("ByteBufferBackingArray") // FrameBytes allocates each buffer with its own array
 final class VirtualFrame implements InboundFrame {
   private static final byte POISON = (byte) 0xDB;
 

@@ -105,8 +105,8 @@ public final class VirtualNetwork {
   }
 
   /**
-   * Starts a listener that gives each connection to a random shard, and to the acceptor of that
-   * index.
+   * Starts a listener that assigns each connection to a random shard, using the acceptor for that
+   * shard's index.
    */
   public void listen(
       List<SimShard> shards,
@@ -177,7 +177,10 @@ public final class VirtualNetwork {
         host, source, () -> from.after(0, "connected", () -> near.open(attempt::onConnected)));
   }
 
-  /** A handshake does not wait for the stepped frames of other connections. */
+  /**
+   * Carries a step of a TCP handshake, which does not wait behind the frames that a stepped link
+   * holds back.
+   */
   private void carryHandshake(String from, String to, Runnable arrival) {
     long unused = carry(from, to, 0, new Held(false, true, arrival));
   }
@@ -226,7 +229,7 @@ public final class VirtualNetwork {
             link,
             "arrival",
             () -> {
-              // Held deliveries come first, to keep the link's order.
+              // A delivery queues behind those already held, to keep the link's order.
               boolean overtakes = delivery.ignoresSteps && stepped.contains(link);
               if (cuts.contains(link)
                   || (held.containsKey(link) && !overtakes)
@@ -257,7 +260,10 @@ public final class VirtualNetwork {
     cuts.add(link(from, to));
   }
 
-  /** A firewall refuses {@code from}'s connections and resets the open ones at its end only. */
+  /**
+   * Simulates a firewall that refuses new connections from {@code from} to {@code to}, and resets
+   * the open ones without notifying {@code to}.
+   */
   public void refuse(String from, String to) {
     refusing.add(link(from, to));
     forEachBetween(
@@ -318,7 +324,7 @@ public final class VirtualNetwork {
     delivered = departure;
   }
 
-  /** The departure of the frame that is being delivered. */
+  /** The sender's state at the time it sent the frame that is being delivered. */
   public Departure departure() {
     return delivered;
   }
@@ -393,7 +399,10 @@ public final class VirtualNetwork {
     }
   }
 
-  /** Makes each frame from one host to another wait for {@link #passFrame}. */
+  /**
+   * Makes the link from one host to another a stepped link, on which each frame waits for {@link
+   * #passFrame}.
+   */
   public void step(String from, String to) {
     stepped.add(link(from, to));
   }
@@ -437,7 +446,10 @@ public final class VirtualNetwork {
     forget(host, false);
   }
 
-  /** A host has power again. It resets old connections, though no process may be listening yet. */
+  /**
+   * Restores a host's power. The host resets its old connections, even if no process is listening
+   * yet.
+   */
   void powerOn(String host) {
     if (switchedOff.remove(host)) {
       List.copyOf(connections).forEach(one -> one.onPoweredOn(host));

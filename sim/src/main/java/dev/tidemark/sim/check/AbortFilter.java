@@ -18,13 +18,19 @@ public final class AbortFilter {
   private final Deque<AbortedTransaction> listed;
   private final Set<Long> aborting = new HashSet<>();
 
-  /** Keeps the aborted transactions in the response's order, which some clients rely on. */
+  /**
+   * Uses the aborted transactions in the order that the response lists them, without sorting,
+   * because some clients rely on that order.
+   */
   public AbortFilter(FetchResponseData.PartitionData data) {
     List<AbortedTransaction> aborted = data.abortedTransactions();
     this.listed = new ArrayDeque<>(aborted == null ? List.of() : aborted);
   }
 
-  /** Whether the application gets the records of the response's next batch. */
+  /**
+   * Whether the application receives this batch's records. Call for each batch of the response, in
+   * order.
+   */
   public boolean passes(RecordBatch batch) {
     while (!listed.isEmpty() && listed.element().firstOffset() <= batch.lastOffset()) {
       aborting.add(listed.remove().producerId());

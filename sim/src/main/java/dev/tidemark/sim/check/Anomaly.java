@@ -19,7 +19,7 @@ public enum Anomaly {
   /** A stored record was never delivered to a consumer. */
   UNSEEN;
 
-  /** As in reports: lower case, with dashes. */
+  /** The name used in reports: lower case, with dashes. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Checks that every topic stays available without a broker that does not return. */
+/** Checks that every topic stays available when one broker is lost and does not return. */
 public final class Availability {
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
@@ -25,7 +25,10 @@ public final class Availability {
   /** By partition, the offset that the high watermark has to reach. */
   private final Map<TopicPartition, Long> targets = new HashMap<>();
 
-  /** The cluster may have to operate without one of {@code suspects}. */
+  /**
+   * {@code suspects} are the brokers affected by the fault, one of which the cluster may have to do
+   * without.
+   */
   public Availability(
       SimulatedCluster cluster,
       ClusterChecks checks,
@@ -38,8 +41,8 @@ public final class Availability {
   }
 
   /**
-   * Returns the partitions that have no serving leader, or commit nothing although enough replicas
-   * remain.
+   * Returns the partitions that have no serving leader, or that cannot commit although enough
+   * replicas remain.
    */
   public List<String> unavailable() {
     List<String> unavailable = new ArrayList<>();
@@ -64,8 +67,8 @@ public final class Availability {
   }
 
   /**
-   * A partition may be offline if all its replicas are suspects, or if after an outage without
-   * syncs only a suspect may have the complete log.
+   * Whether a partition is allowed to be offline. It is if all its replicas are suspects, or if it
+   * never syncs and only a suspect may still have the complete log after an outage.
    */
   private boolean isExcused(String topic, PartitionRegistration state) {
     return Arrays.stream(state.replicas).allMatch(suspects::contains)

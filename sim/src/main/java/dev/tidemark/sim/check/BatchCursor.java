@@ -29,7 +29,10 @@ final class BatchCursor {
     this(false);
   }
 
-  /** With {@code readsRecords}, a batch that fails its CRC gets a different identity. */
+  /**
+   * If {@code readsRecords} is set, CRCs are verified, and a corrupt batch gets a different {@code
+   * BatchId} than the intact one.
+   */
   BatchCursor(boolean readsRecords) {
     this.readsRecords = readsRecords;
   }
@@ -60,7 +63,8 @@ final class BatchCursor {
   }
 
   /**
-   * Reads to the end, or until {@code reader} rejects a batch, which the next scan then repeats.
+   * Reads to the end of the log, or until {@code reader} rejects a batch. The next scan starts with
+   * the rejected batch.
    */
   void readMore(Directory dir, Predicate<BatchId> reader) throws IOException {
     List<String> segments =

@@ -24,7 +24,10 @@ final class BatchSequence {
     return nextOffset;
   }
 
-  /** Returns the committed batch that this one is a copy of; null after a violation. */
+  /**
+   * Checks the next batch. Returns the committed batch that it is a copy of, or null after
+   * reporting that there is none.
+   */
   @Nullable CommittedBatch accept(RecordBatch batch) {
     CommittedBatch source = model.sourceOf(batch);
     if (source == null) {
@@ -50,7 +53,9 @@ final class BatchSequence {
     return source;
   }
 
-  /** Skips to an offset, and checks that the skipped records may be missing. */
+  /**
+   * Skips to an offset, and reports each skipped record that compaction was not allowed to remove.
+   */
   void skipTo(long offset) {
     for (CommittedBatch skipped : model.between(nextOffset, offset)) {
       skipped.records().stream()

@@ -36,7 +36,10 @@ public final class ClientResponses implements Consumer<SentFrame> {
 
   /** Looks up the model of a partition. */
   interface Models {
-    /** The model for the topic that currently has this name, or this id if it is not zero. */
+    /**
+     * The model of a partition of the current topic with this id, or with this name if the id is
+     * zero.
+     */
     @Nullable CommittedLog current(String topic, Uuid topicId, int partition);
 
     /** The model for the replica that a host has open, which may belong to a deleted topic. */
@@ -88,7 +91,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
   private boolean onRequest(Request request) {
     if (request.data instanceof FetchRequestData fetch) {
       if (FetchRequest.replicaId(fetch) >= 0) {
-        return false; // a fault replays a follower's request
+        return false; // a follower's request that a fault has replayed
       }
       fetch
           .topics()
@@ -207,7 +210,10 @@ public final class ClientResponses implements Consumer<SentFrame> {
     }
   }
 
-  /** A stalled shard may pass an acknowledgement on after the topic was deleted and recreated. */
+  /**
+   * Whether the batch was committed to an earlier topic of the same name. A stalled shard may send
+   * the acknowledgment after the topic was deleted and recreated.
+   */
   private boolean isInEarlierIncarnation(
       Exchange exchange,
       ProduceResponseData.TopicProduceResponse topic,

@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * event costs a few comparisons per replica on its node.
  */
 public final class ClusterChecks implements NodeObserver, CommittedState {
-  /** A topic that the faults can make lose committed records, though never silently. */
+  /**
+   * A topic that may lose committed records under the injected faults, but must report every loss.
+   */
   public static final String UNSAFE_TOPIC = "froth";
 
   private static final String METADATA = "__cluster_metadata-0";
@@ -81,7 +83,10 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     private final ClusterNode node;
     private final List<ReplicaTracker> replicas = new ArrayList<>();
 
-    /** The partition epoch in the node's metadata when it closed a replica. */
+    /**
+     * For each replica that the node has closed, the partition epoch in the node's metadata at that
+     * time.
+     */
     private final Map<LogId, Integer> closedAtEpochs = new HashMap<>();
 
     private int next;
@@ -131,7 +136,10 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
       replicas.get(next++).check(ClusterChecks.this, node.id(), mayServe);
     }
 
-    /** A node with stale metadata acts on an unassignment long after it was committed. */
+    /**
+     * Whether the replica was unassigned from this node since it was closed. A node with stale
+     * metadata may act on an unassignment long after it was committed.
+     */
     private boolean wasUnassignedWhileClosed(LogId id) {
       Integer epoch = closedAtEpochs.remove(id);
       return epoch != null
@@ -142,7 +150,10 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
                           && !Replicas.contains(state.replicas, node.id()));
     }
 
-    /** Clients address a partition by name, even across a deletion of its topic. */
+    /**
+     * Finds a replica by topic name rather than id, because clients address a partition by name
+     * even after its topic was deleted and recreated.
+     */
     @Nullable ReplicaTracker findByName(LogId id) {
       return replicas.stream()
           .filter(one -> one.log.id().dirName().equals(id.dirName()))
@@ -233,7 +244,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   }
 
   /**
-   * Unless unclean elections were allowed, an election may lose only records that no replica has.
+   * Reports a violation if an election lost records that some replica still has, unless an unclean
+   * election was allowed.
    */
   private void requireUnavoidable(LogId id, List<CommittedBatch> lost) {
     if (lost.isEmpty() || metadata.allowsUncleanElection(id) || electedByOperator.contains(id)) {
@@ -251,8 +263,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   }
 
   /**
-   * Declares that no more faults will hit the running processes of other nodes, so they must not be
-   * fenced.
+   * Declares that no more faults will hit the running processes, except those of {@code suspects}.
+   * Fencing any of the others is then a violation.
    */
   public void expectNoFencingExcept(List<Integer> suspects) {
     Map<Integer, NodeInsight> running = new HashMap<>();
@@ -338,7 +350,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     partitionModels.keySet().forEach(id -> rememberTails(node, id));
   }
 
-  /** Saves the lost tails of a replica, which are about to be deleted with it. */
+  /** Remembers a replica's lost tail entries before they are deleted together with the replica. */
   private void rememberTails(ClusterNode node, LogId id) {
     try {
       for (Directory logDir : node.logDirectories()) {
@@ -380,8 +392,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   }
 
   /**
-   * Checks the whole logs of in-sync replicas: all of them, or only compacted and transactional
-   * ones.
+   * Checks the whole logs of in-sync replicas. Unless {@code ofAll} is set, checks only compacted
+   * and transactional logs.
    */
   public void checkWholeLogs(boolean ofAll) {
     for (NodeTracker node : nodes.values()) {
@@ -398,7 +410,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     }
   }
 
-  /** A fault may change the value of this record in one replica. */
+  /** Declares that a fault may change the value of this record in one replica. */
   public void expectForgery(LogId id, long offset) {
     modelOf(id).committed.allowForgery(offset);
     forgedTopics.add(id.topic());

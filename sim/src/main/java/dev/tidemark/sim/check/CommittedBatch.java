@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/** A batch as its leader had it when it was committed. */
+/** A copy of a batch, taken from the leader's log when the batch was committed. */
 final class CommittedBatch {
   final RecordBatch batch;
 
@@ -16,7 +16,7 @@ final class CommittedBatch {
   /** The transaction that the batch belongs to or ends. */
   final @Nullable TransactionSpan span;
 
-  /** In the scheduler's time, not a node's clock. */
+  /** The commit time, by the scheduler's clock rather than a node's. */
   final long committedAtMs;
 
   private @Nullable List<DecodedRecord> records;

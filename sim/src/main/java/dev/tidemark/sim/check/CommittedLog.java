@@ -130,7 +130,10 @@ final class CommittedLog {
     }
   }
 
-  /** Whether a log has the batch or has deleted it, according to its leader epochs. */
+  /**
+   * Whether a log contains the batch, judging by its leader epochs. Also true if the batch is below
+   * the log start offset.
+   */
   static boolean has(PartitionLog log, CommittedBatch one) {
     long offset = one.lastOffset;
     return offset < log.logStartOffset()
@@ -142,7 +145,10 @@ final class CommittedLog {
     return !lost.isEmpty();
   }
 
-  /** Null unless the batch is committed, or was before an unclean election. */
+  /**
+   * The committed batch that {@code batch} is a copy of, even if an unclean election has discarded
+   * it; null if there is none.
+   */
   @Nullable CommittedBatch sourceOf(RecordBatch batch) {
     CommittedBatch known = at(batch.lastOffset());
     return known != null && known.isSourceOf(batch)
@@ -154,8 +160,8 @@ final class CommittedLog {
   }
 
   /**
-   * Whether a producer's batch is committed at this offset, or was on a branch that an unclean
-   * election discarded.
+   * Whether a producer's batch was committed at this offset, even if an unclean election has
+   * discarded it since.
    */
   boolean hasAt(long baseOffset, RecordBatch sent) {
     List<DecodedRecord> records = DecodedRecord.of(sent);
@@ -178,7 +184,7 @@ final class CommittedLog {
         : null;
   }
 
-  /** The batches with an offset in the range. */
+  /** The batches that overlap the range from {@code start} to {@code end}, exclusive. */
   List<CommittedBatch> between(long start, long end) {
     return start >= end
         ? List.of()
@@ -215,13 +221,16 @@ final class CommittedLog {
     return count == 0 ? 0 : batches.get(count - 1).batch.nextOffset();
   }
 
-  /** The leader epoch of a record; beyond the end, that of the last one. */
+  /**
+   * The leader epoch of the record at an offset, or of the last record if the offset is beyond the
+   * end.
+   */
   int epochAt(long offset) {
     int count = firstWhere(one -> one.baseOffset > offset);
     return count == 0 ? -1 : batches.get(count - 1).batch.partitionLeaderEpoch();
   }
 
-  /** In the order of their first offsets. */
+  /** The partition's transactions, ordered by first offset. */
   List<TransactionSpan> spans() {
     return spans;
   }
@@ -245,8 +254,8 @@ final class CommittedLog {
   }
 
   /**
-   * Whether compaction may remove a record. Tombstones and markers must also outlast what they
-   * cancel.
+   * Whether compaction may remove a record. This does not check that a tombstone or marker outlasts
+   * the records that it cancels.
    */
   boolean isRemovable(CommittedBatch one, DecodedRecord record) {
     if (!isCompacted) {
@@ -268,13 +277,14 @@ final class CommittedLog {
     return deletableOffset;
   }
 
-  /** Records that DeleteRecords or retention covers the records below an offset. */
+  /** Notes that DeleteRecords or retention may delete the records below an offset. */
   void allowDeletionBelow(long offset) {
     deletableOffset = Math.max(deletableOffset, offset);
   }
 
   /**
-   * Allows a fault to change this record's value in one replica, and thus in that replica's copies.
+   * Allows a fault to change this record's value in one replica, and thus in any replica that
+   * copies from it.
    */
   void allowForgery(long offset) {
     forgedOffsets.add(offset);

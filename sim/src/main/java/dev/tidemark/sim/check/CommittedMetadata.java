@@ -33,7 +33,10 @@ final class CommittedMetadata {
   private final Map<LogId, PartitionRegistration> partitions = new HashMap<>();
   private final Map<LogId, List<PartitionRegistration>> states = new HashMap<>();
 
-  /** A node with old metadata may open a deleted topic's replica after its configs are gone. */
+  /**
+   * Kept because a node with stale metadata may open a deleted topic's replica after the topic's
+   * configs are gone.
+   */
   private final Map<Uuid, Integer> slackOfDeletedTopics = new HashMap<>();
 
   private MetadataImage newest = MetadataImage.EMPTY;
@@ -182,9 +185,10 @@ final class CommittedMetadata {
   }
 
   /**
-   * A replica outside ISR and ELR may lead only once they have shrunk to the slack; the same change
-   * may remove their last member. {@code leader-completeness} checks that its log has all committed
-   * records.
+   * Whether the new leader was a valid choice in a clean election. A replica outside the ISR and
+   * ELR may lead only once the two together have no more members than the slack; the election
+   * itself may remove one more member. The {@code leader-completeness} invariant checks separately
+   * that the leader has all committed records.
    */
   private static boolean mayLead(
       PartitionRegistration before, PartitionRegistration current, int slack) {

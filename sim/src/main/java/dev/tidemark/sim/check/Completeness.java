@@ -10,8 +10,8 @@ import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the leader has all committed records, and that no more members of ISR and ELR lack
- * one than the topic's slack allows.
+ * Checks that the leader has all committed records, and that the number of ISR and ELR members that
+ * lack a committed record is at most the topic's slack.
  */
 record Completeness(
     CommittedMetadata metadata, Violations violations, Completeness.OpenReplicas replicas) {

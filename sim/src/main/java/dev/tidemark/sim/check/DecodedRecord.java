@@ -32,7 +32,9 @@ record DecodedRecord(
     return records;
   }
 
-  /** Ignores the offset and timestamp, which a broker may assign. */
+  /**
+   * Compares key, value and headers, but not the offset and timestamp, which a broker may assign.
+   */
   boolean hasContentOf(DecodedRecord other) {
     return Objects.equals(key, other.key)
         && Objects.equals(value, other.value)

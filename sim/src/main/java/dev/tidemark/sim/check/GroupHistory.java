@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks that a consumer group's committed offsets only grow: every later OffsetFetch must see a
- * successful commit. The exception is a commit that got no response. It may take effect after later
- * ones, since the last commit to arrive wins.
+ * Checks that a consumer group's committed offsets only grow: once a commit has succeeded, no later
+ * OffsetFetch may return a lower offset. The exception is a commit that got no response. Such a
+ * commit may take effect after later ones, since the last commit to arrive wins.
  */
 public final class GroupHistory {
   private final Violations violations;
@@ -56,7 +56,7 @@ public final class GroupHistory {
     }
   }
 
-  /** Checks that a member at {@code position} received that offset next. */
+  /** Checks that the next record that a member received is the one at its {@code position}. */
   public void read(String member, int partition, long position, long offset) {
     if (offset != position) {
       violations.add(

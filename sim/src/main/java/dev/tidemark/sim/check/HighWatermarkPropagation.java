@@ -20,8 +20,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.image.TopicImage;
 
 /**
- * Checks on the wire that a follower's high watermark trails its leader's by one round trip, rather
- * than until the next record. Follower reads depend on that.
+ * Checks on the wire that a follower learns its leader's new high watermark within one round trip,
+ * without waiting for the next record. Follower reads depend on that.
  */
 public final class HighWatermarkPropagation implements Consumer<SentFrame> {
   private final Violations violations;

@@ -13,7 +13,9 @@ public enum Invariant {
   /** An {@code acks=all} response names the offset at which its batch is committed. */
   ACKNOWLEDGED_IS_COMMITTED,
 
-  /** A log starts above a record only if DeleteRecords or retention covers it. */
+  /**
+   * The log start offset moves past a record only if DeleteRecords or retention allows deleting it.
+   */
   RETENTION,
 
   /** ListOffsets returns the log's start, its end, or the first record at or after a timestamp. */
@@ -31,7 +33,10 @@ public enum Invariant {
   LEADER_COMPLETENESS,
   /** Each eligible leader replica (ELR) has all committed records. */
   CANDIDATE_COMPLETENESS,
-  /** Under quorum commit, at most slack members of ISR and ELR lack a committed record. */
+  /**
+   * Under quorum commit, the number of ISR and ELR members that lack a committed record is at most
+   * the slack.
+   */
   QUORUM_COMPLETENESS,
   /**
    * The high watermark passes a record only once all members of the committed ISR and ELR have it.
@@ -59,7 +64,10 @@ public enum Invariant {
   COMMITTED_IS_SYNCED,
   /** A follower's list of lost tails has exactly the offsets that it truncated. */
   LOST_TAIL_EXACT,
-  /** A new leader was in the ISR or ELR, unless both are empty. */
+  /**
+   * A new leader was in the ISR or ELR, unless those are empty or, under quorum commit, have shrunk
+   * to the slack.
+   */
   CLEAN_ELECTION,
   /** After a crash, a node recovers a prefix of its log, in whole batches. */
   WHOLE_PREFIX,
@@ -75,11 +83,16 @@ public enum Invariant {
   NO_DIFFERENCE,
   /** A group's committed offset never decreases or disappears. */
   COMMITTED_OFFSETS_STAY,
-  /** A read includes all records committed before its bound, and before its stated staleness. */
+  /**
+   * A read includes every record that is older than the requested staleness bound, or than the
+   * staleness that the response states.
+   */
   READ_FRESHNESS,
   /** A token is verified only if its record is committed, and reported lost only if it is not. */
   TOKEN_VERDICT,
-  /** Consumers and replicas lack only records that compaction may remove. */
+  /**
+   * The only records that a consumer or a replica may lack are those that compaction may remove.
+   */
   NOTHING_SKIPPED,
   /** A read_committed consumer gets no record of an aborted transaction. */
   ABORTED_READ,
@@ -93,10 +106,11 @@ public enum Invariant {
   LOST_TRANSACTION,
   /** Every transaction ends, even if its producer is gone. */
   HANGING_TRANSACTION,
-  /** A producer cannot commit once a successor has its transactional id. */
+  /** A producer cannot commit once a newer producer has taken over its transactional id. */
   ZOMBIE_COMMIT,
   /**
-   * Each replica's LSO follows from its batches and its high watermark, and bounds its responses.
+   * Each replica's LSO matches its batches and its high watermark, and its read_committed responses
+   * do not go beyond it.
    */
   LAST_STABLE_OFFSET,
   /** A replica's index has exactly the aborted transactions, and a response lists them in order. */
@@ -104,7 +118,7 @@ public enum Invariant {
   /** Consume-transform-produce commits one output for each input that its group has consumed. */
   EXACTLY_ONCE;
 
-  /** As in reports: lower case, with dashes. */
+  /** The name used in reports: lower case, with dashes. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -17,13 +17,13 @@ import java.util.Map;
  */
 public record LeaderObservation(
     int nodeId, int epoch, long endOffset, long notBeforeNs, long receivedNs) {
-  /** The response has no end offset. */
+  /** The value of {@code endOffset} for a response that reports none. */
   public static final long NO_END = -1;
 
   /**
-   * Finds the violations among one partition's responses: two leaders in one epoch; a response of
-   * an old epoch sent after one of a newer epoch was received, which means two leaders at a time;
-   * an end offset that decreases.
+   * Finds three kinds of violation among one partition's responses. Two nodes led in the same
+   * epoch. A response of an old epoch was sent after a response of a newer epoch was received, so
+   * two nodes led at once. Or the end offset decreased.
    */
   public static List<String> violations(List<LeaderObservation> responses) {
     List<String> violations = new ArrayList<>();

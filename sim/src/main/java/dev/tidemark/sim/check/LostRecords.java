@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** The recorded losses of a partition, which account for records that only a leader had. */
+/**
+ * The recorded losses of a partition. They explain why a record that only the leader had may be
+ * missing from the final log.
+ */
 public final class LostRecords {
 
   private final String topic;
@@ -36,8 +39,8 @@ public final class LostRecords {
   }
 
   /**
-   * Returns the exact lost tails of a node's replica, including those that earlier replicas left
-   * there.
+   * Returns the exact lost tails of a node's replica, including those in directories left by its
+   * earlier replicas of the partition.
    */
   static List<LostTailEntry> listed(LogId id, int nodeId, Directory logDir) throws IOException {
     List<LostTailEntry> listed = new ArrayList<>();
@@ -52,7 +55,10 @@ public final class LostRecords {
     return listed;
   }
 
-  /** A damaged list excuses no loss. Its entries were saved before the fault damaged it. */
+  /**
+   * Returns a partition directory's lost tails, or none if the list is corrupt. The checker saves
+   * the entries before a fault damages the list.
+   */
   private static List<LostTail> readable(Directory partition) throws IOException {
     try {
       return LostTails.listedIn(partition);
@@ -73,8 +79,9 @@ public final class LostRecords {
   }
 
   /**
-   * Whether the leader that acknowledged a record lists it in an exact lost tail, or had it
-   * destroyed. Unconfirmed entries and the losses of other brokers excuse nothing.
+   * Whether a missing record is explained: the leader that acknowledged it lists it in an exact
+   * lost tail, or a fault or reassignment removed it from that leader. Unconfirmed entries and the
+   * losses of other brokers are ignored.
    */
   boolean accountsFor(int broker, int leaderEpoch, long offset) {
     return exact.stream()

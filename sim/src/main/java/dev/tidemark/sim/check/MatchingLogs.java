@@ -27,7 +27,7 @@ final class MatchingLogs {
     this.violations = violations;
   }
 
-  /** Rescans a node's log next time, because its disk may have changed. */
+  /** Makes the next check rescan a node's log from the start, because its disk may have changed. */
   void forget(int nodeId) {
     cursors.remove(nodeId);
   }

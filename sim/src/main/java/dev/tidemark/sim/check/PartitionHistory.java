@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * </ul>
  */
 public final class PartitionHistory {
-  /** Further anomalies of a kind are only counted. */
+  /** How many anomalies of each kind are reported; further ones are only counted. */
   private static final int MAX_REPORTED = 5;
 
   private final int partition;
@@ -124,8 +124,8 @@ public final class PartitionHistory {
   }
 
   /**
-   * A Produce response has no leader epoch, so it is derived from the broker's observed epoch
-   * starts.
+   * Records where a broker's leader epoch starts. A Produce response has no leader epoch, so the
+   * epoch of an acknowledgment is derived from these offsets.
    */
   void epochStarts(int broker, int leaderEpoch, long startOffset) {
     epochsOf(broker).tailMap(startOffset).clear();
@@ -146,7 +146,7 @@ public final class PartitionHistory {
     }
   }
 
-  /** Checks that a consumer at {@code position} received that offset next. */
+  /** Checks that the next record that a consumer received is the one at its {@code position}. */
   public void read(long position, long offset) {
     if (offset != position) {
       anomaly(
@@ -203,8 +203,8 @@ public final class PartitionHistory {
   }
 
   /**
-   * Also checks that every record was read, and that {@code lost} accounts for each lost acks=1
-   * record.
+   * Like {@link #verify(List)}, but also checks that every record was read, and that {@code lost}
+   * accounts for each lost acks=1 record.
    */
   public List<String> verify(List<StoredRecord> records, LostRecords lost) {
     requireSeen(records);

@@ -43,7 +43,10 @@ final class PartitionModel {
     return id.topic().equals(ClusterChecks.UNSAFE_TOPIC);
   }
 
-  /** The committed log is unknown until the winner of this election leads. */
+  /**
+   * Notes an unclean election. What remains of the committed log is unknown until the elected
+   * replica starts leading.
+   */
   void onUncleanElection(int leaderEpoch) {
     awaitsUncleanLeader |= mayLoseRecords() && leaderEpoch > uncleanEpoch;
     uncleanEpoch = mayLoseRecords() ? leaderEpoch : uncleanEpoch;
@@ -63,7 +66,7 @@ final class PartitionModel {
   /** Applies a leader's high watermark; returns true if it extends the committed log. */
   boolean advance(int nodeId, ReplicaTracker leader, long highWatermark) {
     if (leader.leaderEpoch() < uncleanEpoch && !awaitsUncleanLeader) {
-      // Alone in its old ISR, a deposed leader still moves its high watermark.
+      // A deposed leader that was the only member of its old ISR still advances its high watermark.
       leader.commits.read(leader.log.logStartOffset(), highWatermark, committed::addAsLost);
       return false;
     }
@@ -77,8 +80,8 @@ final class PartitionModel {
   }
 
   /**
-   * Records that a node may respond as the leader. Returns its successor if one has already served,
-   * or null.
+   * Records that a node may respond as the leader. Returns a description of a later leader that has
+   * already served, or null if there is none.
    */
   @Nullable String serve(int nodeId, int leaderEpoch) {
     if (leaderEpoch > servingEpoch) {
@@ -107,8 +110,8 @@ final class PartitionModel {
   }
 
   /**
-   * Like {@link #missingIn}, for a node without an open log; also null if its end offset is
-   * unknown.
+   * Like {@link #missingIn}, for a node without an open log. Also returns null if that log's end
+   * offset is unknown.
    */
   @Nullable String missingOn(int nodeId) {
     long endOffset = committed.endOffset();

@@ -45,7 +45,10 @@ public final class ReadChecks {
     return new Arrival(key, violations.nowMs(), of(key).endOffset());
   }
 
-  /** A negative bound requires nothing. */
+  /**
+   * Checks that a read includes everything committed {@code boundMs} before it arrived. A negative
+   * bound disables the check.
+   */
   private void requireFresh(String host, Arrival arrival, long boundMs, long highWatermark) {
     long needed =
         boundMs == 0
@@ -60,7 +63,10 @@ public final class ReadChecks {
     }
   }
 
-  /** Checks the records, the requested bound, the stated staleness and both tokens. */
+  /**
+   * Checks a served read: its records, the requested staleness bound, the stated staleness, and the
+   * tokens in the request and the response.
+   */
   public void onServed(String host, Arrival arrival, ContractRead read, Served served) {
     requireFresh(host, arrival, read.maxStalenessMs(), served.highWatermark());
     requireFresh(host, arrival, served.stalenessMs(), served.highWatermark());
@@ -85,7 +91,7 @@ public final class ReadChecks {
     }
   }
 
-  /** Checks that a negative verdict is true. */
+  /** Checks that the verdict with which a token was rejected is correct. */
   public void onRejected(String host, Arrival arrival, Position token, TokenRejected rejected) {
     CommittedLog model = of(arrival.partition());
     boolean holds =
@@ -103,7 +109,7 @@ public final class ReadChecks {
     }
   }
 
-  /** The token of an acks=all write must name a committed record. */
+  /** Checks that the token of an acks=all write names a committed record. */
   public void requireCommitted(String host, String topic, Position token) {
     if (!isCommitted(of(new TopicPartition(topic, token.partition())), token)) {
       violations.add(

@@ -70,7 +70,8 @@ final class RecoveredLogs {
     List<BatchCursor.BatchId> batches = batches(log);
     if (batches != null) {
       boolean mayUndo = mayUndoTruncation(replica, losesPower);
-      // A log that is being emptied has no segment for a moment, and its checkpoint claims nothing.
+      // A log that is being emptied briefly has no segment, and its checkpoint marks nothing as
+      // synced.
       boolean isBeingEmptied = mayUndo && log.sizeInBytes() == 0;
       ended.put(
           new ReplicaId(nodeId, log.id()),
@@ -84,7 +85,10 @@ final class RecoveredLogs {
     }
   }
 
-  /** A truncation is durable only with its sync, and the follower does not fetch before that. */
+  /**
+   * Whether the last truncation may be undone when the log is reopened. A truncation is durable
+   * only once it is synced, and the follower does not fetch until then.
+   */
   private static boolean mayUndoTruncation(ReplicaTracker replica, boolean losesPower) {
     return replica.log.hasFailedInTruncation()
         || (losesPower
@@ -141,7 +145,7 @@ final class RecoveredLogs {
     }
   }
 
-  /** Returns null if the disk cannot be read. */
+  /** The batches in a log's files, or null if the disk cannot be read. */
   private static @Nullable List<BatchCursor.BatchId> batches(PartitionLog log) {
     List<BatchCursor.BatchId> batches = new ArrayList<>();
     try {
@@ -153,12 +157,13 @@ final class RecoveredLogs {
   }
 
   /**
-   * Called after a node has opened a log; at most an epoch marker was appended since. Recovery may
-   * complete a compaction, so only the end of a {@code compacted} log is compared.
+   * Called after a node has opened a log, when nothing but an epoch marker can have been appended
+   * to it. Recovery may complete a compaction, so only the end of a {@code compacted} log is
+   * compared.
    */
   void onOpened(ClusterNode node, PartitionLog log, boolean compacted) {
     LogBeforeCrash before = ended.remove(new ReplicaId(node.id(), log.id()));
-    // A sync that fails during recovery loses unsynced pages that the kill had left.
+    // A sync that fails during recovery loses the unsynced pages that had survived the kill.
     boolean lostPages = node.machine().disk().takeEviction(log.dir().path());
     List<BatchCursor.BatchId> recovered = before == null ? null : batches(log);
     if (before == null || recovered == null) {
@@ -200,7 +205,8 @@ final class RecoveredLogs {
   }
 
   /**
-   * A leader under quorum commit appends its marker in the same event in which it resumes serving.
+   * Whether the last batch is the epoch marker that this node has just appended. A leader under
+   * quorum commit appends it in the same event in which it resumes serving.
    */
   private static boolean endsWithOwnMarker(
       ClusterNode node,

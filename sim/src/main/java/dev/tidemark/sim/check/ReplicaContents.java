@@ -59,7 +59,8 @@ final class ReplicaContents {
         highWatermark,
         batch -> {
           CommittedBatch unused = sequence.accept(batch);
-          // The cleaner syncs its output before it replaces any segment.
+          // This holds for compacted segments too, because the cleaner syncs its output before it
+          // replaces any segment.
           if (log.config().syncBeforeAck() && !newBatches.isDurable()) {
             sequence.add(
                 Invariant.COMMITTED_IS_SYNCED,
@@ -172,7 +173,8 @@ final class ReplicaContents {
   }
 
   /**
-   * The LSO is the start of the oldest transaction for which the replica has records but no marker.
+   * Checks that the LSO is the first offset of the oldest transaction for which the replica has
+   * records but no marker.
    */
   void checkStableOffset(long highWatermark) {
     long actual = log.lastStableOffset(highWatermark);
@@ -193,8 +195,9 @@ final class ReplicaContents {
   }
 
   /**
-   * The LSO may pass a transaction if the replica has its marker above the high watermark, as after
-   * a restart, or never got its records.
+   * Whether the LSO may be beyond the start of a transaction that is still open in the model. It
+   * may if the replica has the marker above its high watermark, as after a restart, or never got
+   * the transaction's records.
    */
   private boolean mayPass(TransactionSpan span, long stableOffset, long highWatermark) {
     List<RecordBatch> own = new ArrayList<>();
@@ -218,7 +221,8 @@ final class ReplicaContents {
   }
 
   /**
-   * A running replica deletes only records that DeleteRecords or retention covers, on any replica.
+   * Checks that the log start offset has moved only past records that DeleteRecords, or retention
+   * on any replica, allows deleting.
    */
   void checkLogStart() {
     long start = log.logStartOffset();

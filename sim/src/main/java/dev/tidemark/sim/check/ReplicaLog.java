@@ -28,7 +28,10 @@ public final class ReplicaLog {
     return readSegments(logDir, topic, partition, 0);
   }
 
-  /** Skips segments that lie wholly below the offset: they await deletion, and may be damaged. */
+  /**
+   * Concatenates the segments, except those entirely below {@code startOffset}, which await
+   * deletion and may be damaged.
+   */
   private static ByteBuffer readSegments(
       Directory logDir, String topic, int partition, long startOffset) throws IOException {
     String name = topic + "-" + partition;

@@ -95,7 +95,10 @@ public final class ReplicaSurvey {
         .toList();
   }
 
-  /** Call once all replicas of the partition have the same log. */
+  /**
+   * Checks that the replicas of a partition have the same producer state. Call once they all have
+   * the same log.
+   */
   public void compareProducers(String topic, int partition, Predicate<Long> producerIds) {
     Map<List<String>, Integer> known = new LinkedHashMap<>();
     replicas(topic, partition)

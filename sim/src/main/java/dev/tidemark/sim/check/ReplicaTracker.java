@@ -52,7 +52,7 @@ final class ReplicaTracker {
     this.commits = contents.reader();
   }
 
-  /** The offset below which other replicas are sure to have this replica's records. */
+  /** The offset below which other replicas are guaranteed to have this replica's records. */
   long safeEndOffset() {
     return model.mayLoseRecords() ? 0 : replica.highWatermark();
   }
@@ -92,8 +92,8 @@ final class ReplicaTracker {
       contents.onTruncated();
       checks.onOpenedOrTruncated(this);
     }
-    // A replica that missed a tombstone is emptied without a lost tail: the others have its
-    // records.
+    // A replica that missed a tombstone is emptied and records no lost tail, because the other
+    // replicas have its records.
     boolean isCopiedAgain =
         end < endOffset && log.sizeInBytes() == 0 && endOffset < checks.purgedEndOffset(log.id());
     if (end < endOffset && (end == 0 || end > log.logStartOffset()) && !isCopiedAgain) {
@@ -135,7 +135,7 @@ final class ReplicaTracker {
             .filter(one -> newEndOffset <= one.startOffset() && one.startOffset() < endOffset)
             .count();
     long records = endOffset - newEndOffset - markers;
-    // A repair reaches into compacted segments, which have fewer records than offsets.
+    // A repair may truncate into compacted segments, which have fewer records than offsets.
     boolean isRepair = differed && log.config().compact();
     boolean isListed =
         listed.stream()

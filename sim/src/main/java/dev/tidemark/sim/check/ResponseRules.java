@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sentAtMs when the request was sent
  * @param endOffsetThen the committed end offset at that instant
- * @param maxStalenessMs the topic's bound; negative without one
+ * @param maxStalenessMs the topic's staleness bound; negative if it has none
  */
 record ResponseRules(
     CommittedLog model,
@@ -59,7 +59,8 @@ record ResponseRules(
   }
 
   /**
-   * A read at a consistency level follows the rules of a Fetch, and also returns its next offset.
+   * Checks a read at a consistency level by the rules of a Fetch, and also checks that its next
+   * offset skips no record.
    */
   void served(boolean isReadCommitted, Served served) {
     var data =
@@ -78,7 +79,7 @@ record ResponseRules(
     new BatchSequence(model, violations, this::where, end).skipTo(served.nextOffset());
   }
 
-  /** Returns the consumer's next offset. */
+  /** Checks the records of a response, and returns the consumer's next offset. */
   private long checkRecords(
       long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
     long highWatermark = data.highWatermark();
@@ -132,7 +133,10 @@ record ResponseRules(
     }
   }
 
-  /** Checks a successful {@code acks=all} write. A duplicate of an old batch has no offset. */
+  /**
+   * Checks a successful {@code acks=all} write. The response to a duplicate of an old batch has no
+   * offset, and is not checked.
+   */
   void acknowledged(RecordBatch sent, long baseOffset) {
     if (baseOffset >= 0 && !model.hasAt(baseOffset, sent)) {
       add(
@@ -178,8 +182,8 @@ record ResponseRules(
   }
 
   /**
-   * Whether every replica must still have a record with this timestamp or a later one below an
-   * offset.
+   * Whether there is a record below {@code endOffset} that has this timestamp or a later one, and
+   * that no replica may have removed.
    */
   private boolean keepsRecordFrom(long timestamp, long endOffset) {
     long start = model.deletableOffset();

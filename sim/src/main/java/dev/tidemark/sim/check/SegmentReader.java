@@ -11,7 +11,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
 /**
- * Reads the batches in a replica's files. Continuing from the last offset reads only the new bytes.
+ * Reads the batches in a replica's files. A read that continues where the last one ended reads only
+ * the new bytes.
  */
 final class SegmentReader {
   private static final String SUFFIX = ".log";
@@ -29,8 +30,8 @@ final class SegmentReader {
   }
 
   /**
-   * Passes {@code reader} the batches whose last offsets are in the range. A damaged header ends
-   * its segment.
+   * Calls {@code reader} for each batch whose last offset is in the range. After a damaged header,
+   * the rest of that segment is skipped.
    */
   void read(long startOffset, long endOffset, Consumer<RecordBatch> reader) {
     if (startOffset >= endOffset) {

@@ -37,7 +37,10 @@ public record StoredRecord(long offset, String key, String from) {
     return records;
   }
 
-  /** Names an epoch marker like a writer's record, so that all checks cover its offset too. */
+  /**
+   * Returns a record's key. An epoch marker gets a key in the same form as a writer's record, so
+   * that all checks cover its offset too.
+   */
   public static String keyOf(Record record) {
     String key = StandardCharsets.UTF_8.decode(record.key()).toString();
     return key.startsWith("\0") ? MARKER + record.offset() : key;

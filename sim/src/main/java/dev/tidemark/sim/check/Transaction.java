@@ -38,8 +38,8 @@ public final class Transaction {
   }
 
   /**
-   * {@code afterFencing} is true if a successor got a later epoch before this request was first
-   * sent.
+   * Records a commit request. {@code afterFencing} is true if a newer producer got a later epoch
+   * before the request was first sent.
    */
   public void onCommitRequested(boolean afterFencing) {
     commitRequested = true;
@@ -84,7 +84,10 @@ public final class Transaction {
     };
   }
 
-  /** Once all markers are replicated, a committed transaction has each of its records once. */
+  /**
+   * Checks that the logs hold each record of a committed transaction exactly once. Call once all
+   * markers are replicated.
+   */
   void verify() {
     List<String> written = acknowledgedKeys.stream().sorted().toList();
     List<String> stored = committedKeys.stream().sorted().toList();

@@ -23,12 +23,18 @@ import org.apache.kafka.coordinator.transaction.TransactionLog;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 
-/** Checks the transactions of one topic, and the application that copies records within it. */
+/**
+ * Checks the transactions of one topic, and the consume-transform-produce application that copies
+ * records between its partitions.
+ */
 public final class TransactionHistory {
   public static final String TOPIC = "ledger";
   public static final int PARTITIONS = 3;
 
-  /** The committed records of this partition whose keys start with {@link #INPUT} are copied. */
+  /**
+   * The partition from which the application copies each committed record whose key starts with
+   * {@link #INPUT}.
+   */
   public static final int INPUT_PARTITION = 0;
 
   public static final int OUTPUT_PARTITION = 2;
@@ -42,7 +48,9 @@ public final class TransactionHistory {
   private final List<CommittedLog> coordinatorLogs = new ArrayList<>();
   private long groupOffset;
 
-  /** What an application gets from a Fetch response, and where it continues. */
+  /**
+   * The keys that an application gets from a Fetch response, and the offset that it fetches next.
+   */
   public record Delivery(List<String> keys, long nextOffset) {}
 
   private boolean idsExpire;
@@ -121,14 +129,14 @@ public final class TransactionHistory {
     return new Delivery(keys, next);
   }
 
-  /** The copying application has fetched its group's stable offset. */
+  /** Records the stable offset that the copying application has fetched for its group. */
   public void onGroupOffset(long offset) {
     groupOffset = Math.max(groupOffset, offset);
   }
 
   /**
-   * A producer got an error that ends its transaction, so its coordinator must have bumped its
-   * epoch.
+   * Called when a producer gets an error that ends its transaction. Checks that the coordinator has
+   * really bumped the producer's epoch.
    */
   public void onFenced(
       String transactionalId, long producerId, short epoch, Errors error, String description) {
@@ -144,8 +152,8 @@ public final class TransactionHistory {
       ByteBuffer bytes = value.duplicate();
       short version = bytes.getShort();
       TransactionLogValue stored = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
-      // A coordinator waits neither for the record of a completion nor for an expired id's
-      // tombstone.
+      // The model may lag, because a coordinator does not wait for a completion record or an
+      // expired id's tombstone to commit.
       boolean mayHaveExpired =
           idsExpire
               && error == Errors.INVALID_PRODUCER_ID_MAPPING
@@ -158,7 +166,7 @@ public final class TransactionHistory {
     }
   }
 
-  /** Declares that coordinators may expire an id between its transactions. */
+  /** Declares that coordinators may expire a transactional id between its transactions. */
   public void expectIdExpiry() {
     idsExpire = true;
   }
@@ -195,7 +203,10 @@ public final class TransactionHistory {
         .sorted(Comparator.comparingLong(DecodedRecord::offset));
   }
 
-  /** Call once no transaction is open and all input is consumed. */
+  /**
+   * Checks all transactions, and that each input has exactly one output. Call once no transaction
+   * is open and all input is consumed.
+   */
   public void verify() {
     transactions.values().forEach(Transaction::verify);
     List<String> expected = inputs().map(record -> OUTPUT + record.keyText()).toList();

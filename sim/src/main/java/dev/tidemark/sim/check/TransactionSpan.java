@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A producer's batches in one partition, from its first one to the next marker. */
+/**
+ * One transaction's batches in one partition, from the producer's first batch to its next marker.
+ */
 final class TransactionSpan {
   final long producerId;
   final long firstOffset;
@@ -33,7 +35,9 @@ final class TransactionSpan {
     return Boolean.FALSE.equals(commits);
   }
 
-  /** False if earlier evidence showed the other outcome. */
+  /**
+   * Records evidence of the outcome. Returns false if earlier evidence showed the opposite outcome.
+   */
   boolean observe(boolean commit) {
     commits = commits == null ? commit : commits;
     return commits == commit;

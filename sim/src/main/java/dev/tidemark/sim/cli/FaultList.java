@@ -15,12 +15,18 @@ final class FaultList {
   private static final Pattern ENTRY =
       Pattern.compile("([^:]*)(?::(\\d{1,3})(?::([1-9]\\d{0,4}))?)?");
 
-  /** A run has to heal within a bounded time after its last fault started. */
+  /**
+   * Limits a fault's duration, because a run must recover within a bounded time after its last
+   * fault started.
+   */
   private static final int MAX_DURATION_MS = 30_000;
 
   private FaultList() {}
 
-  /** Throws {@link IllegalArgumentException} with the problem and the valid values. */
+  /**
+   * Parses the list. Throws an {@link IllegalArgumentException} that names the problem and the
+   * valid values.
+   */
   static Map<FaultKind, FaultShape> parse(String list) {
     Map<FaultKind, FaultShape> faults = new EnumMap<>(FaultKind.class);
     for (String given : list.split(",", -1)) {

@@ -119,8 +119,8 @@ final class ScenarioGroups {
   private ScenarioGroups() {}
 
   /**
-   * Groups a directory's scenarios. A directory without all shipped scenarios is a user's, and
-   * keeps its order.
+   * Groups a directory's scenarios. A directory that lacks any shipped scenario is treated as the
+   * user's own, and is listed ungrouped in the given order.
    */
   static List<Group> of(Collection<String> names) {
     List<String> shipped = SHIPPED.stream().flatMap(group -> group.names().stream()).toList();

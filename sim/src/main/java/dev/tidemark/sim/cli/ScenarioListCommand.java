@@ -47,7 +47,8 @@ final class ScenarioListCommand implements Callable<Integer> {
     String separator = "";
     for (ScenarioGroups.Group group : ScenarioGroups.of(titles.keySet())) {
       if (!group.heading().isEmpty()) {
-        // Scripts treat every line of standard output as a scenario.
+        // Headings go to standard error, because scripts treat every line of standard output as a
+        // scenario.
         err.println(separator + group.heading() + ":");
         err.flush();
         separator = System.lineSeparator();

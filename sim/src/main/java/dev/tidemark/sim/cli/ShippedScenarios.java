@@ -25,7 +25,7 @@ final class ShippedScenarios {
     }
   }
 
-  /** Returns the file, or else the shipped scenario of that name. */
+  /** Returns the file at this path if it exists, or else the shipped scenario of that name. */
   Path find(String fileOrName) {
     Path file = Path.of(fileOrName);
     Path shipped = dir.resolve(fileOrName + SUFFIX);

@@ -27,14 +27,16 @@ final class AdminOperations {
   private static final short REPLICAS = 3;
   private static final int MIN_REPLICAS = 2;
 
-  /** With min ISR 3, nothing is acknowledged while one of three replicas is down. */
+  /**
+   * How often min ISR is set to 3. This is kept low, because nothing is then acknowledged while one
+   * of three replicas is down.
+   */
   private static final int PERCENT_ALL = 25;
 
   private final FaultContext context;
   private int oldestTopic;
   private int topics;
 
-  /** The main topic is never deleted. */
   AdminOperations(FaultContext context) {
     this.context = context;
   }
@@ -84,8 +86,8 @@ final class AdminOperations {
   }
 
   /**
-   * Moves a random replica, which may be of an internal topic, on the first of {@code nodes} that
-   * has several log directories.
+   * Moves a random replica to a random log directory, on the first of {@code nodes} that has
+   * several. The replica may belong to an internal topic.
    */
   void moveLogDir(List<ClusterNode> nodes) {
     ClusterNode node =
@@ -133,8 +135,8 @@ final class AdminOperations {
   }
 
   /**
-   * Never sets 1: the leader alone could then have acknowledged records, and lose them with its
-   * unsynced writes.
+   * Sets min ISR to 2 or 3. With 1, the leader could be the only replica with an acknowledged
+   * record, and lose it with its unsynced writes.
    */
   void alterMinIsr() {
     alter("min.insync.replicas", context.randomness.chance(PERCENT_ALL) ? "3" : "2");
@@ -164,7 +166,10 @@ final class AdminOperations {
     }
   }
 
-  /** Names are reused: the next creation takes that of the topic that was just deleted. */
+  /**
+   * The name of the n-th topic. Names repeat, so that a new topic gets the name of the one that was
+   * just deleted.
+   */
   private static String name(int number) {
     return "sand-" + number % MAX_TOPICS;
   }

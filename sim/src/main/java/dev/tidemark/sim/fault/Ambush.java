@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Injects a fault right after a node reaches a rare branch of the core, while the work that follows
- * is not done or only half done.
+ * Injects a fault right after a node reaches a rare branch of the core, before it has finished the
+ * work that follows from that branch.
  */
 final class Ambush {
   private static final Map<Boolean, List<Probe>> BRANCHES =
@@ -20,7 +20,10 @@ final class Ambush {
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_TIMES = 3;
 
-  /** Frames that the node has sent by then may or may not arrive. */
+  /**
+   * The longest delay from the branch to the fault. Frames that the node has sent by then may or
+   * may not arrive.
+   */
   private static final int MAX_LATER_MS = 4;
 
   private final FaultContext context;
@@ -28,7 +31,10 @@ final class Ambush {
   private final long atCount;
   private boolean disarmed;
 
-  /** Draws the branch, either from the steps of transactions or from all others. */
+  /**
+   * Draws the branch to wait for: a step of a transaction if {@code inTransaction} is set,
+   * otherwise any other branch.
+   */
   Ambush(FaultContext context, boolean inTransaction) {
     List<Probe> branches = requireNonNull(BRANCHES.get(inTransaction));
     this.context = context;

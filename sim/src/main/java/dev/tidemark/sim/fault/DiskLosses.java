@@ -19,7 +19,10 @@ final class DiskLosses {
     this.onDone = onDone;
   }
 
-  /** Some operators unregister the broker first. */
+  /**
+   * Kills a node and replaces its disk. Sometimes unregisters the broker first, as some operators
+   * do.
+   */
   void replace(ClusterNode node) {
     node.kill();
     if (node.isBroker() && context.randomness.chance(50)) {
@@ -49,8 +52,9 @@ final class DiskLosses {
   }
 
   /**
-   * Cuts the power of all nodes. If topics do not sync, the other machines write back their page
-   * cache first, so intact replicas exist, though only their logs show it.
+   * Cuts the power of all nodes, and may replace or restore the victim's disk. If topics do not
+   * sync, the other machines write back their page cache first. Their replicas are then intact, but
+   * the controller can learn that only by comparing logs.
    */
   void outage(ClusterNode victim, boolean syncs, int durationMs) {
     switch (context.randomness.nextInt(3)) {
@@ -79,8 +83,9 @@ final class DiskLosses {
   }
 
   /**
-   * A voter that keeps its identity may lose its metadata only after the others have committed a
-   * record without it, and no other fault may occur until it has caught up.
+   * Applies the damage and restarts the node, once the other nodes have committed a metadata record
+   * without it. Only then may a voter that keeps its identity safely lose its metadata, and no
+   * other fault may occur until it has caught up.
    */
   private void restartAfter(ClusterNode node, Runnable damage) {
     long endOffset = committed.highestOffset();

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one event or background task of a process throw, and then acts as the server and the
- * operator would. The process stops if it is starting or its control shard has thrown. After a
- * {@link ContainedException} it must recover without help. After any other exception it keeps
- * serving, under all checks, until it is restarted.
+ * Makes one event or background task of a process throw, and then reacts as the server and the
+ * operator would. The process stops if it was still starting, or if the exception came from its
+ * control shard. After a {@link ContainedException} the process must recover by itself. After any
+ * other exception it keeps serving until it is restarted, and all checks still apply.
  */
 public final class EventExceptions {
   private static final int MAX_SITES_TO_PASS = 40;
@@ -139,7 +139,10 @@ public final class EventExceptions {
     context.when(() -> !isStopping, STOP_LIMIT_MS, this::end);
   }
 
-  /** A server attempts a clean shutdown even after a fatal exception. */
+  /**
+   * Restarts the process, sometimes with a clean shutdown, because a real server attempts one even
+   * after a fatal exception.
+   */
   private void restart() {
     if (isStopping || node.insight() != process) {
       return;
@@ -162,7 +165,10 @@ public final class EventExceptions {
     return !node.dataShards().contains(shard);
   }
 
-  /** An exception that does not follow from an injected one still fails the run. */
+  /**
+   * Handles an exception from an event. An exception that was not caused by the injected one is
+   * rethrown, and fails the run.
+   */
   private void onFailure(SimShard shard, RuntimeException failure) {
     if (!needsRestart && !isInjected(failure)) {
       throw failure;

@@ -15,9 +15,10 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * Matches the responses to clients that report an internal error after an injected exception. The
- * network closes their connections instead. A client then treats the outcome as unknown, and can
- * still treat every internal error that it sees as a violation. Nodes get such errors unchanged.
+ * Matches responses to clients that carry UNKNOWN_SERVER_ERROR after an injected exception. The
+ * network closes the connection instead of delivering such a response, so the client treats the
+ * outcome as unknown. Any internal error that a client does see is therefore a violation. Responses
+ * to other nodes are delivered unchanged.
  */
 final class FailedRequests implements Predicate<SentFrame> {
   private final List<ClusterNode> nodes;
@@ -36,7 +37,7 @@ final class FailedRequests implements Predicate<SentFrame> {
       return false;
     }
     ArrayDeque<SentFrame> requests = requestsByConnection.get(frame.connection());
-    // Responses keep their order, but a Produce with acks=0 has none.
+    // Responses come in request order, but a Produce with acks=0 gets no response.
     while (requests != null && !requests.isEmpty()) {
       SentFrame request = requests.remove();
       if (frame.isResponseTo(request)) {

@@ -69,7 +69,10 @@ final class FaultContext {
     return choices.get(randomness.nextInt(choices.size()));
   }
 
-  /** Draws the bits of a byte to flip: often a single one, which leaves a plausible value. */
+  /**
+   * Draws a mask of the bits to flip in a byte. It is usually a single bit, so that the damaged
+   * value stays plausible.
+   */
   int drawBitMask() {
     return randomness.chance(70) ? 1 << randomness.nextInt(Byte.SIZE) : 1 + randomness.nextInt(255);
   }

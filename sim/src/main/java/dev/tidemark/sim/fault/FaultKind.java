@@ -28,13 +28,16 @@ public enum FaultKind {
   RESTORED_DISK(Lane.MACHINES),
   /** All machines lose power, and one comes back with an empty, restored or incomplete disk. */
   OUTAGE_AND_DISK_LOSS(Lane.MACHINES),
-  /** {@link #DAMAGED_FILE} for any byte of a committed batch, even while its node runs. */
+  /**
+   * A {@link #DAMAGED_FILE} fault that changes any byte of a committed batch, possibly while the
+   * node runs.
+   */
   BIT_ROT(Lane.MACHINES),
   /** A replica's partition directory is removed while its node is stopped. */
   LOST_REPLICA(Lane.MACHINES),
-  /** {@link #DAMAGED_FILE} that shortens the newest segment. */
+  /** A {@link #DAMAGED_FILE} fault that shortens the newest segment. */
   SHORTENED_REPLICA(Lane.MACHINES),
-  /** {@link #DAMAGED_FILE} that removes or shortens an old segment. */
+  /** A {@link #DAMAGED_FILE} fault that removes or shortens an old segment. */
   LOST_SEGMENT(Lane.MACHINES),
   /**
    * Any file of a replica is removed, shortened or changed, sometimes while another replica is
@@ -42,7 +45,10 @@ public enum FaultKind {
    */
   DAMAGED_FILE(Lane.MACHINES),
 
-  /** A replica's files fail under a running broker, and come back without their unsynced pages. */
+  /**
+   * A replica's files become inaccessible while the broker runs, and come back without their
+   * unsynced pages.
+   */
   REMOUNT(Lane.MACHINES),
   /** A node's syncs take up to half a second, and its reads and writes up to a few milliseconds. */
   SLOW_DISK(Lane.MACHINES),
@@ -89,8 +95,9 @@ public enum FaultKind {
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
   /**
-   * After all other faults, a node, its replicas' files, its metadata or its links stay down until
-   * the cluster works without them. Another node may fail meanwhile, and return.
+   * After all other faults have ended, one broker loses its process, its replicas' files, its
+   * metadata updates or its links. The fault lasts until the cluster works in spite of it.
+   * Meanwhile, another node may fail and recover.
    */
   NEVER_RETURNS(Lane.LAST),
   /** Preferred leaders are elected. */
@@ -102,7 +109,7 @@ public enum FaultKind {
 
   /** The main topic's min.insync.replicas changes. */
   MIN_ISR(Lane.REQUESTS),
-  /** The topic is switched between the ISR rule and quorum commit. */
+  /** The main topic is switched between ISR-based commit and quorum commit. */
   COMMIT_RULE(Lane.REQUESTS),
   /** Topics are created, deleted, and given more partitions. */
   TOPICS(Lane.REQUESTS),
@@ -150,7 +157,7 @@ public enum FaultKind {
     return lane;
   }
 
-  /** As on the command line: lower case, with dashes. */
+  /** The name used on the command line: lower case, with dashes. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -31,7 +31,7 @@ final class FaultLane {
   private final FaultContext context;
   private final Map<FaultKind, FaultShape> shapes;
 
-  /** Each kind appears as often as its rate. */
+  /** The kinds to draw from. The number of times that a kind is listed equals its rate. */
   private final List<FaultKind> kinds = new ArrayList<>();
 
   private final int maxPauseMs;
@@ -80,11 +80,12 @@ final class FaultLane {
     FaultShape ambush = shapes.get(FaultKind.AMBUSH);
     boolean isEven = mix.emphasis() == Emphasis.NONE;
     if (isEven && hasTransactions && ambush != null && ambush.rate() > 0) {
-      // A step of a transaction is too short for a fault at a random time to hit it often.
+      // Favor ambushes, because a transaction's steps are so short that a fault at a random time
+      // rarely hits one.
       kinds.addAll(Collections.nCopies(kinds.size(), FaultKind.AMBUSH));
     }
     if (isEven && allowsOutage()) {
-      // Few runs sync, and this is the fault that syncing protects against.
+      // Favor this fault, because few runs sync and it is the one that syncing protects against.
       kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
     }
     if (kinds.contains(FaultKind.THROW)) {

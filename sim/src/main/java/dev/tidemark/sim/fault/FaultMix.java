@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * background tasks, voter changes, moves between log directories, and other admin requests. In each
  * lane, a fault lasts a while and is undone, and the next one follows after a pause.
  *
- * <p>A topic that does not sync survives a power loss only through replication, so the next machine
- * loses power or its disk only when all replicas are in sync again.
+ * <p>A topic that does not sync survives a power loss only through replication, so a machine loses
+ * power or its disk only while all replicas are in sync.
  */
 public final class FaultMix {
   private static final long NS_PER_MS = 1_000_000;
@@ -173,8 +173,8 @@ public final class FaultMix {
   }
 
   /**
-   * Returns a consumer that appends to the latest fault's line, even after more faults have
-   * followed.
+   * Returns a consumer that appends details to the log line of the fault injected last. It keeps
+   * appending to that line after later faults are logged.
    */
   Consumer<String> details() {
     int line = faultLog.size() - 1;

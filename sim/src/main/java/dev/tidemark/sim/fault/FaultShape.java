@@ -12,18 +12,23 @@ import java.util.Map;
  * @param maxDurationMs 1 or more; a fault with a duration lasts from 1 ms up to this
  */
 public record FaultShape(int rate, int maxDurationMs) {
-  /** Stands for a value that the seed draws. */
+  /** A placeholder for a value that is drawn from the seed. */
   public static final int DRAWN = -1;
 
   /** The seed draws both values, and may disable the fault. */
   public static final FaultShape ANY = new FaultShape(DRAWN, DRAWN);
 
-  /** A few frequent kinds interact more than many rare ones (swarm testing). */
+  /**
+   * The rates to draw from. They are uneven, because a few frequent kinds of faults interact more
+   * than many rare ones do (swarm testing).
+   */
   private static final List<Integer> RATES = List.of(0, 0, 1, 1, 1, 2, 8);
 
   private static final List<Integer> DURATIONS_MS = List.of(500, 5_000, 5_000, 5_000);
 
-  /** A freeze or an isolation often outlasts a lease. */
+  /**
+   * Lengthens faults that target leaders, so that a freeze or an isolation often outlasts a lease.
+   */
   private static final int LEADER_FAULT_FACTOR = 3;
 
   /** All kinds, with the values drawn by the seed. */

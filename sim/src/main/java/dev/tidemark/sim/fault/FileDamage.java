@@ -47,10 +47,13 @@ final class FileDamage {
   private enum Moment {
     CLEAN_SHUTDOWN,
     KILL,
-    /** All nodes, so that the replica is likely to be eligible when it returns. */
+    /**
+     * All nodes are killed, so that the damaged replica is likely to be eligible for election when
+     * it returns.
+     */
     KILL_ALL,
     POWER_LOSS,
-    /** Only for changes to segments. */
+    /** The node keeps running. Used only when a byte of a segment is changed. */
     RUNNING
   }
 
@@ -204,7 +207,8 @@ final class FileDamage {
             ? replica.log().config().syncBeforeAck()
             : moment != Moment.CLEAN_SHUTDOWN;
     if (target == Target.NEWEST_SEGMENT && staysEligible) {
-      // After a crash that cannot lose records, a loss above the checkpoint may leave no trace.
+      // Shorten only below the checkpointed high watermark. After a crash that should lose no
+      // records, the broker may not detect a loss above it.
       long checkpointed = checkpointedHighWatermark(name);
       bytes =
           batches.stream()
@@ -227,7 +231,10 @@ final class FileDamage {
     return 0;
   }
 
-  /** Draws the kind of file first, or the many indexes would crowd out the others. */
+  /**
+   * Damages a file that is not a segment. Draws the kind of file first, because otherwise the many
+   * index files would nearly always be chosen.
+   */
   private void damageOtherFile(String name, Directory dir) throws IOException {
     Directory logDir = node.logDirOf(name);
     List<String> shared = List.of(LogDirCheckpoint.FILE, CleanerCheckpoint.FILE);

@@ -18,7 +18,7 @@ import org.apache.kafka.metadata.Replicas;
 /**
  * A fault that the cluster has to work around, because it lasts until liveness has been checked.
  *
- * @param suspects the cluster may have to operate without one of these brokers
+ * @param suspects the affected brokers, one of which the cluster may have to do without
  * @param isOutage whether the fault started with a power loss of all nodes
  * @param undo ends the fault, so that the final checks can compare all replicas
  */
@@ -88,8 +88,8 @@ public record LastingFault(
   }
 
   /**
-   * Partitions two nodes from the rest. Falls back to fewer cut links if the rest could not
-   * operate.
+   * Cuts two nodes off from the rest. If the remaining nodes could not operate without them, cuts
+   * only links of a single broker instead.
    */
   private static LastingFault cutOffTwo(FaultContext context, List<ClusterNode> brokers) {
     for (ClusterNode second : context.shuffled()) {
@@ -109,8 +109,8 @@ public record LastingFault(
   }
 
   /**
-   * The rest needs a majority of the voters, and enough replicas of each partition to elect and to
-   * commit.
+   * Whether the remaining nodes have a majority of the voters, and enough replicas of each
+   * partition to elect a leader and to commit.
    */
   private static boolean canOperateWithout(
       FaultContext context, List<ClusterNode> two, List<ClusterNode> rest) {
@@ -137,7 +137,10 @@ public record LastingFault(
                     >= needed);
   }
 
-  /** If topics sync, the victim dies in an outage that leaves the other nodes' files intact. */
+  /**
+   * Cuts the victim's power. If topics sync, the other nodes lose power too, and restart with their
+   * files intact.
+   */
   private static LastingFault deadNode(FaultContext context, ClusterNode victim, boolean syncs) {
     victim.powerLoss();
     for (ClusterNode node : context.cluster.all()) {
@@ -150,7 +153,10 @@ public record LastingFault(
     return new LastingFault(victim.host() + " is dead", List.of(victim.id()), syncs, victim::start);
   }
 
-  /** All nodes restart, so that the victim can be eligible when it fails to open its logs. */
+  /**
+   * Makes the victim's replicas unreadable. All nodes restart, so that the victim may be eligible
+   * for election when it fails to open its logs.
+   */
   private static LastingFault unreadableReplicas(FaultContext context, ClusterNode victim) {
     for (ClusterNode node : context.cluster.all()) {
       node.kill();

@@ -94,8 +94,8 @@ final class LinkFaults {
   }
 
   /**
-   * In some runs, late frames include old Fetch requests that started a session, from any
-   * incarnation of a node.
+   * In some runs, starts recording the Fetch requests that open a session, from any incarnation of
+   * a node, so that they can be replayed as late frames.
    */
   void recordFirstFetches() {
     if (context.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
@@ -127,7 +127,8 @@ final class LinkFaults {
   }
 
   /**
-   * The dialing side abandons the old connections, but their frames in flight still arrive, late.
+   * Delays the open connections between two nodes, and then resets them at the connecting side.
+   * Frames that are in flight still arrive, but late.
    */
   void late(ClusterNode one, ClusterNode other) {
     int lateMs = 1 + context.randomness.nextInt(MAX_LATE_MS);

@@ -24,7 +24,10 @@ final class MetadataFaults {
   private static final int MAX_LATE_MS = 4_000;
   private static final int REPEAT_MS = 200;
 
-  /** The most recent states and requests are the likeliest to be mistaken for current. */
+  /**
+   * How many states or requests count as recent. Recent ones are the likeliest to be mistaken for
+   * current ones.
+   */
   private static final int RECENT = 6;
 
   private static final int MIN_ISR = 2;

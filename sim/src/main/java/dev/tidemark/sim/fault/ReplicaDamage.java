@@ -35,7 +35,10 @@ final class ReplicaDamage {
     this.processes = new ProcessFaults(context, awaitRepair);
   }
 
-  /** Follows the procedure in docs/operations.md for a replica that differs from the others. */
+  /**
+   * Stops the node and removes a partition directory, as docs/operations.md advises for a replica
+   * that differs from the others.
+   */
   void remove(ClusterNode node, int durationMs) {
     processes.stop(node, durationMs, () -> removePartitionDir(node));
   }
@@ -88,8 +91,8 @@ final class ReplicaDamage {
   }
 
   /**
-   * A replica stays in the ISR if it reopens with all its records before the controller is
-   * notified.
+   * Whether the replica has reopened. It never leaves the ISR if it reopens with all its records
+   * before the controller is notified.
    */
   private static boolean isReopened(ClusterNode node, PartitionLog failed) {
     NodeInsight insight = node.insight();
@@ -99,8 +102,8 @@ final class ReplicaDamage {
   }
 
   /**
-   * The ISR looks full until the controller is notified of the failure, which other faults may
-   * delay.
+   * Whether the failed replica has not left the ISR yet. The ISR looks full until the controller is
+   * notified of the failure, which other faults may delay.
    */
   private boolean isStillInIsr(ClusterNode node, PartitionLog failed, int changesAtFailure) {
     List<PartitionRegistration> states = committed.states(failed.id());

@@ -15,9 +15,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One changed byte in a committed batch. The broker and its peers see it; clients and checkers do
- * not. Unless a recovery finds it, the scrubber is pointed at it as {@code tidemark verify} does.
- * Damage that is never repaired keeps the fault from ending, which is a violation.
+ * One changed byte in a committed batch. The broker and its peers see the change; clients and
+ * checkers do not. Unless a recovery finds the damage, this class asks the scrubber to check the
+ * batch, as {@code tidemark verify} does. If the damage is never repaired, the fault never ends,
+ * which is a violation.
  */
 final class SegmentRot {
   private static final int POLL_INTERVAL_MS = 1_000;
@@ -29,7 +30,8 @@ final class SegmentRot {
   private static final int UNCOVERED_BYTES = BatchHeader.MAGIC_AT + 1;
 
   /**
-   * A compacted replica may have to be copied again, and its partition may be unable to spare it.
+   * How long to wait for the repair of a compacted replica before undoing the damage. The repair
+   * may require copying the replica again, which the partition may not be able to allow.
    */
   private static final int MAX_COMPACTED_MS = 20_000;
 
@@ -55,7 +57,7 @@ final class SegmentRot {
     this.batch = batch;
   }
 
-  /** Returns null, and does nothing, if the segment has no committed batch. */
+  /** Damages one committed batch of the segment. Does nothing and returns null if there is none. */
   static @Nullable SegmentRot inject(
       FaultContext context,
       ClusterNode node,
@@ -92,8 +94,8 @@ final class SegmentRot {
   }
 
   /**
-   * Whether the damage leaves a log that a leader could have written. Only the comparison of
-   * replicas can find that, and {@link Forgery} tests it.
+   * Whether the damaged log would look like one that a leader could have written. Such damage is
+   * avoided here: only the comparison of replicas can find it, and {@link Forgery} tests that.
    */
   private static boolean looksValid(
       HostedReplica replica,
@@ -147,7 +149,7 @@ final class SegmentRot {
     context.after(POLL_INTERVAL_MS, "look", () -> poll(waitedMs + POLL_INTERVAL_MS, onDone));
   }
 
-  /** A running broker may discard the damaged replica, and the checkers must be notified. */
+  /** Notifies the checkers when a running broker discards the damaged replica to copy it again. */
   private void watchForCopy() {
     PartitionReplica replica = replica();
     PartitionLog log = replica == null ? null : replica.log();
@@ -162,7 +164,7 @@ final class SegmentRot {
     return insight == null ? null : insight.replica(id.topic(), id.partition());
   }
 
-  /** Nothing repairs deleted records. */
+  /** Whether the damaged batch is below the log start offset, where it is never repaired. */
   private boolean isDeleted() {
     PartitionReplica replica = replica();
     return replica != null && batch.lastOffset() < replica.log().logStartOffset();

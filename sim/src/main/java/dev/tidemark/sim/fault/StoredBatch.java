@@ -7,7 +7,10 @@ import java.util.List;
 
 /** The position and header fields of a batch in a segment file. */
 record StoredBatch(int position, int bytes, long baseOffset, long lastOffset, int leaderEpoch) {
-  /** The valid batches at the start of a file, which a power loss may have torn. */
+  /**
+   * The valid batches at the start of a segment file. Stops at the first invalid batch, because a
+   * power loss may have torn the file.
+   */
   static List<StoredBatch> allIn(byte[] segment) {
     ByteBuffer buffer = ByteBuffer.wrap(segment);
     BatchHeader header = new BatchHeader();

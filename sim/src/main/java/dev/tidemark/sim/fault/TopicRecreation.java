@@ -51,7 +51,10 @@ final class TopicRecreation {
     this.context = context;
   }
 
-  /** {@code onDone} waits for the last creation, which must not overlap the final checks. */
+  /**
+   * Runs rounds of requests for {@code remainingMs}. Calls {@code onDone} only after the last topic
+   * creation has completed, so that it does not overlap the final checks.
+   */
   void run(int remainingMs, Runnable onDone) {
     List<Call> ended = calls.stream().filter(call -> !call.sent.isPending()).toList();
     calls.removeAll(ended);
@@ -119,7 +122,10 @@ final class TopicRecreation {
     return request;
   }
 
-  /** Requests more bytes than the log has, so that deletions hit waiting requests. */
+  /**
+   * A Fetch request whose min bytes exceed the log's size, so that it is still waiting when the
+   * topic is deleted.
+   */
   private FetchRequestData fetch() {
     var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(MAX_BYTES);
     return new FetchRequestData()

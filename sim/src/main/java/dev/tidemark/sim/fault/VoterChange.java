@@ -15,8 +15,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Removes a controller from the voters, which may be the active one, and adds it again (KIP-853).
- * {@code onDone} is called when it is a voter again; if it never is, the run does not heal.
+ * Removes a controller, possibly the active one, from the voters and adds it again (KIP-853).
+ * {@code onDone} is called when it is a voter again; if that never happens, the fault never ends
+ * and the run fails.
  */
 final class VoterChange {
   private static final int RETRY_MS = 1_000;
@@ -95,7 +96,7 @@ final class VoterChange {
             || response.errorCode() == Errors.DUPLICATE_VOTER.code());
   }
 
-  /** Only the active controller acts on the request. */
+  /** Sends a request to all controllers; only the active one acts on it. */
   private List<Sent> sendToControllers(ApiKeys api, ApiMessage request) {
     List<Sent> sent = new ArrayList<>();
     for (ClusterNode one : context.cluster.all()) {

@@ -79,7 +79,7 @@ final class ClusterClient {
     return topic;
   }
 
-  /** Zero until a leader is known. */
+  /** The topic's id; zero until a Metadata response has provided it. */
   Uuid topicId() {
     return topicId;
   }

@@ -55,7 +55,10 @@ final class CommittedReader {
         });
   }
 
-  /** Sends one Fetch, and checks it against the history. After a failure nothing is delivered. */
+  /**
+   * Sends one Fetch, and checks the response against the history. After a retriable failure, {@code
+   * then} gets an empty delivery.
+   */
   static void fetch(
       ClusterClient client,
       TransactionHistory history,

@@ -23,9 +23,9 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws the {@link Operator}'s changes of configs, quotas, ACLs, users and features. They pass
- * through the metadata log and its snapshots, and concern only the operator's own topics and a user
- * who never connects.
+ * Draws the {@link Operator}'s requests to change configs, quotas, ACLs, users and features. The
+ * changes exercise the metadata log and its snapshots. They target only the operator's own topics,
+ * a user who never connects, and a few broker configs.
  */
 final class ConfigRequests {
   record Config(String key, @Nullable String value) {}
@@ -194,8 +194,8 @@ final class ConfigRequests {
   }
 
   /**
-   * Only validates, since the other clients have chosen their protocols by the current feature
-   * levels.
+   * A feature update that is only validated, since the other clients have chosen their protocols
+   * from the current feature levels.
    */
   private ApiMessage validateFeature() {
     var request = new UpdateFeaturesRequestData().setValidateOnly(true);

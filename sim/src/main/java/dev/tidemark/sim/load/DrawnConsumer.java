@@ -75,7 +75,8 @@ public final class DrawnConsumer {
       topic.setTopic(client.topic());
     }
     for (int partition : partitions) {
-      // Only the leader of an epoch is sure to have the end offsets of all earlier epochs.
+      // Send epochs only to the leader, since only it is sure to have the end offsets of all
+      // earlier epochs.
       int epoch =
           namesEpoch && Objects.equals(client.leaderOf(partition), node)
               ? client.epochOf(partition)

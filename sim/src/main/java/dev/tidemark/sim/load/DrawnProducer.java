@@ -29,19 +29,22 @@ public final class DrawnProducer {
   private static final int LARGE_EVERY = 150;
   private static final int PERCENT_INVALID = 15;
 
-  /** Above the ids that a run's controllers allocate. */
+  /** Higher than any producer id that the controllers allocate in a run. */
   private static final long FIRST_PRODUCER_ID = 1L << 40;
 
-  /** A producer whose last timestamp is this old counts as idle. */
+  /** How far timestamps are backdated, so that brokers treat the producer as idle. */
   private static final long IDLE_MS = 400_000;
 
   /** Brokers validate a batch that decompresses to this size in the background. */
   private static final int LARGE_BYTES = 300_000;
 
-  /** Keys are written for a while and then never again, so that a missed tombstone shows. */
+  /**
+   * The size of the sliding window of keys in use. A key that leaves it is never written again, so
+   * a missed tombstone stays detectable.
+   */
   private static final int RECENT_KEYS = 12;
 
-  /** Not gzip, whose bytes depend on the JVM's zlib. */
+  /** Excludes gzip, whose output depends on the JVM's zlib. */
   private static final List<CompressionType> CODECS =
       List.of(CompressionType.LZ4, CompressionType.SNAPPY, CompressionType.ZSTD);
 
@@ -57,8 +60,10 @@ public final class DrawnProducer {
   /**
    * What a producer sends besides plain batches.
    *
-   * @param sendsInvalid the topic has {@link InvalidBatches#LIMITS}
-   * @param changesProducerId each batch has a new producer id, so that brokers must evict some
+   * @param sendsInvalid whether it sends invalid batches; the topic must have {@link
+   *     InvalidBatches#LIMITS}
+   * @param changesProducerId whether each batch has a new producer id, so that brokers must evict
+   *     producers
    */
   public record Options(boolean compresses, boolean sendsInvalid, boolean changesProducerId) {}
 
@@ -143,7 +148,7 @@ public final class DrawnProducer {
       byte[] key = ("k" + (requests + randomness.nextInt(RECENT_KEYS))).getBytes(UTF_8);
       byte[] value =
           randomness.chance(PERCENT_TOMBSTONES) ? null : ("v" + requests).getBytes(UTF_8);
-      // Timestamps are not in order.
+      // Timestamps are deliberately out of order.
       records[i] = new SimpleRecord(nowMs - randomness.nextInt(MAX_PAUSE_MS), key, value);
     }
     CompressionType codec =
@@ -156,7 +161,10 @@ public final class DrawnProducer {
         : MemoryRecords.withRecords(compression, records);
   }
 
-  /** The batch fits into a segment unless the topic's codec compresses it less. */
+  /**
+   * A large record that compresses well. The batch fits into a segment, unless the broker
+   * recompresses it with a less effective codec.
+   */
   private MemoryRecords largeBatch() {
     byte[] key = ("k" + requests).getBytes(UTF_8);
     return MemoryRecords.withRecords(

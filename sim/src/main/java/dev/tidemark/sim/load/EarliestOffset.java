@@ -16,7 +16,10 @@ final class EarliestOffset {
 
   private EarliestOffset() {}
 
-  /** Sends ListOffsets to the leader; passes -1 after an error or without a response. */
+  /**
+   * Sends ListOffsets to the leader, and passes the offset to {@code then}, or -1 if there was an
+   * error or no response.
+   */
   static void lookUp(ClusterClient client, int leader, int partition, LongConsumer then) {
     ListOffsetsPartition requested =
         new ListOffsetsPartition()

@@ -35,8 +35,8 @@ public final class GroupMember {
   private static final int NONE = -1;
 
   /**
-   * How often the member fetches the committed offset after a commit instead of trusting its
-   * position.
+   * The chance that, after a commit, the member fetches the committed offset instead of continuing
+   * from its position.
    */
   private static final int PERCENT_OFFSET_FETCHES = 20;
 
@@ -72,7 +72,8 @@ public final class GroupMember {
             .setMemberId(client.name())
             .setMemberEpoch(epoch)
             .setTopicPartitions(reportsAssignment ? ownedPartitions() : null);
-    if (epoch == 0 || missedResponse) { // only a full heartbeat gets the assignment again
+    // The coordinator resends the assignment only for a full heartbeat.
+    if (epoch == 0 || missedResponse) {
       request
           .setRebalanceTimeoutMs(REBALANCE_MS)
           .setSubscribedTopicNames(List.of(client.topic()))
@@ -154,7 +155,7 @@ public final class GroupMember {
 
   // --- consuming ---
 
-  /** A partition, for as long as it is assigned. */
+  /** The member's state for one assigned partition, until the partition is revoked. */
   private final class AssignedPartition {
     private final int partition;
     private long position;

@@ -21,7 +21,10 @@ public final class InvalidBatches {
   /** Far above any clock offset or jump of a run. */
   private static final long MAX_TIMESTAMP_DIFFERENCE_MS = 10_000_000_000L;
 
-  /** Topic configs that valid batches stay within, except for large ones. */
+  /**
+   * The topic configs that the invalid batches violate. Other batches stay within them, except for
+   * the deliberately large ones.
+   */
   public static final Map<String, String> LIMITS =
       Map.of(
           "max.message.bytes", String.valueOf(MAX_BYTES),

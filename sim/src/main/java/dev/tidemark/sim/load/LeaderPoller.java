@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderPoller {
   private static final int VERSION = 9;
 
-  /** Per partition in the request. */
+  /** The longest pause between requests, per partition in the request. */
   private static final int MAX_PAUSE_MS = 30;
 
   private final ClusterClient client;
@@ -76,7 +76,10 @@ public final class LeaderPoller {
         });
   }
 
-  /** Sometimes returns a leader epoch for the request, often an outdated one. */
+  /**
+   * Draws a request's current leader epoch: usually none, otherwise the latest known epoch or the
+   * one before it.
+   */
   private int drawEpoch(int partition) {
     return client.randomness().chance(PERCENT_WITH_EPOCH)
         ? Math.max(0, epochs[partition] - client.randomness().nextInt(2))

@@ -13,8 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one leader long-polling Fetch requests with its leader epoch. By the time a request
- * completes, the node may no longer be the leader, and must then not send a successful response.
+ * Sends long-polling Fetch requests, with the leader epoch, to one node for the partitions that it
+ * leads. If the node has lost leadership by the time a request completes, it must not send a
+ * successful response.
  */
 public final class LongPollReader {
   private static final int MIN_WAIT_MS = 4_000;

@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Draws the {@link Operator}'s requests that list, read and drop lost tails. */
 final class LostTailRequests {
-  /** A tail is listed before its truncation, and the checkers look for it just after that. */
+  /**
+   * How old a lost tail must be before it is dropped. A broker lists the tail before it truncates,
+   * and the checkers look for it right after the truncation.
+   */
   private static final long MIN_AGE_TO_DROP_NS = 15_000_000_000L;
 
   private final ClusterClient client;
@@ -56,7 +59,7 @@ final class LostTailRequests {
     return request;
   }
 
-  /** Takes the tails from the response to a listing; ignores all other responses. */
+  /** Remembers the lost tails in the response to a list request; ignores all other responses. */
   void onResponse(ApiMessage request, ApiMessage response) {
     String call = LostTailField.commandIn(request);
     LostTailField.Result result = LostTailField.resultIn(response);

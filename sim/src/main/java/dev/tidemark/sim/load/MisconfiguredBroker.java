@@ -87,7 +87,10 @@ public final class MisconfiguredBroker {
     };
   }
 
-  /** Even without another defect, the registration supports none of the cluster's features. */
+  /**
+   * A registration that usually has a drawn defect. It is always invalid, because it supports none
+   * of the cluster's features.
+   */
   private ApiMessage registration(BrokerRegistration other) {
     Listener listener = new Listener().setName("PLAINTEXT").setHost("elsewhere").setPort(1);
     var request =
@@ -126,7 +129,9 @@ public final class MisconfiguredBroker {
     return request;
   }
 
-  /** Impersonates the partition's leader. */
+  /**
+   * An AlterPartition request that claims to come from the partition's leader, and has one defect.
+   */
   private ApiMessage isrChange(
       Uuid topicId, PartitionRegistration state, BrokerRegistration leader) {
     var partition =

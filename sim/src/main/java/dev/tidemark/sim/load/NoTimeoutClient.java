@@ -54,8 +54,8 @@ final class NoTimeoutClient {
   }
 
   /**
-   * Describes the requests without a response, except those to a machine that has since lost power,
-   * which closes no connections.
+   * Describes the requests that still await a response. Ignores requests to a machine that has
+   * since lost power, because a power loss does not close their connections.
    */
   List<String> waiting() {
     return open.stream()

@@ -18,7 +18,7 @@ public final class OffsetsPoller {
   private static final int FIND_VERSION = 4;
   private static final int OFFSETS_VERSION = 9;
 
-  /** Per partition in the request. */
+  /** The longest pause between requests, per partition in the request. */
   private static final int MAX_PAUSE_MS = 40;
 
   private static final int NONE = -1;

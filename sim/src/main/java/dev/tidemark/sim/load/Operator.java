@@ -15,8 +15,8 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends valid and invalid admin requests to any broker, in drawn versions. The invariants must hold
- * whatever they change, and none may get an internal error.
+ * Sends valid and invalid admin requests to random brokers, in drawn versions. The invariants must
+ * hold no matter what the requests change, and no request may get an internal error.
  */
 public final class Operator {
   private static final int MAX_PAUSE_MS = 400;
@@ -30,9 +30,10 @@ public final class Operator {
   /**
    * Starts sending.
    *
-   * @param topics other clients' topics, which it describes and elects preferred leaders for
+   * @param topics other clients' topics, which the operator describes and runs preferred leader
+   *     elections on
    * @param lossyTopics the topics that allow unclean elections
-   * @param drawnTopics the topics whose lost tails it may drop
+   * @param drawnTopics the topics whose lost tails the operator may drop
    */
   public Operator(
       SimulatedCluster cluster,
@@ -71,14 +72,18 @@ public final class Operator {
     client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
   }
 
-  /** Any version, or the latest if the drawn one lacks a field that the request uses. */
+  /**
+   * Draws a version, but returns the latest one if the drawn version lacks a field that the request
+   * uses.
+   */
   private short versionFor(ApiKeys api, ApiMessage request) {
     short version = (short) client.anyVersion(api);
     try {
       var unused = MessageUtil.toByteBufferAccessor(request, version);
       return version;
     } catch (UnsupportedVersionException | NullPointerException e) {
-      return api.latestVersion(false); // Kafka's writers throw the latter for a null field
+      // Kafka's serializers throw NullPointerException for a null field.
+      return api.latestVersion(false);
     }
   }
 

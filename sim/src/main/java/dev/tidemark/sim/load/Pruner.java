@@ -66,7 +66,10 @@ public final class Pruner {
     scheduleNext();
   }
 
-  /** Checks that no earlier deletion was undone, before the next deletion would hide that. */
+  /**
+   * Checks that no earlier deletion was undone. This runs before each deletion, which would
+   * otherwise hide the problem.
+   */
   private void checkLogStart() {
     Integer leader = client.leaderOf(partition);
     if (leader == null) {

@@ -21,7 +21,7 @@ public final class Reader {
   private static final int PERCENT_REREADS = 2;
   private static final int PERCENT_ANY_NODE = 5;
 
-  /** Any other error is a violation. */
+  /** The errors after which the consumer retries; an unexpected error is a violation. */
   private static final Set<Errors> RETRIABLE =
       Set.of(
           Errors.NOT_LEADER_OR_FOLLOWER,

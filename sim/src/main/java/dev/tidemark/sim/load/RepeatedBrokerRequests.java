@@ -48,7 +48,8 @@ final class RepeatedBrokerRequests implements Consumer<SentFrame> {
     ApiMessage data = request.body().data();
     if (data instanceof WriteTxnMarkersRequestData markers
         && markers.markers().stream().allMatch(marker -> marker.transactionVersion() >= 2)) {
-      // In version 2 the epoch alone must suffice, without the sender's sequence.
+      // Drop the sender's sequence number: in transaction version 2, the epoch alone must reject a
+      // repeat.
       markers.unknownTaggedFields().clear();
     }
     int node = requireNonNull(brokersByHost.get(frame.to()));

@@ -68,7 +68,10 @@ public final class SessionClient {
     quiesced = true;
   }
 
-  /** Whether linearizable reads by lease and by round were served since {@link #stopWriting}. */
+  /**
+   * Whether linearizable reads of both kinds, confirmed by lease and by a round of requests, have
+   * been served since {@link #stopWriting}.
+   */
   public boolean isServed() {
     return confirmations.size() == 2;
   }
@@ -118,7 +121,10 @@ public final class SessionClient {
                     result -> client.execute(() -> done.accept(result))));
   }
 
-  /** Tokens are replaced at random, so that some outlive several failovers. */
+  /**
+   * Keeps a token, evicting a random one if the list is full, so that some tokens outlive several
+   * failovers.
+   */
   private void remember(Position token) {
     if (tokens.size() == MAX_TOKENS) {
       tokens.remove(random.nextInt(MAX_TOKENS));

@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Draws the {@link Operator}'s requests that change its own topics, and its elections. */
+/** Draws the {@link Operator}'s requests that change its own topics or trigger elections. */
 final class TopicRequests {
   /** The two names collide, since metric names do not distinguish a dot from an underscore. */
   static final List<String> OWN = List.of("silt.1", "silt_1");
@@ -77,7 +77,10 @@ final class TopicRequests {
     }
   }
 
-  /** A valid list has three brokers, because every topic has to survive the loss of a disk. */
+  /**
+   * Draws a replica list, which is sometimes invalid. A valid list has three brokers, because every
+   * topic has to survive the loss of a disk.
+   */
   private List<Integer> replicas() {
     List<Integer> ids = new ArrayList<>(client.nodes().stream().map(ClusterNode::id).toList());
     Collections.rotate(ids, randomness.nextInt(ids.size()));
@@ -147,7 +150,7 @@ final class TopicRequests {
                       .setName(byId == isWrong() ? name() : null)
                       .setTopicId(byId ? client.topicId() : Uuid.ZERO_UUID));
         });
-    client.refresh(); // for the id of the next incarnation
+    client.refresh(); // to learn the topic id once the topic is recreated
     return request;
   }
 
@@ -177,7 +180,10 @@ final class TopicRequests {
     return Requests.deleteBelow(name(), partition, offset);
   }
 
-  /** Often the path, the topic or the partition does not exist. */
+  /**
+   * A request to move a replica to another log directory. Often the path, the topic or the
+   * partition does not exist.
+   */
   private ApiMessage move() {
     String target = client.pick(List.of("/second", "/nowhere"));
     return AdminRequests.moveReplica(name(), partition(), target);

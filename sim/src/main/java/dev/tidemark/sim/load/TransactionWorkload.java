@@ -12,7 +12,10 @@ public final class TransactionWorkload {
   private final List<CommittedReader> readers = new ArrayList<>();
   private final RepeatedBrokerRequests repeater;
 
-  /** If the cluster has transaction version 2, clients of both protocols run side by side. */
+  /**
+   * Starts the clients. With {@code version2}, clients of the old and the new transaction protocol
+   * run side by side.
+   */
   public TransactionWorkload(
       SimulatedCluster cluster, TransactionHistory history, boolean version2) {
     // These ids use both partitions of __transaction_state.

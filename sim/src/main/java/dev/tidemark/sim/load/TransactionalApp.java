@@ -18,7 +18,10 @@ abstract class TransactionalApp {
   private static final int MAX_TIMEOUT_MS = 6_000;
   private static final int MIN_TIMEOUT_MS = 1_000;
 
-  /** As in a rolling upgrade of the application's client library. */
+  /**
+   * The share of instances that use the old protocol, as during a rolling upgrade of the
+   * application's client library.
+   */
   private static final int PERCENT_OLD_INSTANCES = 20;
 
   final ClusterClient client;
@@ -44,7 +47,10 @@ abstract class TransactionalApp {
   /** Runs one transaction on an initialized producer. */
   abstract void transact(Transactor producer);
 
-  /** From now on no instance crashes or stalls, and no request is delayed or repeated. */
+  /**
+   * Stops the client-side faults: no more instances crash or stall, and no more requests are
+   * delayed or repeated.
+   */
   final void quiesce() {
     quiesced = true;
   }

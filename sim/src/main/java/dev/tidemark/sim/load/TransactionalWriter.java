@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes transactions of a few batches to random partitions, and aborts some. After the faults it
- * commits one more, and leaves its last one open for the coordinator's timeout.
+ * Writes transactions of a few batches to random partitions, and aborts some. After the faults have
+ * ended it commits one more transaction, and then leaves a last one open, which the coordinator
+ * must time out.
  */
 final class TransactionalWriter extends TransactionalApp {
   private static final int MAX_BATCHES = 4;

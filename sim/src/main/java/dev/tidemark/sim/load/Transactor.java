@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One instance of a transactional producer. A step continues with its callback if it succeeds;
- * otherwise the producer recovers and starts another transaction. Before any request it may crash,
- * or stall until a successor has started. A request may arrive late, or twice.
+ * otherwise the producer recovers and starts another transaction. Before any request the producer
+ * may crash, or stall until a successor has started. A request may arrive late, or twice.
  *
- * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request
- * can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a
- * transaction in which a request may still be in flight. A successful Produce is exempt, since its
- * sequence identifies a duplicate, unless producers expire.
+ * <p>Before transaction version 2, the epoch stays the same across transactions, so a late request
+ * from one transaction can take effect in the next (KAFKA-17754). A producer on that protocol
+ * therefore bumps its epoch after any transaction in which a request may still be in flight. A
+ * Produce that has succeeded needs no bump, since its sequence number identifies a late copy as a
+ * duplicate, unless producer state can expire.
  */
 final class Transactor {
   static final int MAX_LATE_MS = 3_000;
@@ -130,7 +131,10 @@ final class Transactor {
         });
   }
 
-  /** Runs a step now, later as a zombie, or never. */
+  /**
+   * Runs a step, unless this instance crashes first. If the instance stalls instead, the step runs
+   * later, when it is a zombie.
+   */
   void runUnlessCrashed(Runnable step) {
     if (app.isCurrent(this) && app.misbehaves(PERCENT_CRASHES)) {
       app.replaceInstance(client.randomness().nextInt(2 * app.timeoutMs));
@@ -171,7 +175,10 @@ final class Transactor {
     client.after(lateMs(), () -> client.sendOnly(node, call.api(), call.version(), call.data()));
   }
 
-  /** Short delays hit the same or the next transaction, and long ones span a failover. */
+  /**
+   * Draws a request's delay. With a short delay the request arrives in the same or the next
+   * transaction; a long one can span a failover.
+   */
   private int lateMs() {
     return client.randomness().nextInt(1 + client.randomness().nextInt(MAX_LATE_MS));
   }
@@ -195,7 +202,7 @@ final class Transactor {
     } else if (error.exception() instanceof RetriableException) {
       retry(call, number, then);
     } else if (ENDS_TRANSACTION.contains(error)) {
-      // In the older protocol, its own late request can have ended the transaction.
+      // In the older protocol, a late request from this producer may have ended the transaction.
       if (!needsInit || error != Errors.INVALID_TXN_STATE) {
         app.history.onFenced(
             client.name(),
@@ -208,7 +215,7 @@ final class Transactor {
     } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
         && app.mayExpire()
         && !requests.isVersion2()) {
-      // As in Kafka, a marker brings an expired producer back without its sequence number.
+      // As in Kafka, a marker recreates an expired producer's state without its sequence number.
       recover(call, error);
     } else {
       app.history.onUnexpected("%s got %s for %s".formatted(client.name(), error, call.api()));

@@ -18,7 +18,9 @@ public final class Workload {
 
   private static final int AWAITED_PARTITION = 1;
 
-  /** Writes to this partition stop before the end of the run, so that they cannot mask a defect. */
+  /**
+   * Writes to this partition stop before the end of the run, so that new writes cannot hide a bug.
+   */
   private static final int ABANDONED_PARTITION = 2;
 
   private static final int AHEAD_MS = 40 * 60_000;
@@ -65,8 +67,9 @@ public final class Workload {
   }
 
   /**
-   * A producer expires by its records' timestamps, and then its retry may be stored twice. So the
-   * idempotent writers' clocks run ahead of any broker's, by less than a topic accepts.
+   * Sets the idempotent writers' clocks ahead of every broker's, within the timestamp limit of the
+   * topic. Brokers expire a producer based on its records' timestamps, and a retry from an expired
+   * producer may be stored twice.
    */
   public void keepWritersFromExpiring() {
     writers.forEach(writer -> writer.setClockAhead(AHEAD_MS));

@@ -32,12 +32,15 @@ public final class Writer {
   private static final int MAX_VALUE_BYTES = 200;
 
   /**
-   * Each partition gets 2.5 records at a time on average, after half of the maximum pause on
-   * average.
+   * The longest pause between writes to a partition at one record per second. A write has 2.5
+   * records on average, and the average pause is half of this.
    */
   private static final int MAX_PAUSE_MS_AT_RATE_1 = 5_000;
 
-  /** For the quiet third partition, where new writes do not soon mask a defect. */
+  /**
+   * The longest pause for the third partition, which is kept quiet so that new writes do not
+   * quickly hide a bug.
+   */
   private static final int MAX_LONG_PAUSE_MS = 2_000;
 
   private static final int QUIET_PARTITION = 2;
@@ -166,8 +169,8 @@ public final class Writer {
     private boolean inFlight;
 
     /**
-     * Whether the last attempt followed an unacknowledged batch. Its response can arrive after that
-     * batch's acknowledgment.
+     * Whether an earlier batch was unacknowledged when this one was last sent. It is recorded at
+     * send time, because the earlier batch may be acknowledged before this one's response arrives.
      */
     private boolean wasBehindAnother;
 
@@ -203,7 +206,8 @@ public final class Writer {
     /** Creates and sends one more batch, or a burst of them. */
     private void next() {
       boolean more = !stopping && !failed && partition != abandonedPartition;
-      // While the first batch is unacknowledged, one slot is kept for a batch that overtakes it.
+      // While the producer's first batch is unacknowledged, reserve one slot for a batch that
+      // overtakes it at a new leader.
       Batch first = batches.peek() == firstBatch ? firstBatch : null;
       if (more && first != null && batches.size() < MAX_IN_FLIGHT && isAtFormerLeader(first)) {
         batches.add(newBatch());
@@ -274,8 +278,8 @@ public final class Writer {
         if (batch.inFlight) {
           earlierIsElsewhere |= batch.sentTo != leader;
         } else if (earlierIsElsewhere && batch.sentTo >= 0) {
-          // As in Kafka's RecordAccumulator, a new batch may overtake one in flight, a retry may
-          // not.
+          // As in Kafka's RecordAccumulator, a new batch may overtake a batch in flight, but a
+          // retry may not.
           retryLater();
           return;
         } else {

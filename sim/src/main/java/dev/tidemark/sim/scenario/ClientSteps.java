@@ -80,7 +80,7 @@ final class ClientSteps {
         .toArray(SimpleRecord[]::new);
   }
 
-  /** The text before an equals sign in the record's name is its key. */
+  /** Builds a record. If its name contains an equals sign, the text before that sign is the key. */
   private static SimpleRecord record(long nowMs, String name, byte[] value) {
     int equals = name.indexOf('=');
     return equals < 0

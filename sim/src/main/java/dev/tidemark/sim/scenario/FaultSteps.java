@@ -127,7 +127,10 @@ final class FaultSteps {
     context.stage().tear(down(context, args), args.one(NAME), args.number(NUMBER));
   }
 
-  /** Also works while the broker runs; it can still read a file that it has open. */
+  /**
+   * Deletes a file of the replica. This also works while the broker runs, which can then still read
+   * the file if it has it open.
+   */
   private static void deleteFile(ScenarioContext context, Phrase.Args args) throws IOException {
     ClusterNode node = context.stage().node(context.broker(args.number(BROKER)));
     Directory partition = node.metadataLogDir().directory(context.stage().dirName());

@@ -63,7 +63,7 @@ final class Phrase {
     return new Literal(words, "'" + token.replace("|", "' or '") + "'");
   }
 
-  /** The words that a line has in the slots of a phrase. */
+  /** The words of a line that fill each slot of a phrase. */
   static final class Args {
     private final Map<Slot, List<String>> words = new EnumMap<>(Slot.class);
 

@@ -1,6 +1,9 @@
 package dev.tidemark.sim.scenario;
 
-/** Rejects prose that was meant as a step, since a step that is skipped cannot fail. */
+/**
+ * Rejects prose that was probably meant as a step, since it would silently not run and the scenario
+ * would still pass.
+ */
 final class ProseCheck {
   private boolean inCodeFence;
   private int lastParagraphLine = -1;

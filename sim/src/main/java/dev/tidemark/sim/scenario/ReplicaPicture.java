@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Draws the partition's replicas as plain text. Each row has a replica's role, high watermark and
  * LEO, and its log as cells of leader epoch and value, aligned by offset. Brackets enclose the log,
- * and a bar marks the high watermark. With transactions, a slash marks the LSO if that is lower.
+ * and a bar marks the high watermark. With transactions, a slash marks the LSO if it is below the
+ * high watermark.
  */
 final class ReplicaPicture {
   private static final int MAX_WIDTH = 92;
@@ -27,7 +28,7 @@ final class ReplicaPicture {
   private final List<Row> rows = new ArrayList<>();
   private final TreeMap<Long, Integer> widths = new TreeMap<>();
 
-  /** The LSO and the high watermark are -1 if the replica is not open. */
+  /** One replica's row. The LSO and the high watermark are -1 if the replica is not open. */
   private record Row(
       String label,
       boolean showsStable,
@@ -147,7 +148,7 @@ final class ReplicaPicture {
     return lines;
   }
 
-  /** The first offset of the trailing cells that fit into the width. */
+  /** The first offset to show, so that the cells from there to the end fit into the width. */
   private long firstVisible(int availableWidth) {
     int used = BORDER;
     long first = 0;

@@ -47,7 +47,8 @@ public final class Scenario {
     int number = 0;
     ProseCheck prose = new ProseCheck();
     for (String saved : text.split("\n", -1)) {
-      String line = saved.replace('\u00a0', ' ').stripTrailing(); // as pasted from a web page
+      // Text pasted from a web page may have no-break spaces.
+      String line = saved.replace('\u00a0', ' ').stripTrailing();
 
       number++;
       try {
@@ -78,7 +79,10 @@ public final class Scenario {
     return new Scenario(file, title, passages);
   }
 
-  /** The scene that a picture line belongs to. Drops the blank lines between the two. */
+  /**
+   * Returns the scene that a picture line belongs to, and drops any blank lines between the scene
+   * and that line.
+   */
   private static Scene sceneAbove(List<Passage> passages) {
     for (int last = passages.size() - 1; last >= 0; last--) {
       if (passages.get(last) instanceof Scene scene) {

@@ -111,7 +111,7 @@ final class ScenarioContext {
 
   // --- clients ---
 
-  /** A write is identified by its first record. */
+  /** Tracks a write under the name of its first record. */
   void track(String record, Write write) {
     writes.put(record, write);
     reportedWrites.remove(record);

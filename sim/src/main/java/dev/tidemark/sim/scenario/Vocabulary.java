@@ -33,7 +33,10 @@ final class Vocabulary {
 
   private Vocabulary() {}
 
-  /** The patterns in the order of the reference; conditions without their verb. */
+  /**
+   * All patterns, in the order in which the reference documents them. Conditions lack the leading
+   * {@code expect} or {@code wait until}.
+   */
   static List<String> patterns() {
     List<String> patterns = new ArrayList<>();
     for (List<Step> steps :

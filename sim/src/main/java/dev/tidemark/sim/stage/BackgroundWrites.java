@@ -59,7 +59,8 @@ public final class BackgroundWrites {
   }
 
   /**
-   * Waits for the last response; throws {@link AssertionError} if a write failed or took longer.
+   * Waits for the last response; throws {@link AssertionError} if a write failed or took longer
+   * than {@code limitMs}.
    */
   public void requireWithin(long limitMs) {
     stage.cluster.scheduler.runForMs(unsent * INTERVAL_MS);

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * only traffic between two brokers, so it can be held back and released frame by frame.
  */
 public final class ReplicaStage {
-  /** Long enough for all effects of a step, except those of timers of a second or more. */
+  /**
+   * Long enough for a step to take full effect, except for effects that wait for a timer of a
+   * second or more.
+   */
   private static final long SETTLE_MS = 100;
 
   /** Long enough for a frame to arrive and be handled. */
@@ -176,8 +179,9 @@ public final class ReplicaStage {
   }
 
   /**
-   * Makes the nodes reach the controller in the given order. Otherwise the random delays would
-   * decide the leader, and any change to the broker could change a scenario's pictures.
+   * Delays the nodes' links so that they reach the controller in the given order. Otherwise the
+   * random delays would decide the leader, and any change to the broker code could change a
+   * scenario's pictures.
    */
   private void delayLaterNodes(List<Integer> ids, long stepMs) {
     for (int i = 1; i < ids.size(); i++) {

@@ -24,7 +24,7 @@ public record StagePlan(
     List<Integer> replicas,
     Map<String, String> topicConfigs) {
 
-  /** A plan with the topic {@code events} on all {@code brokers} brokers. */
+  /** A plan with the given number of brokers, each with a replica of the topic {@code events}. */
   public static StagePlan of(int brokers, int minIsr) {
     return new StagePlan(
         1,
@@ -35,7 +35,7 @@ public record StagePlan(
         Map.of("min.insync.replicas", String.valueOf(minIsr)));
   }
 
-  /** The configs of all nodes, the controller's last. */
+  /** The configs of all nodes: first the brokers, then the controller. */
   List<Map<String, String>> nodes() {
     List<Map<String, String>> all = new ArrayList<>(brokers);
     all.add(controller);

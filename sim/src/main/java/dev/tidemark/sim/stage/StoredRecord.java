@@ -57,7 +57,7 @@ public record StoredRecord(long offset, int epoch, String value) {
     return List.of(EPOCH_MARKER, COMMIT, ABORT).contains(value);
   }
 
-  /** Trailing zeros are only padding. */
+  /** Decodes a value as text, without the zero bytes that pad it. */
   private static String text(ByteBuffer value) {
     String text = StandardCharsets.UTF_8.decode(value).toString();
     int zeros = text.indexOf('\0');

@@ -42,12 +42,12 @@ public final class TransactionClient {
     return requests().epoch();
   }
 
-  /** InitProducerId; after the first one it bumps the epoch. */
+  /** Sends InitProducerId. Each call after the first bumps the epoch. */
   public PendingCall init() {
     return sendToCoordinator(requests().init(TIMEOUT_MS));
   }
 
-  /** AddPartitionsToTxn, which only the old protocol needs. */
+  /** Sends AddPartitionsToTxn, which only the old protocol needs. */
   public PendingCall addPartition() {
     return sendToCoordinator(requests().addPartition(0));
   }

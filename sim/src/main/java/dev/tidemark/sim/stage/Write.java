@@ -39,7 +39,7 @@ public final class Write {
     return partition().baseOffset();
   }
 
-  /** When the broker appended it, on topics with LogAppendTime; else -1. */
+  /** The time at which the broker appended the batch, or -1 unless the topic uses LogAppendTime. */
   public long appendTimeMs() {
     return partition().logAppendTimeMs();
   }
