@@ -30,9 +30,10 @@ final class CountedReadable implements Readable {
   private int remainingFields = MAX_FIELDS;
   private int longestText;
 
-  CountedReadable(ApiKeys api, short version, ByteBuffer buffer) {
+  /** {@code slices} is the number of slices of the whole request, or 1. */
+  CountedReadable(ApiKeys api, short version, ByteBuffer buffer, int slices) {
     int start = buffer.position();
-    this.check = () -> RepeatedKeys.check(api, version, buffer.duplicate().position(start));
+    this.check = () -> RepeatedKeys.check(api, version, buffer.duplicate().position(start), slices);
     this.checkedAfterFields = checkedAfterFields(api);
     this.bytes = new ByteBufferAccessor(buffer);
   }

@@ -18,6 +18,8 @@ final class KeyHashes {
   /** The limit on entries with the same hash in one array. */
   static final int MAX_EQUAL = 256;
 
+  private static final int MIN_EQUAL_PAIRS = 2_048;
+
   /** Enough for {@link #MAX_EQUAL} equal keys. */
   private static final long BASE_STEPS = 10_000_000;
 
@@ -34,7 +36,7 @@ final class KeyHashes {
    * How many more pairs of equal hashes are allowed. Each entry adds to the allowance, so that
    * names whose hashes collide by chance are accepted.
    */
-  private long equalPairsLeft = (long) MAX_EQUAL * MAX_EQUAL;
+  private long equalPairsLeft;
 
   private long maxSteps = BASE_STEPS;
   private long steps;
@@ -47,26 +49,28 @@ final class KeyHashes {
 
   private final Sizing sizing;
 
-  private KeyHashes(Sizing sizing) {
+  /** The slices of a request share its allowance, or each could take as long as a whole request. */
+  private KeyHashes(Sizing sizing, int slices) {
     this.sizing = sizing;
+    this.equalPairsLeft = Math.max(MIN_EQUAL_PAIRS, MAX_EQUAL * MAX_EQUAL / slices);
   }
 
   /**
    * For the tables of a request. Kafka's reader sizes a table for its array, but the table still
    * grows when the last entry is added.
    */
-  static KeyHashes ofRequest() {
-    return new KeyHashes(Sizing.EXACT);
+  static KeyHashes ofRequest(int slices) {
+    return new KeyHashes(Sizing.EXACT, slices);
   }
 
   /** For the tables of a response, which grow from the minimum size. */
   static KeyHashes ofResponse() {
-    return new KeyHashes(Sizing.SMALLEST);
+    return new KeyHashes(Sizing.SMALLEST, 1);
   }
 
   /** For a handler that calls {@link KeyedCollections#reserve}, so that its table never grows. */
   static KeyHashes ofReservedResponse() {
-    return new KeyHashes(Sizing.RESERVED);
+    return new KeyHashes(Sizing.RESERVED, 1);
   }
 
   /** Adds the keys of one array, in their order. */
@@ -81,7 +85,7 @@ final class KeyHashes {
       equalPairsLeft += 2 - equal;
       if (equal > MAX_EQUAL || equalPairsLeft < 0) {
         throw new RequestLimitException(
-            "the request repeats entries of '%s' too often, the limit is %d; name each one once"
+            "the request repeats entries of '%s' too often, the limit is %d, and lower in a large request; name each one once"
                 .formatted(array, MAX_EQUAL));
       }
     }

@@ -73,6 +73,11 @@ public record ReceivedRequest(
   }
 
   static ReceivedRequest parseBody(RequestHeader header, ByteBuffer bytes, int sizeInBytes) {
+    return parseSlice(header, bytes, sizeInBytes, 1);
+  }
+
+  static ReceivedRequest parseSlice(
+      RequestHeader header, ByteBuffer bytes, int sizeInBytes, int slices) {
     ApiKeys api = header.apiKey();
     short version = header.apiVersion();
     int start = bytes.position();
@@ -80,7 +85,7 @@ public record ReceivedRequest(
       Readable fields =
           sizeInBytes < CountedReadable.MIN_REQUEST_BYTES
               ? new ByteBufferAccessor(bytes)
-              : new CountedReadable(api, version, bytes);
+              : new CountedReadable(api, version, bytes, slices);
       // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
       AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
       RequestedKeys.normalize(body.data());
@@ -97,7 +102,8 @@ public record ReceivedRequest(
   /** Parses a request that is about to be sliced, and removes its duplicate entries. */
   static ApiMessage withoutDuplicates(RequestHeader header, ByteBuffer body) {
     ApiMessage data = header.apiKey().messageType.newRequest();
-    data.read(new CountedReadable(header.apiKey(), header.apiVersion(), body), header.apiVersion());
+    data.read(
+        new CountedReadable(header.apiKey(), header.apiVersion(), body, 1), header.apiVersion());
     RequestedKeys.removeDuplicates(data);
     return data;
   }

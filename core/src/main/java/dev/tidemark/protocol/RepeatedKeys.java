@@ -57,11 +57,12 @@ final class RepeatedKeys {
   private int fields;
   private int entries;
 
-  private final KeyHashes requestKeys = KeyHashes.ofRequest();
+  private final KeyHashes requestKeys;
   private final KeyHashes responseKeys = KeyHashes.ofResponse();
   private final String plainList;
 
-  private RepeatedKeys(ApiKeys api, ByteBuffer body) {
+  private RepeatedKeys(ApiKeys api, ByteBuffer body, int slices) {
+    this.requestKeys = KeyHashes.ofRequest(slices);
     // These partitions have no key, neither in the request nor in the response.
     this.plainList = api == ApiKeys.OFFSET_FOR_LEADER_EPOCH ? "partitions" : "partition_data";
     this.api = api;
@@ -70,8 +71,8 @@ final class RepeatedKeys {
   }
 
   /** Consumes {@code body}. Throws as Kafka's reader would if it is malformed. */
-  static void check(ApiKeys api, short version, ByteBuffer body) {
-    new RepeatedKeys(api, body).skipStruct(api.messageType.requestSchemas()[version]);
+  static void check(ApiKeys api, short version, ByteBuffer body, int slices) {
+    new RepeatedKeys(api, body, slices).skipStruct(api.messageType.requestSchemas()[version]);
   }
 
   /**

@@ -84,7 +84,7 @@ public final class RequestSlices {
       }
       body.flip();
     }
-    ReceivedRequest received = ReceivedRequest.parseBody(header, body, slice.bytes);
+    ReceivedRequest received = ReceivedRequest.parseSlice(header, body, slice.bytes, count());
     if (records != null) {
       int recordBytes = records.attachTo((ProduceRequestData) received.body().data());
       received = received.withSize(slice.bytes + recordBytes);

@@ -82,6 +82,18 @@ class RepeatedKeysTest {
   }
 
   @Test
+  void theSlicesOfARequestShareItsAllowanceForEqualKeys() {
+    ByteBuffer slice =
+        MessageUtil.toByteBufferAccessor(
+                produce(1_000, i -> Integer.toString(i / 10 * 7_919)), (short) 12)
+            .buffer();
+
+    RepeatedKeys.check(ApiKeys.PRODUCE, (short) 12, slice.duplicate(), 1);
+    assertThatThrownBy(() -> RepeatedKeys.check(ApiKeys.PRODUCE, (short) 12, slice, 100))
+        .hasMessageContaining("repeats entries of 'topic_data'");
+  }
+
+  @Test
   void nestedArraysAreCheckedToo() {
     CreatableTopic topic = new CreatableTopic().setName("t");
     for (int i = 0; i < 300; i++) {
@@ -99,7 +111,7 @@ class RepeatedKeysTest {
       data.unknownTaggedFields().add(new RawTaggedField(tag, new byte[0]));
     }
     ByteBuffer body = MessageUtil.toByteBufferAccessor(data, (short) 12).buffer();
-    assertThatThrownBy(() -> RepeatedKeys.check(ApiKeys.PRODUCE, (short) 12, body))
+    assertThatThrownBy(() -> RepeatedKeys.check(ApiKeys.PRODUCE, (short) 12, body, 1))
         .hasMessageContaining("fields; send several requests");
   }
 
@@ -119,7 +131,7 @@ class RepeatedKeysTest {
       for (short version : api.allVersions()) {
         ByteBuffer body =
             MessageUtil.toByteBufferAccessor(api.messageType.newRequest(), version).buffer();
-        RepeatedKeys.check(api, version, body);
+        RepeatedKeys.check(api, version, body, 1);
         assertThat(body.remaining()).as("%s %d", api, version).isZero();
       }
     }
