@@ -88,7 +88,9 @@ class DebTest(NodeTest):
         machine.run("useradd --system --user-group -d /var/lib/tidemark tidemark")
         shutil.copy(os.environ.get("PREVIOUS_DEB", DEB), machine.path("/previous.deb"))
         machine.run("dpkg --install /previous.deb")
-        fixture = CHECKOUT / "system-tests/src/test/upgrade/57ce7a5/one-node-stopped.zip"
+        fixture = (
+            CHECKOUT / "system-tests/src/test/upgrade/57ce7a5/one-node-stopped.zip"
+        )
         with zipfile.ZipFile(fixture) as archive:
             archive.extractall(machine.path("/fixture"))
         machine.run("cp -r /fixture/node1/. /var/lib/tidemark")
