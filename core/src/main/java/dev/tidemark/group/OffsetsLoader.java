@@ -90,7 +90,10 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
     Load load = new Load(partition, playback);
     progress.onStarted();
-    var unused = load.future.whenComplete((done, failure) -> progress.onEnded(load.records));
+    // The loads of one election may start in several turns, and should still get one summary.
+    var unused =
+        load.future.whenComplete(
+            (done, failure) -> events.afterQueued(partition, () -> progress.onEnded(load.records)));
     shard.execute(load::step);
     return load.future;
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@code bin/tidemark} in a checkout and in a release, with a fake JDK and Maven. */
 @Tag("slow")
 class LauncherIT {
-  private static final String BUILDING = "building; the first time takes some minutes";
+  private static final String BUILDING = "building; the first time takes a minute or more";
 
   @TempDir Path work;
   private Path home;
