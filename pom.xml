@@ -110,7 +110,6 @@
     <!-- Coverage slows the tests down; -Djacoco.skip=false writes the reports. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- Phases of the test executions that have a JVM of their own; none leaves one out. -->
-    <tidemark.fast.phase>integration-test</tidemark.fast.phase>
     <tidemark.slow.phase>none</tidemark.slow.phase>
     <tidemark.races.phase>none</tidemark.races.phase>
     <tidemark.faults.runs>3</tidemark.faults.runs>
@@ -507,7 +506,6 @@
       <properties>
         <tidemark.includedTags>slow</tidemark.includedTags>
         <tidemark.excludedTags>nightly</tidemark.excludedTags>
-        <tidemark.fast.phase>none</tidemark.fast.phase>
         <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>

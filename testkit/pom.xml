@@ -195,9 +195,10 @@
         <executions>
           <execution>
             <id>with-clients-3</id>
-            <phase>${tidemark.fast.phase}</phase>
             <goals><goal>integration-test</goal></goals>
             <configuration>
+              <groups>${tidemark.includedTags}</groups>
+              <excludedGroups>${tidemark.excludedTags}</excludedGroups>
               <excludes>
                 <exclude>**/FootprintIT.java</exclude>
                 <exclude>**/OtherLibrariesIT.java</exclude>

@@ -27,12 +27,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.metadata.Replicas;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas whose files hold valid but different batches, in complete clusters. */
+@Tag("slow")
 class DivergedReplicasTest {
   private static final String TOPIC = "t";
   private static final String FIRST = "00000000000000000000.log";

@@ -28,12 +28,14 @@ import java.util.Map;
 import org.jose4j.jwt.NumericDate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every HTTP route as an anonymous, an unauthorized and an authorized user. */
+@Tag("slow")
 class HttpAuthorizationTest {
   private static final String RECORDS = "/v1/topics/orders/partitions/0/records";
   private static final String CLUSTER_VIEW = "--cluster --operation describe";

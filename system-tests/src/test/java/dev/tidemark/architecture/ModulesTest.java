@@ -19,9 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the modules in the distribution. The core checks its own packages. */
+@Tag("slow")
 class ModulesTest {
   /** Each row is a package and those that it may use. A dot is the module's root package. */
   private static final String SERVER =

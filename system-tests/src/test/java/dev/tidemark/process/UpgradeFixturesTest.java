@@ -32,12 +32,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The current code serves everything that a release stored, and accepts further writes. */
+@Tag("slow")
 class UpgradeFixturesTest {
   @TempDir Path root;
   private final List<BrokerProcess> nodes = new CopyOnWriteArrayList<>();

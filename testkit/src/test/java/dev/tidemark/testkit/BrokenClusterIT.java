@@ -18,12 +18,14 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 @Tidemark(
     brokers = 3,
     settings = {"broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500"})
+@Tag("slow")
 class BrokenClusterIT {
   private final TidemarkCluster cluster;
   private String topic = "";

@@ -20,12 +20,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Frame memory is bounded, and no peer can starve the others of it. Every test runs on each
  * available transport.
  */
+@Tag("slow")
 class FrameMemoryTest {
   @Nested
   class OnEpoll extends Cases {

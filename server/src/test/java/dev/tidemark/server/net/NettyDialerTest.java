@@ -28,9 +28,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections to other nodes. Every test runs on each available transport. */
+@Tag("slow")
 class NettyDialerTest {
   @Test
   void aRefusalIsRecognizedInAnyLanguage() {

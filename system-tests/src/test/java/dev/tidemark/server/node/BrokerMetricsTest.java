@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class BrokerMetricsTest {
   private static final int RECORDS = 10;
 
@@ -305,7 +306,6 @@ class BrokerMetricsTest {
   }
 
   @Test
-  @Tag("slow")
   void everyRouteReportsAHungDataShard() throws Exception {
     BrokerProcess broker = start("127.0.0.1:0");
     CompletableFuture<Boolean> hangs = new CompletableFuture<>();

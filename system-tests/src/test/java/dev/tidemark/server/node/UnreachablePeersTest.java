@@ -15,10 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker whose controller cannot be reached. Names come from a hosts file. */
+@Tag("slow")
 class UnreachablePeersTest {
   private static final FormatOptions FORMAT =
       new FormatOptions(Uuid.randomUuid().toString(), FormatOptions.Voters.DEFAULT, "");
