@@ -306,7 +306,7 @@ final class FaultRun {
     PartitionHistory history = new PartitionHistory(partition);
     for (Writer.Acknowledged one : load.acknowledged()) {
       if (one.partition() == partition) {
-        history.acknowledged(one.offset(), one.key());
+        one.addTo(history);
       }
     }
     Set<Long> markers =

@@ -172,7 +172,7 @@ class RollingSecurityIT {
         assertThat(writer.failures()).isEmpty();
         writer.acknowledged().stream()
             .filter(one -> one.partition() == partition)
-            .forEach(one -> history.acknowledged(one.offset(), one.key()));
+            .forEach(one -> one.addTo(history));
       }
       assertThat(history.verify(ReplicaFiles.read(node, TOPIC, partition).records())).isEmpty();
     }

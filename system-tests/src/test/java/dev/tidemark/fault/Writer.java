@@ -1,6 +1,7 @@
 package dev.tidemark.fault;
 
 import dev.tidemark.process.NodeCluster;
+import dev.tidemark.sim.check.PartitionHistory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,19 @@ final class Writer {
   record Acknowledged(int partition, long offset, String key, long atNs) {
     Acknowledged(int partition, long offset, String key) {
       this(partition, offset, key, System.nanoTime());
+    }
+
+    /**
+     * After a leader change, a client may send a sixth batch to the new leader before it retries
+     * five. The first retry then gets DUPLICATE_SEQUENCE_NUMBER, which the client reports as a
+     * success without an offset. The record must still be in the log.
+     */
+    void addTo(PartitionHistory history) {
+      if (offset < 0) {
+        history.acknowledgedDuplicate(key);
+      } else {
+        history.acknowledged(offset, key);
+      }
     }
   }
 
