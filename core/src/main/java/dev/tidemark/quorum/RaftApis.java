@@ -143,7 +143,7 @@ final class RaftApis {
         && response instanceof RemoveRaftVoterResponseData result
         && result.errorCode() == Errors.VOTER_NOT_FOUND.code()) {
       result.setErrorMessage(
-          "Node %d with directory id %s is not a voter, or is the only one."
+          "Cannot remove voter %d with directory id %s: it is not a voter, or is the only one."
               .formatted(remove.voterId(), remove.voterDirectoryId()));
     }
   }

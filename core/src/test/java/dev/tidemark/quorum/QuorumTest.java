@@ -282,7 +282,7 @@ class QuorumTest {
     var removed = (RemoveRaftVoterResponseData) responseTo(cluster, active, 0, removal);
 
     assertThat(added.errorMessage()).isEqualTo("Node 2 is already a voter.");
-    assertThat(removed.errorMessage()).startsWith("Node 9 with directory id");
+    assertThat(removed.errorMessage()).startsWith("Cannot remove voter 9 with directory id");
   }
 
   @Test
