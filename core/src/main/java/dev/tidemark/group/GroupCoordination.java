@@ -401,6 +401,10 @@ public final class GroupCoordination implements MetadataListener {
     applyLeadership(instance, image);
   }
 
+  /**
+   * Passes on only the configs of consumer groups. No other kind of group runs here, and Kafka
+   * would keep their list values parsed, at many times their size.
+   */
   private static void applyConfig(
       GroupCoordinator instance, MetadataImage image, ConfigResource resource) {
     if (resource.type() == ConfigResource.Type.GROUP) {
@@ -409,8 +413,11 @@ public final class GroupCoordination implements MetadataListener {
           .configs()
           .configMapForResource(resource)
           .forEach(
-              (key, value) ->
-                  configs.setProperty(key, value.trim())); // validation trims the values too
+              (key, value) -> {
+                if (key.startsWith("consumer.")) {
+                  configs.setProperty(key, value.trim()); // validation trims the values too
+                }
+              });
       instance.updateGroupConfig(resource.name(), configs);
     }
   }

@@ -31,11 +31,12 @@ class GeneratedRequestsTest {
 
   /**
    * Regressions: a consumer that joins a classic group without a protocol, a group id that triples
-   * in UTF-8, and DeleteGroups at a broker that is not the coordinator.
+   * in UTF-8, DeleteGroups at a broker that is not the coordinator, equal keys spread over slices,
+   * and a group config with a long list.
    */
   @Tag("nightly")
   @ParameterizedTest
-  @ValueSource(longs = {810_081, 820_028, 820_080})
+  @ValueSource(longs = {810_081, 820_028, 820_080, 830_253, 840_329})
   void episodesThatOnceFoundABugPass(long seed, @TempDir Path directory) throws Exception {
     run(directory, seed, 1);
   }
