@@ -1,10 +1,10 @@
 package dev.tidemark.protocol;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,29 +22,38 @@ final class CollidingKeys {
    */
   private static final long PAIRS_PER_KEY = 20;
 
-  private record Key(String name, int partition) {}
+  /** Replaces names in {@link #seen}, so that a long name is not compared again per partition. */
+  private final Map<String, Integer> nameIds = new HashMap<>();
 
-  private final Set<Key> seen =
-      new TreeSet<>(Comparator.comparingInt(Key::partition).thenComparing(Key::name));
+  /** A name's id in the high half, and a partition in the low half. */
+  private final Set<Long> seen = new TreeSet<>();
+
   private final Map<Integer, Integer> counts = new HashMap<>();
   private long pairsLeft = BASE_PAIRS;
 
   /**
-   * Adds the key of an array entry, which is its first field. Throws {@link RequestLimitException}
-   * if too many keys collide.
+   * Returns the consumer for the keys of one array; a key is the first field of an entry. The
+   * consumer throws {@link RequestLimitException} if too many keys collide.
    *
    * @param outer the first field of the enclosing entry, such as a partition's topic
    */
-  void add(@Nullable Object outer, Object key) {
-    if (outer != null && key instanceof Integer partition) {
-      add(new Key(outer.toString(), partition), 31 * (31 + partition) + outer.hashCode());
-    } else {
-      add(new Key(key.toString(), Integer.MIN_VALUE), key.hashCode());
-    }
+  Consumer<Object> forArray(@Nullable Object outer) {
+    int outerId = outer == null ? -1 : idOf(outer);
+    return key -> {
+      if (outer != null && key instanceof Integer partition) {
+        add(outerId, partition, 31 * (31 + partition) + outer.hashCode());
+      } else {
+        add(idOf(key), Integer.MIN_VALUE, key.hashCode());
+      }
+    };
   }
 
-  private void add(Key key, int hash) {
-    if (seen.add(key)) {
+  private int idOf(Object name) {
+    return nameIds.computeIfAbsent(name.toString(), absent -> nameIds.size());
+  }
+
+  private void add(int nameId, int partition, int hash) {
+    if (seen.add(((long) nameId << Integer.SIZE) | Integer.toUnsignedLong(partition))) {
       pairsLeft += PAIRS_PER_KEY + 1 - counts.merge(hash, 1, Integer::sum);
       if (pairsLeft < 0) {
         throw new RequestLimitException(

@@ -3,6 +3,7 @@ package dev.tidemark.protocol;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.CompactArrayOf;
 import org.apache.kafka.common.protocol.types.Schema;
@@ -145,11 +146,12 @@ final class OutlineReader {
 
   private void skipEntries(Type array, @Nullable Object outer) {
     Type element = array.arrayElementType().orElseThrow();
+    Consumer<Object> check = keys == null ? key -> {} : keys.forArray(outer);
     for (int left = length(array); left > 0; left--) {
       countEntry();
       Object key = element instanceof Schema struct ? skipStruct(struct) : skip(element, null);
-      if (keys != null && key != null) {
-        keys.add(outer, key);
+      if (key != null) {
+        check.accept(key);
       }
     }
   }
