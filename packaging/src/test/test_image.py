@@ -69,7 +69,7 @@ class ImageTest(unittest.TestCase):
     def test_sbom_lists_exactly_the_shipped_jars(self) -> None:
         distribution = CHECKOUT / "distribution/target"
         sbom = json.loads((distribution / "sbom/tidemark.cdx.json").read_text())
-        parts = [sbom["metadata"]["component"], *sbom["components"]]
-        listed = {f"{part['name']}-{part['version']}" for part in parts}
+        self.assertEqual(sbom["metadata"]["component"]["name"], "tidemark-distribution")
+        listed = {f"{part['name']}-{part['version']}" for part in sbom["components"]}
         jars = (distribution / "dist/lib").glob("*.jar")
         self.assertEqual(listed, {re.sub("-linux-.*", "", jar.stem) for jar in jars})
