@@ -218,12 +218,10 @@ public final class SimShard implements Shard, Timers, Background {
 
   @Override
   public Timer schedule(long delayMs, Runnable task) {
-    if (delayMs < 0) {
-      throw new IllegalArgumentException("The delay must not be negative, but is " + delayMs);
-    }
+    long boundedMs = VirtualTimers.boundedDelayMs(delayMs);
     node.onPortCall(PortCall.TIMER);
     ShardTimer timer = new ShardTimer(() -> start(task));
-    timer.event = scheduleEvent(node.clock().trueNs(delayMs), "timer", timer::run);
+    timer.event = scheduleEvent(node.clock().trueNs(boundedMs), "timer", timer::run);
     return timer;
   }
 

@@ -1,6 +1,7 @@
 package dev.tidemark.virtual;
 
 import dev.tidemark.env.Timers;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
@@ -9,6 +10,9 @@ import java.util.PriorityQueue;
  * then in the order of scheduling.
  */
 public final class VirtualTimers implements Timers {
+  /** Configs allow delays up to {@code Long.MAX_VALUE}, which would overflow a due time. */
+  private static final long MAX_DELAY_MS = Duration.ofDays(100 * 365).toMillis();
+
   private static final Comparator<Task> ORDER =
       Comparator.<Task>comparingLong(task -> task.dueMs).thenComparingLong(task -> task.number);
 
@@ -22,12 +26,16 @@ public final class VirtualTimers implements Timers {
 
   @Override
   public Timer schedule(long delayMs, Runnable task) {
+    Task entry = new Task(clock.monotonicMs() + boundedDelayMs(delayMs), scheduled++, task);
+    tasks.add(entry);
+    return entry;
+  }
+
+  static long boundedDelayMs(long delayMs) {
     if (delayMs < 0) {
       throw new IllegalArgumentException("The delay must not be negative, but is " + delayMs);
     }
-    Task entry = new Task(clock.monotonicMs() + delayMs, scheduled++, task);
-    tasks.add(entry);
-    return entry;
+    return Math.min(delayMs, MAX_DELAY_MS);
   }
 
   /** The milliseconds until the next task is due, or -1 if there is none. */

@@ -31,6 +31,18 @@ class SimShardTest {
   }
 
   @Test
+  void aTimerWithAHugeDelayDoesNotRun() {
+    shard.execute(
+        () -> {
+          shard.schedule(Long.MAX_VALUE, () -> done.add("longest"));
+          shard.schedule(1L << 58, () -> done.add("zero in nanoseconds"));
+          shard.schedule(1, () -> done.add("soon"));
+        });
+    scheduler.runForMs(10);
+    assertThat(done).containsExactly("soon");
+  }
+
+  @Test
   void aSyncOnAShardThatMustNotSyncFailsTheRunUnlessItIsInTheBackground() {
     shard.forbidSyncs();
     Background.Work<String> sync =

@@ -38,6 +38,16 @@ class VirtualTimeTest {
   }
 
   @Test
+  void theLongestDelayDoesNotBlockOtherTasks() {
+    timers.advanceMs(5);
+    schedule(Long.MAX_VALUE, "never");
+    schedule(2, "soon");
+    timers.advanceMs(1);
+    timers.advanceMs(1);
+    assertThat(ran).containsExactly("soon@7");
+  }
+
+  @Test
   void aCancelledTaskDoesNotRun() {
     schedule(1, "a").cancel();
     schedule(1, "b");
