@@ -1,8 +1,8 @@
 package dev.tidemark.quorum;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.image.writer.ImageWriter;
@@ -16,7 +16,7 @@ final class ImageSnapshot implements ImageWriter {
 
   private final SnapshotWriter<ApiMessageAndVersion> writer;
   private final List<ApiMessageAndVersion> buffered = new ArrayList<>();
-  private final List<ApiMessageAndVersion> unordered = new ArrayList<>();
+  private final List<Map.Entry<String, ApiMessageAndVersion>> unordered = new ArrayList<>();
   private boolean closed;
 
   ImageSnapshot(SnapshotWriter<ApiMessageAndVersion> writer) {
@@ -25,8 +25,9 @@ final class ImageSnapshot implements ImageWriter {
 
   @Override
   public void write(ApiMessageAndVersion record) {
-    if (sortKey(record) != null) {
-      unordered.add(record);
+    String key = sortKey(record);
+    if (key != null) {
+      unordered.add(Map.entry(key, record));
     } else {
       writeUnordered();
       buffer(record);
@@ -49,8 +50,8 @@ final class ImageSnapshot implements ImageWriter {
 
   private void writeUnordered() {
     if (!unordered.isEmpty()) {
-      unordered.sort(Comparator.comparing(record -> String.valueOf(sortKey(record))));
-      unordered.forEach(this::buffer);
+      unordered.sort(Map.Entry.comparingByKey());
+      unordered.forEach(entry -> buffer(entry.getValue()));
       unordered.clear();
     }
   }
