@@ -1,11 +1,13 @@
 package dev.tidemark.protocol;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 
 /**
- * Presizes Kafka's keyed collections, because growing them can be very slow (see {@link
- * KeyHashes}).
+ * Avoids growing Kafka's keyed collections and removing from them, which can be very slow (see
+ * {@link KeyHashes}).
  */
 public final class KeyedCollections {
   /**
@@ -19,9 +21,29 @@ public final class KeyedCollections {
   /** Resizes the collection for {@code total} entries, including its current ones. */
   public static <E extends ImplicitLinkedHashCollection.Element> void reserve(
       ImplicitLinkedHashCollection<E> collection, int total) {
-    List<E> entries = List.copyOf(collection);
+    refill(collection, List.copyOf(collection), total);
+  }
+
+  /**
+   * Like {@link Collection#removeIf}. A keyed collection is rebuilt instead, because each removal
+   * from it reinserts the entries that follow.
+   */
+  public static <T> void removeIf(Collection<T> items, Predicate<T> filter) {
+    if (!(items instanceof ImplicitLinkedHashCollection<?> keyed)) {
+      items.removeIf(filter);
+      return;
+    }
+    List<T> kept = items.stream().filter(filter.negate()).toList();
+    if (kept.size() < items.size()) {
+      refill(keyed, kept, kept.size());
+    }
+  }
+
+  @SuppressWarnings("unchecked") // the entries come from this collection
+  private static <E extends ImplicitLinkedHashCollection.Element> void refill(
+      ImplicitLinkedHashCollection<E> collection, List<?> entries, int total) {
     collection.clear(CAPACITY_PER_ENTRY * (total + 1));
-    for (E entry : entries) {
+    for (E entry : (List<E>) entries) {
       entry.setPrev(ImplicitLinkedHashCollection.INVALID_INDEX);
       entry.setNext(ImplicitLinkedHashCollection.INVALID_INDEX);
       collection.mustAdd(entry);

@@ -2,6 +2,7 @@ package dev.tidemark.api.access;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.KeyedCollections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -61,7 +62,8 @@ final class Filter<R extends ApiMessage> {
 
   /** Removes the items whose verdict is not NONE. */
   <T> Filter<R> remove(Collection<T> items, Function<T, Errors> verdict, Denial<R, T> denial) {
-    items.removeIf(
+    KeyedCollections.removeIf(
+        items,
         item -> {
           Errors error = verdict.apply(item);
           if (error != Errors.NONE) {

@@ -15,6 +15,7 @@ import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.FilteredField;
+import dev.tidemark.protocol.KeyedCollections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +101,8 @@ final class TxnRules {
         .amend(
             response -> {
               for (TransactionState state : response.transactionStates()) {
-                state.topics().removeIf(topic -> !caller.has(DESCRIBE, TOPIC, topic.topic()));
+                KeyedCollections.removeIf(
+                    state.topics(), topic -> !caller.has(DESCRIBE, TOPIC, topic.topic()));
               }
             })
         .remove(

@@ -1,0 +1,50 @@
+package dev.tidemark.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.junit.jupiter.api.Test;
+
+class KeyedCollectionsTest {
+  private int hashes;
+
+  private final class CountedTopic extends TopicProduceData {
+    @Override
+    public int hashCode() {
+      hashes++;
+      return super.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return super.equals(other);
+    }
+  }
+
+  @Test
+  void removingRepeatedKeysHashesEachEntryAtMostOnce() {
+    var topics = new TopicProduceDataCollection();
+    for (int i = 0; i < KeyHashes.MAX_EQUAL; i++) {
+      topics.add(new CountedTopic().setName("denied"));
+    }
+    List.of("b", "a", "b").forEach(name -> topics.add(new CountedTopic().setName(name)));
+    int before = topics.size();
+    hashes = 0;
+
+    KeyedCollections.removeIf(topics, topic -> topic.name().equals("denied"));
+
+    assertThat(hashes).isLessThanOrEqualTo(before);
+    assertThat(topics).extracting(TopicProduceData::name).containsExactly("b", "a", "b");
+    assertThat(topics.findAll(new TopicProduceData().setName("b"))).hasSize(2);
+  }
+
+  @Test
+  void otherCollectionsAreFilteredToo() {
+    List<String> names = new ArrayList<>(List.of("a", "b"));
+    KeyedCollections.removeIf(names, "a"::equals);
+    assertThat(names).containsExactly("b");
+  }
+}
