@@ -73,6 +73,7 @@ public final class Cleaner {
     if (!scanned) {
       scanned = !scan.step(maxBytes);
       if (scanned) {
+        CompactionHorizon.raise(plan);
         groupSegments();
       }
       return Progress.MORE;

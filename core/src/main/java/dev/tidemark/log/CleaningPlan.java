@@ -27,6 +27,7 @@ record CleaningPlan(
     Map<Long, LastBatch> lastBatches,
     int truncations,
     long nowMs,
+    LeaderEpochs epochs,
     @Nullable StoredBatchRules rules) {
 
   /** The aborted transactions whose markers are in the range, in marker order. */

@@ -36,7 +36,7 @@ public final class Compaction {
       return null;
     }
     try {
-      return dirtySectionBelow(firstDirtyOffset, state.lastStableOffset(highWatermark));
+      return dirtySectionBelow(firstDirtyOffset, highWatermark);
     } finally {
       activity.trackOpenFiles();
     }
@@ -87,6 +87,11 @@ public final class Compaction {
     return state.compactionProgress.offset();
   }
 
+  /** The log's {@link CompactionHorizon}, or 0 if it has none. Reads a file. */
+  public long horizon() throws IOException {
+    return CompactionHorizon.read(state.dir, state.epochs, state.logEndOffset);
+  }
+
   /**
    * Records that the log is compacted below {@code endOffsetExclusive}, by a finished pass or
    * according to the checkpoint. The offset is capped at the lowest log end offset since that pass
@@ -125,13 +130,12 @@ public final class Compaction {
   }
 
   /**
-   * Computes the dirty section. It includes only whole segments that are below {@code
-   * boundExclusive} (the last stable offset) and also below the recovery point, so that only synced
-   * data is compacted.
+   * Computes the dirty section. It includes only whole segments that are below the last stable
+   * offset and also below the recovery point, so that only synced data is compacted.
    */
-  private @Nullable DirtySection dirtySectionBelow(long firstDirty, long boundExclusive)
+  private @Nullable DirtySection dirtySectionBelow(long firstDirty, long highWatermark)
       throws IOException {
-    long bound = Math.min(boundExclusive, state.flushes.recoveryPoint());
+    long bound = Math.min(state.lastStableOffset(highWatermark), state.flushes.recoveryPoint());
     boolean isInLog = firstDirty >= state.logStartOffset && firstDirty <= state.logEndOffset;
     long first = isInLog ? firstDirty : state.logStartOffset;
     long nowMs = state.clock.wallMs();
@@ -155,7 +159,7 @@ public final class Compaction {
     }
     return dirty == 0
         ? null
-        : new DirtySection(first, end, clean, dirty, overdue, state.logEndOffset);
+        : new DirtySection(first, end, clean, dirty, overdue, highWatermark, state.logEndOffset);
   }
 
   private boolean isTooYoung(Segment segment, long nowMs) throws IOException {
@@ -184,6 +188,7 @@ public final class Compaction {
           window.producerId(),
           new LastBatch(last == null ? -1 : last.lastOffset(), window.epoch()));
     }
+    LeaderEpochs epochs = LeaderEpochs.of(state.epochs.starts());
     return new CleaningPlan(
         state.id,
         state.dir,
@@ -194,9 +199,8 @@ public final class Compaction {
         lastBatches,
         state.truncations,
         state.clock.wallMs(),
-        isReplicated
-            ? new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset)
-            : null);
+        epochs,
+        isReplicated ? new StoredBatchRules(epochs, state.logStartOffset) : null);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.CopySource;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
@@ -80,10 +81,12 @@ public final class FutureLog {
     log.close(true);
   }
 
-  /** Copies the lost tails and the purge mark. */
+  /** Copies the lost tails, the purge mark and the compaction horizon. */
   private void copyExtraFiles(Directory from) throws IOException {
     for (String file : from.list()) {
-      if (TailCopy.isLostTailFile(file) || file.equals(PurgeMark.FILE)) {
+      if (TailCopy.isLostTailFile(file)
+          || file.equals(PurgeMark.FILE)
+          || file.equals(CompactionHorizon.FILE)) {
         copy(from, file);
       }
     }

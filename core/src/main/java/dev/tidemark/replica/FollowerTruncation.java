@@ -94,12 +94,14 @@ final class FollowerTruncation {
   /**
    * Truncates a log that diverges from the leader's. If this removes committed records, the cleaner
    * may already have removed the older records that they superseded, so a compacted log is emptied
-   * and copied again.
+   * and copied again. The horizon covers this replica's cleaner. The high watermark stands in for
+   * the cleaner of a log from which this one was copied.
    */
   void truncateDiverged(long offset) throws IOException {
     PartitionLog log = follower.log();
     boolean mayLackRecords =
-        offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1;
+        (offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1)
+            || offset < log.compaction().horizon();
     truncateTo(offset, mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset);
   }
 
