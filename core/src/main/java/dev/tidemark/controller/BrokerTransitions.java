@@ -138,9 +138,7 @@ final class BrokerTransitions {
   /** Handles the failure of some log directories, whose replicas may have lost unsynced records. */
   static boolean loseDirectories(
       MetadataDraft draft, BrokerRegistration broker, List<Uuid> remaining) {
-    BrokerRegistration after =
-        broker.cloneWith(
-            Optional.empty(), Optional.empty(), Optional.of(remaining), Optional.empty());
+    BrokerRegistration after = withDirectories(broker, remaining);
     draft.setBroker(broker.id(), after);
     Predicate<PartitionKey> isOffline =
         key -> !after.hasOnlineDir(requireNonNull(draft.committed(key)).directory(broker.id()));
@@ -149,6 +147,16 @@ final class BrokerTransitions {
     }
     draft.add(change(broker).setLogDirs(remaining), DIRECTORIES_VERSION);
     return true;
+  }
+
+  /** Sets the broker's log directories to {@code all}, which includes the registered ones. */
+  static void regainDirectories(MetadataDraft draft, BrokerRegistration broker, List<Uuid> all) {
+    draft.setBroker(broker.id(), withDirectories(broker, all));
+    draft.add(change(broker).setLogDirs(all), DIRECTORIES_VERSION);
+  }
+
+  private static BrokerRegistration withDirectories(BrokerRegistration broker, List<Uuid> ids) {
+    return broker.cloneWith(Optional.empty(), Optional.empty(), Optional.of(ids), Optional.empty());
   }
 
   /** Removes the broker from all ISRs, and so from all leaderships. */

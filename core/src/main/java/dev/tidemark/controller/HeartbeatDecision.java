@@ -2,8 +2,12 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.protocol.PrivateField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
@@ -23,9 +27,13 @@ import org.slf4j.LoggerFactory;
 final class HeartbeatDecision {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatDecision.class);
 
+  /** Bounds the record that a heartbeat can cause. */
+  private static final int MAX_LOG_DIRS = 1_024;
+
   private final ElectionContext context;
   private final BrokerHeartbeatRequestData request;
   private final long arrivedMs;
+  private boolean hasRegainedDirectories;
 
   /** {@code arrivedMs} is from the monotonic clock. */
   HeartbeatDecision(ElectionContext context, BrokerHeartbeatRequestData request, long arrivedMs) {
@@ -82,7 +90,8 @@ final class HeartbeatDecision {
     if (!switched.isEmpty()) {
       return Decision.first(switched, this::decide);
     }
-    if (!loseDirectories(draft, broker)) {
+    regainDirectories(draft, broker);
+    if (!loseDirectories(draft, draft.registered(broker.id()))) {
       return Decision.first(draft.records(), this::decide);
     }
     BrokerRegistration known = draft.registered(broker.id());
@@ -103,7 +112,9 @@ final class HeartbeatDecision {
     if (knowsSuccessors(context, request)) {
       context.liveness().onGrant(broker, arrivedMs);
     }
-    return broker.fenced() || hasReports ? electRemaining(draft) : decisionOf(draft);
+    return broker.fenced() || hasReports || hasRegainedDirectories
+        ? electRemaining(draft)
+        : decisionOf(draft);
   }
 
   /**
@@ -182,6 +193,18 @@ final class HeartbeatDecision {
       return false;
     }
     return context.liveness().isSafeToShutDown(image, broker.id());
+  }
+
+  /** Registers recovered log directories again, so that their replicas can be elected. */
+  private void regainDirectories(MetadataDraft draft, BrokerRegistration broker) {
+    Set<Uuid> all = new TreeSet<>(PrivateField.ONLINE_LOG_DIRS.uuidsIn(request));
+    all.removeIf(DirectoryId::reserved);
+    all.addAll(broker.directories());
+    if (all.size() > broker.directories().size() && all.size() <= MAX_LOG_DIRS) {
+      LOG.info("A log directory of broker {} has recovered; it now has {}", broker.id(), all);
+      BrokerTransitions.regainDirectories(draft, broker, List.copyOf(all));
+      hasRegainedDirectories = true;
+    }
   }
 
   private boolean loseDirectories(MetadataDraft draft, BrokerRegistration broker) {

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
@@ -89,7 +88,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private final Clock clock;
   private final Timers timers;
   private final Owner owner;
-  private Supplier<List<Uuid>> offlineLogDirs = List::of;
+  private Supplier<LogDirStates> logDirStates = () -> LogDirStates.UNREPORTED;
   private Consumer<Consumer<List<ShardStatus>>> shardStatus;
   private IntSupplier shardCount = () -> 1;
   private History history = (previous, image, request) -> {};
@@ -173,9 +172,9 @@ public final class BrokerLifecycle implements MetadataListener {
     return rounds;
   }
 
-  /** Sets the source of the offline log directories that each heartbeat reports. */
-  public void offlineLogDirs(Supplier<List<Uuid>> failed) {
-    offlineLogDirs = failed;
+  /** Sets the source of the log directories' states, which each heartbeat reports. */
+  public void logDirStates(Supplier<LogDirStates> source) {
+    logDirStates = source;
   }
 
   /** Sets how the status of all data shards is collected for a heartbeat. */
@@ -413,8 +412,8 @@ public final class BrokerLifecycle implements MetadataListener {
     inFlight = true;
     isHeartbeatQueued = false;
     // Every shard takes part, so one hung shard gets the whole broker fenced.
-    List<Uuid> offlineDirs = offlineLogDirs.get();
-    shardStatus.accept(shards -> send(heartbeat(shards).setOfflineLogDirs(offlineDirs)));
+    LogDirStates logDirs = logDirStates.get();
+    shardStatus.accept(shards -> send(logDirs.addTo(heartbeat(shards))));
   }
 
   private void send(BrokerHeartbeatRequestData request) {

@@ -164,7 +164,7 @@ final class DataShards {
                 node.shards.<ShardStatus>gather(
                     (shard, status) -> status.accept(shard.status()), done, ShardCalls::rethrow));
     if (!config.cluster().isStandalone()) { // otherwise no other replica could be elected
-      membership.lifecycle().offlineLogDirs(node.storage::offlineDirectoryIds);
+      membership.lifecycle().logDirStates(node.storage::logDirStates);
     }
     DynamicBrokerConfig dynamic = new DynamicBrokerConfig(config, controls.connectionBounds());
     dynamic.onCleanerConfig(

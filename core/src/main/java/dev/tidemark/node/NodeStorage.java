@@ -14,9 +14,11 @@ import dev.tidemark.logdir.SharedQueues;
 import dev.tidemark.logdir.StrayDirectories;
 import dev.tidemark.maintenance.BrokerEpochWriter;
 import dev.tidemark.maintenance.CleanerPermit;
+import dev.tidemark.membership.LogDirStates;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardPlacement.Share;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -101,15 +103,18 @@ final class NodeStorage {
   }
 
   /**
-   * The log directories to report to the controller as failed. A directory is included only if it
-   * is offline on every shard, because the controller at once elects other leaders for the
-   * partitions in it.
+   * The log directories as the controller should see them. One counts as failed only if it is
+   * offline on every shard, because the controller at once elects other leaders for the partitions
+   * in it.
    */
-  List<Uuid> offlineDirectoryIds() {
-    return directories.all().stream()
-        .filter(logDir -> onAllShards(storage -> storage.logs().isOffline(logDir)))
-        .map(LogDirectory::directoryId)
-        .toList();
+  LogDirStates logDirStates() {
+    List<Uuid> online = new ArrayList<>();
+    List<Uuid> offline = new ArrayList<>();
+    for (LogDirectory logDir : directories.all()) {
+      boolean isOffline = onAllShards(storage -> storage.logs().isOffline(logDir));
+      (isOffline ? offline : online).add(logDir.directoryId());
+    }
+    return new LogDirStates(online, offline);
   }
 
   /** Writes the clean shutdown markers, after every shard has stopped. */

@@ -1,7 +1,10 @@
 package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +90,12 @@ public enum PrivateField {
       "BrokerHeartbeatRequest",
       "see `ReplicaReportsField`",
       "The offsets and leader epochs of replicas, for an election."),
+  ONLINE_LOG_DIRS(
+      10_011,
+      Release.THIRD,
+      "BrokerHeartbeatRequest",
+      "uuid, repeated",
+      "The log directories that work, so that the controller notices a recovery. Absent on a broker with one."),
   SESSION_TIMEOUT(
       10_001,
       Release.FIRST,
@@ -202,6 +211,8 @@ public enum PrivateField {
       "request: int64 1; response: UTF-8 text",
       "The node's release.");
 
+  private static final int UUID_BYTES = 2 * Long.BYTES;
+
   final int tag;
   final Release since;
 
@@ -235,6 +246,22 @@ public enum PrivateField {
 
   public void putLong(Message struct, long value) {
     put(struct, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+  }
+
+  public void putUuids(Message struct, List<Uuid> ids) {
+    ByteBuffer out = ByteBuffer.allocate(ids.size() * UUID_BYTES);
+    ids.forEach(new ByteBufferAccessor(out)::writeUuid);
+    put(struct, out.array());
+  }
+
+  /** Empty if the field is absent. */
+  public List<Uuid> uuidsIn(Message struct) {
+    List<Uuid> ids = new ArrayList<>();
+    ByteBuffer in = entriesIn(struct);
+    while (in.remaining() >= UUID_BYTES) {
+      ids.add(new Uuid(in.getLong(), in.getLong()));
+    }
+    return ids;
   }
 
   /** Adds an empty field, whose presence is its value. */

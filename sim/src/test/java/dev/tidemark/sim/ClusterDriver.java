@@ -2,6 +2,8 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.AdminErrors;
@@ -205,6 +207,12 @@ final class ClusterDriver {
 
   /** Creates a topic whose partitions all have these replicas. */
   void create(String topic, int partitions, List<Integer> replicas, String... configs) {
+    requestTopic(topic, partitions, replicas, configs);
+    await(() -> replicas.stream().allMatch(id -> role(id, topic) != null));
+  }
+
+  /** Creates a topic without waiting for its replicas. */
+  void requestTopic(String topic, int partitions, List<Integer> replicas, String... configs) {
     Map<String, String> values = new LinkedHashMap<>();
     for (int i = 0; i < configs.length; i += 2) {
       values.put(configs[i], configs[i + 1]);
@@ -212,7 +220,28 @@ final class ClusterDriver {
     var request =
         AdminRequests.createTopic(topic, Collections.nCopies(partitions, replicas), values);
     assertThat(AdminErrors.first(callController(request))).isEqualTo(Errors.NONE);
-    await(() -> replicas.stream().allMatch(id -> role(id, topic) != null));
+  }
+
+  /** Restarts a broker with the second log directory {@code /other}. */
+  void addLogDirectory(int id) throws IOException {
+    ClusterNode node = broker(id);
+    node.stop();
+    await(node::isStopped);
+    node.setLogDirs(List.of("data", "other"), List.of());
+    LogDirectories.format(
+        node.logDirectories(),
+        ClusterNode.CLUSTER,
+        id,
+        new InitialVoters.Unknown(),
+        cluster.randomness("second directory " + id),
+        node.machine().clock());
+    node.start();
+  }
+
+  /** Starts moving a broker's replica of partition 0 to a log directory. */
+  void move(int id, String topic, String logDir) {
+    var request = AdminRequests.moveReplica(topic, 0, logDir);
+    var unused = send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
   }
 
   /** Reassigns partition 0 to these replicas. */

@@ -2,9 +2,6 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.logdir.InitialVoters;
-import dev.tidemark.logdir.LogDirectories;
-import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +43,7 @@ public class MovesDuringFailoverTest {
     randomness = new SeededRandomness(seed);
     driver = new ClusterDriver(seed, BROKERS.size(), settings);
     for (int id : BROKERS) {
-      addLogDirectory(driver.broker(id));
+      driver.addLogDirectory(id);
     }
     driver.runForMs(20_000);
     driver.create(TOPIC, BROKERS);
@@ -73,11 +69,11 @@ public class MovesDuringFailoverTest {
   void aReplicaThatIsRemovedAndAddedWhilePausedForAMoveIsCopiedAgain() throws IOException {
     randomness = new SeededRandomness(1);
     driver = new ClusterDriver(1, BROKERS.size(), Map.of());
-    addLogDirectory(driver.broker(3));
+    driver.addLogDirectory(3);
     driver.runForMs(20_000);
     driver.create(TOPIC, BROKERS);
     write(1, "first");
-    move(3, logDirectoryOf(3).equals("/data") ? "/other" : "/data");
+    driver.move(3, TOPIC, logDirectoryOf(3).equals("/data") ? "/other" : "/data");
     driver.await(() -> driver.role(3, TOPIC) == null);
     BooleanSupplier isDelayed = driver.delayNextAccess(3, TOPIC, 2_000);
     driver.await(isDelayed);
@@ -89,20 +85,6 @@ public class MovesDuringFailoverTest {
 
     assertThat(driver.isr(TOPIC)).hasSameElementsAs(BROKERS);
     assertThat(driver.read(3, TOPIC)).isEqualTo(acknowledged);
-  }
-
-  private void addLogDirectory(ClusterNode node) throws IOException {
-    node.stop();
-    driver.await(node::isStopped);
-    node.setLogDirs(List.of("data", "other"), List.of());
-    LogDirectories.format(
-        node.logDirectories(),
-        ClusterNode.CLUSTER,
-        node.id(),
-        new InitialVoters.Unknown(),
-        randomness,
-        node.machine().clock());
-    node.start();
   }
 
   private String logDirectoryOf(int id) {
@@ -135,7 +117,7 @@ public class MovesDuringFailoverTest {
     driver.heal();
     driver.await(() -> driver.follows(id, TOPIC, driver.state(TOPIC).leader));
     driver.runForMs(randomness.nextInt(1_000));
-    move(id, target);
+    driver.move(id, TOPIC, target);
     if (randomness.chance(25)) {
       driver.runForMs(randomness.nextInt(5_000));
       driver.broker(id).kill();
@@ -145,11 +127,5 @@ public class MovesDuringFailoverTest {
     driver.runForMs(20_000);
     driver.slowDown(id, 0);
     driver.runForMs(20_000);
-  }
-
-  private void move(int id, String target) {
-    var request = AdminRequests.moveReplica(TOPIC, 0, target);
-    var unused =
-        driver.send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
   }
 }
