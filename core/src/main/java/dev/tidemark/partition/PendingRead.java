@@ -38,8 +38,6 @@ final class PendingRead implements ReadWait.Attempt {
   private final ReadGates gates;
   private final ContractRead read;
   private final Consumer<RecordResult> done;
-  private final long maxStalenessMs;
-  private final boolean round;
   private boolean tokenPending;
 
   PendingRead(
@@ -48,14 +46,6 @@ final class PendingRead implements ReadWait.Attempt {
     this.gates = gates;
     this.read = read;
     this.done = done;
-    ReadConfig topic = gates.topics().of(read.topic());
-    // Uses the stricter bound. The comparison is unsigned so that -1, which means no bound, is the
-    // largest value.
-    this.maxStalenessMs =
-        Long.compareUnsigned(read.maxStalenessMs(), topic.maxStalenessMs()) < 0
-            ? read.maxStalenessMs()
-            : topic.maxStalenessMs();
-    this.round = read.confirmByRound() || topic.confirmByRound();
   }
 
   @Override
@@ -91,6 +81,15 @@ final class PendingRead implements ReadWait.Attempt {
 
   private @Nullable RecordResult tryRead(PartitionReplica replica, ReadGate gate, Moment arrival)
       throws IOException {
+    // Looked up in each attempt, because the read may have arrived before the topic's metadata.
+    ReadConfig topic = gates.topics().of(read.topic());
+    // Uses the stricter bound. The comparison is unsigned so that -1, which means no bound, is the
+    // largest value.
+    long maxStalenessMs =
+        Long.compareUnsigned(read.maxStalenessMs(), topic.maxStalenessMs()) < 0
+            ? read.maxStalenessMs()
+            : topic.maxStalenessMs();
+    boolean round = read.confirmByRound() || topic.confirmByRound();
     boolean fresh = maxStalenessMs < 0 || gate.admits(arrival, maxStalenessMs, round);
     Position token = read.token();
     TokenVerdict verdict = token == null ? TokenVerdict.VERIFIED : Positions.verify(token, replica);
