@@ -125,6 +125,13 @@ public final class CopySource {
       return read.isEmpty();
     }
 
+    /** Closes the file of a step that will not be appended. */
+    public void release() {
+      if (read.slice() != null) {
+        read.slice().release();
+      }
+    }
+
     /** Whether the read reached the source's log end offset. */
     public boolean isLast() {
       return read.isEmpty() || read.nextOffset() >= read.logEndOffset();

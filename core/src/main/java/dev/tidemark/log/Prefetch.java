@@ -216,9 +216,10 @@ public final class Prefetch {
     running = byLogDir.size();
     byLogDir.forEach(
         (logDir, slices) ->
-            background.run(
+            background.runOrRelease(
                 "read " + queue + " in " + logDir,
                 () -> loadAndRelease(slices),
+                () -> slices.forEach(FileSlice::release),
                 (unused, failure) -> {
                   if (failure != null) {
                     LOG.warn("Prefetching in {} failed", logDir, failure);
@@ -230,15 +231,19 @@ public final class Prefetch {
   }
 
   private static boolean loadAndRelease(List<FileSlice> slices) {
-    for (FileSlice slice : slices) {
-      try {
-        slice.load();
-      } catch (IOException e) {
-        LOG.debug("Cannot load a slice; the read reports it", e);
-      } finally {
-        slice.release();
-      }
+    try {
+      slices.forEach(Prefetch::load);
+    } finally {
+      slices.forEach(FileSlice::release);
     }
     return true;
+  }
+
+  private static void load(FileSlice slice) {
+    try {
+      slice.load();
+    } catch (IOException e) {
+      LOG.debug("Cannot load a slice; the read reports it", e);
+    }
   }
 }

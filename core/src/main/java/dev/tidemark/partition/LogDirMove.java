@@ -236,15 +236,19 @@ final class LogDirMove {
       fail(e);
       return;
     }
-    inBackground(
-        () -> {
-          futureLog.append(step);
-          if (step.isLast()) {
-            futureLog.flush(); // so that little is left to sync while the partition pauses
-          }
-          return futureLog;
-        },
-        (done, failure) -> onCopied(futureLog, attempt, step.isLast(), failure));
+    shard
+        .background()
+        .runOrRelease(
+            LogDirMoves.QUEUE,
+            () -> {
+              futureLog.append(step);
+              if (step.isLast()) {
+                futureLog.flush(); // so that little is left to sync while the partition pauses
+              }
+              return futureLog;
+            },
+            step::release,
+            (done, failure) -> onCopied(futureLog, attempt, step.isLast(), failure));
   }
 
   private void onCopied(

@@ -84,12 +84,13 @@ final class TailRemoval {
           this::onListed);
       return;
     }
-    background.run(
+    background.runOrRelease(
         LostTails.QUEUE,
         () -> {
           copy.copyPart(part);
           return copy;
         },
+        part::release,
         (done, failure) -> {
           if (failure == null) {
             proceed();

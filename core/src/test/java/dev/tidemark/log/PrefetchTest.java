@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
@@ -65,6 +66,24 @@ class PrefetchTest {
       read(offset, maxBytes);
     }
     assertThat(cache.coldReads).isEmpty();
+    assertThat(disk.slicesInUse()).isZero();
+  }
+
+  @Test
+  void aTaskThatFailsBeforeItStartsReleasesItsSlices() throws IOException {
+    cache.evictAll();
+    Prefetch prefetch = new Prefetch(1_000);
+    assertThat(prefetch.add(log, 5, 1_000, Long.MAX_VALUE)).isEqualTo(Prefetch.Ready.WHEN_LOADED);
+
+    prefetch.start(
+        new Background() {
+          @Override
+          public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+            completion.onDone(null, new IllegalStateException("injected"));
+          }
+        },
+        () -> {});
+
     assertThat(disk.slicesInUse()).isZero();
   }
 

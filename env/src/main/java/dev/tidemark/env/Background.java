@@ -1,6 +1,7 @@
 package dev.tidemark.env;
 
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,27 @@ public interface Background {
 
   /** Runs {@code work} off the shard, then {@code completion} on it. */
   <T> void run(String queue, Work<T> work, Completion<T> completion);
+
+  /**
+   * Runs work that releases a resource. If the task fails before {@code work} starts, {@code
+   * release} does so instead, on the shard.
+   */
+  default <T> void runOrRelease(
+      String queue, Work<T> work, Runnable release, Completion<T> completion) {
+    AtomicBoolean hasStarted = new AtomicBoolean();
+    run(
+        queue,
+        () -> {
+          hasStarted.set(true);
+          return work.run();
+        },
+        (result, failure) -> {
+          if (!hasStarted.get()) {
+            release.run();
+          }
+          completion.onDone(result, failure);
+        });
+  }
 
   /** The part that runs off the shard. It must not touch state that the shard owns. */
   @FunctionalInterface
