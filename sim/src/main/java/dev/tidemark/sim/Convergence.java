@@ -43,6 +43,12 @@ final class Convergence {
    */
   private static final long SETTLE_MS = 10_000;
 
+  /**
+   * How long a broker may reject new producers until old ones count as idle: 5 minutes, plus the
+   * difference that clock jumps can make between two brokers.
+   */
+  private static final long MAX_THROTTLED_MS = 26 * 60_000;
+
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
   private final ReplicaSurvey replicas;
@@ -68,15 +74,18 @@ final class Convergence {
     boolean recovered =
         await(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())
             && await(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isFullyInSync)
+            && await(
+                () -> "electable replicas: " + checks.inOfflineDirectories(),
+                () -> checks.inOfflineDirectories().isEmpty())
             && survivesLastingFault(faults);
     int commits = group.commits();
     if (!recovered
-        || !await(() -> "an offset commit of the group", () -> group.commits() > commits)) {
+        || !await(() -> "an offset commit of the group", () -> group.commits() > commits, true)) {
       return false;
     }
     load.finish();
     load.reader().stopRereading();
-    return await(() -> "pending writes to be acknowledged", load::isWritten)
+    return await(() -> "pending writes to be acknowledged", load::isWritten, true)
         && await(() -> "linearizable reads", load.sessions()::isServed)
         && await(
             () -> "all high watermarks to reach the LEO",
@@ -126,8 +135,17 @@ final class Convergence {
   }
 
   boolean await(Supplier<String> description, BooleanSupplier condition) {
+    return await(description, condition, false);
+  }
+
+  private boolean await(
+      Supplier<String> description, BooleanSupplier condition, boolean needsWriters) {
+    long throttledMs = 0;
     for (long ms = 0; !condition.getAsBoolean(); ms += POLL_INTERVAL_MS) {
-      if (ms > STEP_TIMEOUT_MS) {
+      if (needsWriters && load.isThrottled()) {
+        throttledMs = Math.min(MAX_THROTTLED_MS, throttledMs + POLL_INTERVAL_MS);
+      }
+      if (ms - throttledMs > STEP_TIMEOUT_MS) {
         String down =
             cluster.all().stream()
                 .flatMap(node -> node.downReason().stream())

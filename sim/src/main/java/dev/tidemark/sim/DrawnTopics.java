@@ -1,5 +1,7 @@
 package dev.tidemark.sim;
 
+import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
+
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.sim.check.ReadChecks;
@@ -8,12 +10,15 @@ import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.DrawnProducer;
 import dev.tidemark.sim.load.InvalidBatches;
 import dev.tidemark.sim.load.LevelReader;
+import dev.tidemark.sim.load.TopicChanges;
+import dev.tidemark.sim.load.TopicChanges.Change;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -33,6 +38,8 @@ final class DrawnTopics {
   private static final int PERCENT_COMPRESSED = 30;
   private static final int PERCENT_BOUNDED = 15;
   private static final int PERCENT_INVALID = 30;
+  private static final int PERCENT_ALTERED = 35;
+  private static final int PERCENT_COMPACTED_OFFSETS = 35;
   private static final int MAX_PARTITIONS = 2;
   private static final int MAX_DELETE_RETENTION_MS = 5_000;
   private static final int MAX_RETENTION_MS = 60_000;
@@ -40,14 +47,24 @@ final class DrawnTopics {
   private static final int MAX_STALENESS_MS = 3_000;
 
   private record Topic(
-      String name, int partitions, boolean isCompressed, Map<String, String> configs) {}
+      String name,
+      int partitions,
+      boolean isCompressed,
+      boolean isAltered,
+      Map<String, String> configs) {}
 
   private final SimulatedCluster cluster;
   private final List<Topic> topics = new ArrayList<>();
   private final List<DrawnProducer> producers = new ArrayList<>();
+  private final List<TopicChanges> admins = new ArrayList<>();
+  private final boolean compactsOffsets;
 
-  DrawnTopics(SimulatedCluster cluster, Coverage coverage) {
+  DrawnTopics(SimulatedCluster cluster, Coverage coverage, boolean hasDefaults) {
     this.cluster = cluster;
+    this.compactsOffsets =
+        coverage.addIf(
+            Feature.COMPACTED_OFFSETS,
+            !hasDefaults && cluster.randomness("offsets").chance(PERCENT_COMPACTED_OFFSETS));
     for (String name : NAMES) {
       SeededRandomness randomness = cluster.randomness(name);
       if (randomness.chance(PERCENT_EACH)) {
@@ -61,7 +78,9 @@ final class DrawnTopics {
     String policy = POLICIES.get(randomness.nextInt(POLICIES.size()));
     configs.put("cleanup.policy", policy);
     configs.put("internal.segment.bytes", "1024");
-    if (coverage.addIf(Feature.TOMBSTONES, policy.contains("compact"))) {
+    boolean isAltered =
+        coverage.addIf(Feature.ALTERED_TOPICS, randomness.fork("altered").chance(PERCENT_ALTERED));
+    if (coverage.addIf(Feature.TOMBSTONES, isAltered || policy.contains("compact"))) {
       configs.put("min.cleanable.dirty.ratio", "0.1");
       configs.put(
           "delete.retention.ms", String.valueOf(randomness.nextInt(MAX_DELETE_RETENTION_MS)));
@@ -89,22 +108,47 @@ final class DrawnTopics {
         Feature.INVALID_BATCHES, randomness.fork("invalid").chance(PERCENT_INVALID))) {
       configs.putAll(InvalidBatches.LIMITS);
     }
-    return new Topic(name, 1 + randomness.nextInt(MAX_PARTITIONS), isCompressed, configs);
+    return new Topic(
+        name, 1 + randomness.nextInt(MAX_PARTITIONS), isCompressed, isAltered, configs);
   }
 
   /** Additions to the nodes' {@code server.properties}. */
   Map<String, String> nodeConfigs() {
-    return topics.isEmpty()
+    return topics.isEmpty() && !compactsOffsets
         ? Map.of()
         : Map.of("log.cleaner.backoff.ms", "1000", "log.retention.check.interval.ms", "1000");
   }
 
-  /** Returns a topic that is compacted, without retention or compression. */
+  /** Returns a topic that is compacted, without retention, compression or later changes. */
   Optional<String> plainlyCompacted() {
     return topics.stream()
-        .filter(one -> !one.isCompressed && "compact".equals(one.configs.get("cleanup.policy")))
+        .filter(one -> !one.isCompressed && !one.isAltered)
+        .filter(one -> "compact".equals(one.configs.get("cleanup.policy")))
         .map(Topic::name)
         .findFirst();
+  }
+
+  /** Creates {@code __consumer_offsets} if its configs are drawn. Call before a group starts. */
+  void createOffsetsTopic() {
+    if (compactsOffsets) {
+      String name = GROUP_METADATA_TOPIC_NAME;
+      create(
+          name,
+          1,
+          Map.of(
+              "cleanup.policy", "compact",
+              "internal.segment.bytes", "2000",
+              "min.cleanable.dirty.ratio", "0.1",
+              "delete.retention.ms", "2000"));
+      admins.add(new TopicChanges(cluster, name, List.of(0), List.of(Change.REASSIGN)));
+    }
+  }
+
+  private void create(String name, int partitions, Map<String, String> configs) {
+    Errors created = cluster.create(1, name, partitions, REPLICAS, configs);
+    if (created != Errors.NONE) {
+      throw new IllegalStateException(name + " was not created: " + created);
+    }
   }
 
   /** Creates the topics and starts their clients. */
@@ -114,10 +158,7 @@ final class DrawnTopics {
         topic.configs.put(
             "message.timestamp.type", "CreateTime"); // so that brokers see producers as idle
       }
-      Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
-      if (created != Errors.NONE) {
-        throw new IllegalStateException(topic.name + " was not created: " + created);
-      }
+      create(topic.name, topic.partitions, topic.configs);
       var options =
           new DrawnProducer.Options(
               topic.isCompressed,
@@ -126,10 +167,20 @@ final class DrawnTopics {
       producers.add(new DrawnProducer(cluster, topic.name, topic.partitions, options, violations));
       new DrawnConsumer(cluster, topic.name, topic.partitions, violations);
       new LevelReader(cluster, topic.name, topic.partitions, reads);
+      if (topic.isAltered) {
+        List<Integer> partitions = IntStream.range(0, topic.partitions).boxed().toList();
+        admins.add(new TopicChanges(cluster, topic.name, partitions, List.of(Change.values())));
+      }
     }
   }
 
   void quiesce() {
-    producers.forEach(DrawnProducer::stop);
+    producers.forEach(DrawnProducer::finish);
+    admins.forEach(TopicChanges::stop);
+  }
+
+  /** Whether every topic has accepted a series of writes since {@link #quiesce}. */
+  boolean isWritten() {
+    return producers.stream().allMatch(DrawnProducer::isFinished);
   }
 }

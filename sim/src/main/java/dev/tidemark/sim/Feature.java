@@ -22,6 +22,14 @@ public enum Feature {
   /** A topic whose old segments are deleted by time or size. */
   RETENTION,
   COMPRESSION,
+  /**
+   * A drawn topic is reassigned, loses records to DeleteRecords, and changes its cleanup policy.
+   */
+  ALTERED_TOPICS,
+  /** {@code __consumer_offsets} has short segments, and is compacted and reassigned. */
+  COMPACTED_OFFSETS,
+  /** DeleteRecords removes records of transactions, including open ones. */
+  DELETED_TRANSACTIONS,
   /** The idempotent producers' batches all have the same size. */
   UNIFORM_BATCHES,
   SHARDS,

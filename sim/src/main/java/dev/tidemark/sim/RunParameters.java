@@ -43,6 +43,7 @@ record RunParameters(
   private static final int LAG_MS = 5_000;
   private static final int FAR_MS = 30;
   private static final int MAX_OFFSET_MS = 30_000;
+  private static final int SYNCHRONIZED_OFFSET_MS = 50;
   private static final int MAX_DRIFT_PPM = 1_000;
   private static final int PERCENT_COLD_DISKS = 25;
   private static final int MAX_CACHE_MISS_PERCENT = 40;
@@ -135,13 +136,16 @@ record RunParameters(
    */
   void applyTo(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("distances");
+    // Durations that brokers measure with their wall clocks can be judged only if those agree.
+    int maxOffsetMs =
+        cluster.randomness("clocks").chance(50) ? MAX_OFFSET_MS : SYNCHRONIZED_OFFSET_MS;
     SeededRandomness caches = cluster.randomness("page caches");
     for (ClusterNode from : cluster.all()) {
       if (caches.chance(PERCENT_COLD_DISKS)) {
         from.machine().disk().faults().cacheMissPercent(caches.nextInt(MAX_CACHE_MISS_PERCENT));
       }
       NodeClock clock = from.machine().clock();
-      clock.setWallOffsetMs(randomness.nextInt(2 * MAX_OFFSET_MS) - MAX_OFFSET_MS);
+      clock.setWallOffsetMs(randomness.nextInt(2 * maxOffsetMs) - maxOffsetMs);
       clock.drift(randomness.nextInt(2 * MAX_DRIFT_PPM) - MAX_DRIFT_PPM);
       for (ClusterNode to : cluster.all()) {
         if (maxDistanceMs > 0 && from != to) {

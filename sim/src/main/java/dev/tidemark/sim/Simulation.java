@@ -226,7 +226,7 @@ public final class Simulation {
     }
     ComparisonSetup comparison =
         new ComparisonSetup(cluster, checks, parameters.hasDefaults() || !comparesReplicas);
-    DrawnTopics drawn = new DrawnTopics(cluster, coverage);
+    DrawnTopics drawn = new DrawnTopics(cluster, coverage, parameters.hasDefaults());
     nodeConfigs.putAll(drawn.nodeConfigs());
     nodeConfigs.putAll(comparison.drawConfigs());
     if (!comparesReplicas) {
@@ -243,6 +243,9 @@ public final class Simulation {
     coverage.addIf(Feature.TRANSACTIONS, transactionSetup != null);
     coverage.addIf(
         Feature.COMPACTED_TRANSACTIONS, transactionSetup != null && transactionSetup.compacted());
+    coverage.addIf(
+        Feature.DELETED_TRANSACTIONS,
+        transactionSetup != null && transactionSetup.deletesRecords());
     coverage.addIf(Feature.EXPIRING_PRODUCERS, expiresProducers());
     coverage.addIf(
         Feature.EXPIRING_TRANSACTIONAL_IDS,
@@ -272,6 +275,7 @@ public final class Simulation {
     cluster.startAll();
     features.setRates();
     features.denyOneTopic(violations);
+    drawn.createOffsetsTopic();
     RunParameters.delayNewTopics(cluster);
     createMainTopic();
     Workload load =
@@ -340,7 +344,9 @@ public final class Simulation {
       transactional.quiesce();
     }
     Convergence end = new Convergence(cluster, checks, load, violations);
-    if (hasViolations() || !end.awaitRecovery(faults, group)) {
+    if (hasViolations()
+        || !end.awaitRecovery(faults, group)
+        || !end.await(() -> "writes to the drawn topics", drawn::isWritten)) {
       return;
     }
     for (int i = 0; i < histories.size(); i++) {

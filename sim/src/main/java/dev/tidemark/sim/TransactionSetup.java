@@ -19,14 +19,20 @@ import org.jspecify.annotations.Nullable;
  * The seed's choices for a run with transactions.
  *
  * @param compacted whether the cleaner compacts the clients' topic and the transaction state topic
+ * @param deletesRecords whether DeleteRecords is used on one partition of the clients' topic
  * @param version2 whether the cluster stays at {@code transaction.version} 2
  * @param producerExpirationMs {@code producer.id.expiration.ms}; 0 for the default
  * @param idExpirationMs {@code transactional.id.expiration.ms}; 0 for the default
  */
 record TransactionSetup(
-    boolean compacted, boolean version2, int producerExpirationMs, int idExpirationMs) {
+    boolean compacted,
+    boolean deletesRecords,
+    boolean version2,
+    int producerExpirationMs,
+    int idExpirationMs) {
   private static final int PERCENT_OF_RUNS = 35;
   private static final int PERCENT_COMPACTED = 35;
+  private static final int PERCENT_DELETING = 35;
   private static final int PERCENT_VERSION_2 = 75;
   private static final int PERCENT_EXPIRING = 50;
   private static final int MIN_EXPIRATION_MS = 300;
@@ -39,14 +45,16 @@ record TransactionSetup(
   /** Draws the setup, or returns null for a run without transactions. */
   static @Nullable TransactionSetup draw(
       SeededRandomness randomness, boolean hasDefaults, Emphasis emphasis) {
-    if (!randomness.chance(
-        emphasis == Emphasis.EXCEPTIONS ? 2 * PERCENT_OF_RUNS : PERCENT_OF_RUNS)) {
+    boolean isEmphasized = emphasis == Emphasis.EXCEPTIONS || emphasis == Emphasis.FAILOVERS;
+    if (!randomness.chance(isEmphasized ? 2 * PERCENT_OF_RUNS : PERCENT_OF_RUNS)) {
       return null;
     }
     return new TransactionSetup(
         randomness.chance(PERCENT_COMPACTED),
+        randomness.fork("deleting").chance(PERCENT_DELETING),
         randomness.chance(PERCENT_VERSION_2),
-        hasDefaults ? 0 : drawExpirationMs(randomness),
+        // A producer must also be able to expire during a quick restart.
+        hasDefaults ? 0 : drawExpirationMs(randomness) / (randomness.chance(50) ? 1 : 100),
         hasDefaults ? 0 : drawExpirationMs(randomness));
   }
 
@@ -91,6 +99,9 @@ record TransactionSetup(
           cluster.create(
               1, Topic.TRANSACTION_STATE_TOPIC_NAME, STATE_PARTITIONS, REPLICAS, configs));
     }
+    if (compacted && deletesRecords) {
+      configs.put("cleanup.policy", "compact,delete");
+    }
     if (cluster.randomness("ledger").chance(Simulation.PERCENT_QUORUM)) {
       configs.put(CommitConfig.SLACK, "1");
     }
@@ -101,6 +112,9 @@ record TransactionSetup(
       downgrade(cluster, cluster.randomness("transaction.version").nextInt(2));
     }
     TransactionWorkload clients = new TransactionWorkload(cluster, history, version2);
+    if (deletesRecords) {
+      clients.deleteRecords(cluster);
+    }
     if (expiresProducers()) {
       clients.expectExpiry();
     }

@@ -58,6 +58,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private final RecoveredLogs recovered;
   private final Map<String, NodeTracker> byHost = new HashMap<>();
   private final Models models = new Models();
+  private final ClockSpread clocks = new ClockSpread();
   private final ClientResponses responses;
   private final MatchingLogs metadataLogs;
   private final VoterDisks voters;
@@ -118,7 +119,6 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     }
 
     private void check(HostedReplica replica) {
-
       if (next == replicas.size() || replicas.get(next).replica != replica) {
         ReplicaTracker found = find(replica.log().id());
         if (found == null || found.replica != replica) {
@@ -216,7 +216,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private PartitionModel modelOf(LogId id) {
     PartitionModel partitionModel = partitionModels.get(id);
     if (partitionModel == null) {
-      partitionModel = new PartitionModel(id, violations);
+      partitionModel = new PartitionModel(id, violations, clocks);
       partitionModels.put(id, partitionModel);
       transactions.onNewLog(partitionModel.committed);
     }
@@ -289,6 +289,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   public void afterData(ClusterNode node) {
     NodeInsight insight = node.insight();
     if (insight != null) {
+      clocks.observe(node.machine().clock().wallMs(), violations.nowMs());
       trackerOf(node).check(insight);
       responses.checkResponses(node.host());
     }
@@ -440,6 +441,11 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   /** Describes the partitions that are not fully in sync, for messages. */
   public List<String> notInSync() {
     return metadata.notInSync();
+  }
+
+  /** Describes the replicas whose log directory the metadata lists as failed. */
+  public List<String> inOfflineDirectories() {
+    return metadata.inOfflineDirectories();
   }
 
   public ReplicaSurvey survey() {

@@ -2,6 +2,8 @@ package dev.tidemark.sim.check;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,18 @@ final class CommittedBatch {
       records = DecodedRecord.of(batch);
     }
     return records;
+  }
+
+  /** Whether these are the records that a producer sent, with their timestamps if it sets them. */
+  boolean holds(List<DecodedRecord> sent) {
+    boolean hasAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
+    return records().size() == sent.size()
+        && IntStream.range(0, sent.size())
+            .allMatch(
+                i ->
+                    sent.get(i).hasContentOf(records().get(i))
+                        && (hasAppendTime
+                            || sent.get(i).timestamp() == records().get(i).timestamp()));
   }
 
   /** Whether {@code other} is this batch, perhaps with fewer records. */

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import java.nio.ByteBuffer;
@@ -12,8 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class CommittedLog {
   private final LogId id;
   private final Violations violations;
+  private final ClockSpread clocks;
   private final List<CommittedBatch> batches = new ArrayList<>();
   private final List<TransactionSpan> spans = new ArrayList<>();
   private final Map<Long, TransactionSpan> openByProducer = new TreeMap<>();
@@ -41,11 +44,13 @@ final class CommittedLog {
   private final Set<Long> forgedOffsets = new HashSet<>();
   private Consumer<TransactionSpan> onMarker = span -> {};
   private boolean isCompacted;
+  private long deleteRetentionMs = Long.MAX_VALUE;
   private long endOffset;
   private long deletableOffset;
 
-  CommittedLog(LogId id, Violations violations) {
+  CommittedLog(LogId id, Violations violations, ClockSpread clocks) {
     this.id = id;
+    this.clocks = clocks;
     this.violations = violations;
   }
 
@@ -58,14 +63,34 @@ final class CommittedLog {
     onMarker = listener;
   }
 
+  /** Notes a config that some replica has. What it allows stays allowed, since copies spread. */
+  void onConfig(LogConfig config) {
+    deleteRetentionMs = Math.min(deleteRetentionMs, config.deleteRetentionMs());
+    if (config.compact() && !isCompacted) {
+      isCompacted = true;
+      batches.stream()
+          .filter(one -> !one.batch.isControlBatch())
+          .filter(one -> one.span == null || (one.span.hasEnded() && !one.span.isAborted()))
+          .forEach(one -> one.records().forEach(this::indexByKey));
+    }
+  }
+
   /** Adds the leader's batches below its new high watermark. */
-  void commit(SegmentReader leader, long highWatermark, boolean compacts) {
-    isCompacted |= compacts;
-    leader.read(endOffset, highWatermark, this::add);
+  void commit(SegmentReader leader, long highWatermark, boolean hasAppendTime) {
+    leader.read(endOffset, highWatermark, batch -> add(batch, hasAppendTime));
     endOffset = highWatermark;
   }
 
-  private void add(RecordBatch batch) {
+  private void add(RecordBatch batch, boolean hasAppendTime) {
+    // Markers and the coordinators' records have the broker's time under either type.
+    if (!batch.isControlBatch()
+        && !Topic.isInternal(id.topic())
+        && hasAppendTime != (batch.timestampType() == TimestampType.LOG_APPEND_TIME)) {
+      violations.add(
+          Invariant.LOG_MATCHING,
+          "%s: %s have %s, unlike the topic's config"
+              .formatted(id, CommittedBatch.describe(batch), batch.timestampType()));
+    }
     ControlRecordType marker = AbortFilter.markerType(batch);
     TransactionSpan span = null;
     if (marker != null) {
@@ -168,13 +193,7 @@ final class CommittedLog {
     return Stream.concat(
             Stream.ofNullable(at(baseOffset)),
             lost.getOrDefault(baseOffset + records.size() - 1, List.of()).stream())
-        .map(CommittedBatch::records)
-        .anyMatch(
-            stored ->
-                stored.size() == records.size()
-                    && stored.get(0).offset() == baseOffset
-                    && IntStream.range(0, records.size())
-                        .allMatch(i -> records.get(i).hasContentOf(stored.get(i))));
+        .anyMatch(one -> one.baseOffset == baseOffset && one.holds(records));
   }
 
   @Nullable CommittedBatch at(long offset) {
@@ -245,6 +264,19 @@ final class CommittedLog {
     return highWatermark;
   }
 
+  /**
+   * Whether a transaction without a known outcome starts below the offset. One whose start may have
+   * been deleted does not count, since a replica that was copied afterwards cannot know it.
+   */
+  boolean hasUndecidedBelow(long offset) {
+    return spans.stream()
+        .anyMatch(
+            span ->
+                span.commits == null
+                    && span.firstOffset < offset
+                    && span.firstOffset >= deletableOffset);
+  }
+
   boolean isCompacted() {
     return isCompacted;
   }
@@ -261,15 +293,17 @@ final class CommittedLog {
     if (!isCompacted) {
       return false;
     }
-    if (one.batch.isControlBatch()
-        || record.key() == null
-        || (one.span != null && one.span.isAborted())) {
+    boolean hasExpired = violations.nowMs() - one.committedAtMs + clocks.ms() >= deleteRetentionMs;
+    if (one.batch.isControlBatch()) {
+      return one.span == null || hasExpired;
+    }
+    if (record.key() == null || (one.span != null && one.span.isAborted())) {
       return true;
     }
     DecodedRecord newest = newestByKey.get(record.key());
     return newest != null
         && (newest.offset() > record.offset()
-            || (newest.offset() == record.offset() && record.value() == null));
+            || (newest.offset() == record.offset() && record.value() == null && hasExpired));
   }
 
   /** The highest allowed log start offset. */

@@ -184,6 +184,25 @@ final class CommittedMetadata {
     return lacking;
   }
 
+  /** Describes the replicas that cannot be elected because their log directory counts as failed. */
+  List<String> inOfflineDirectories() {
+    List<String> offline = new ArrayList<>();
+    for (TopicImage topic : newest.topics().topicsByName().values()) {
+      topic
+          .partitions()
+          .forEach(
+              (index, one) -> {
+                for (int id : one.replicas) {
+                  BrokerRegistration broker = newest.cluster().broker(id);
+                  if (broker != null && !broker.hasOnlineDir(one.directory(id))) {
+                    offline.add("%s-%d on node %d".formatted(topic.name(), index, id));
+                  }
+                }
+              });
+    }
+    return offline;
+  }
+
   /**
    * Whether the new leader was a valid choice in a clean election. A replica outside the ISR and
    * ELR may lead only once the two together have no more members than the slack; the election

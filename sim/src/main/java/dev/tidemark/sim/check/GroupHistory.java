@@ -14,6 +14,7 @@ public final class GroupHistory {
   private final Violations violations;
   private final Map<Integer, Long> committed = new TreeMap<>();
   private final Set<Commit> inDoubt = new HashSet<>();
+  private final Set<Commit> sent = new HashSet<>();
   private int commits;
 
   private record Commit(int partition, long offset) {}
@@ -25,6 +26,11 @@ public final class GroupHistory {
   /** The highest offset known to be committed. Read it before sending a request. */
   public long known(int partition) {
     return committed.getOrDefault(partition, 0L);
+  }
+
+  /** Records that a member is about to commit an offset. */
+  public void onCommitSent(int partition, long offset) {
+    sent.add(new Commit(partition, offset));
   }
 
   /** Records a successful commit. */
@@ -53,6 +59,11 @@ public final class GroupHistory {
           Invariant.COMMITTED_OFFSETS_STAY,
           "%s fetched offset %d of partition %d, but %d was committed"
               .formatted(member, offset, partition, knownBefore));
+    } else if (offset > 0 && !sent.contains(new Commit(partition, offset))) {
+      violations.add(
+          Invariant.COMMITTED_OFFSETS_STAY,
+          "%s fetched offset %d of partition %d, which nobody has committed"
+              .formatted(member, offset, partition));
     }
   }
 

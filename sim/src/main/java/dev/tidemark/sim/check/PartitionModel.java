@@ -33,9 +33,9 @@ final class PartitionModel {
   private int servingNode;
   private int servingEpoch = -1;
 
-  PartitionModel(LogId id, Violations violations) {
+  PartitionModel(LogId id, Violations violations, ClockSpread clocks) {
     this.id = id;
-    this.committed = new CommittedLog(id, violations);
+    this.committed = new CommittedLog(id, violations, clocks);
   }
 
   /** Whether the injected faults can make this topic lose committed records. */
@@ -73,7 +73,7 @@ final class PartitionModel {
     if (highWatermark <= committed.endOffset()) {
       return false;
     }
-    committed.commit(leader.commits, highWatermark, leader.log.config().compact());
+    committed.commit(leader.commits, highWatermark, leader.log.config().logAppendTime());
     committerId = nodeId;
     committerEpoch = leader.leaderEpoch();
     return true;

@@ -64,21 +64,36 @@ public final class ReadChecks {
   }
 
   /**
-   * Checks a served read: its records, the requested staleness bound, the stated staleness, and the
-   * tokens in the request and the response.
+   * Checks a served read: its records, the read's and the topic's staleness bounds, the stated
+   * staleness, and the tokens in the request and the response.
    */
   public void onServed(String host, Arrival arrival, ContractRead read, Served served) {
     requireFresh(host, arrival, read.maxStalenessMs(), served.highWatermark());
     requireFresh(host, arrival, served.stalenessMs(), served.highWatermark());
     CommittedLog model = of(arrival.partition());
+    requireFresh(host, arrival, models.maxStalenessMs(model.id()), served.highWatermark());
     Position token = read.token();
     Position next = served.position();
     long visibleEnd =
         read.readCommitted() ? served.stable().lastStableOffset() : served.highWatermark();
     new ResponseRules(model, violations, host, arrival.atMs(), arrival.committedEndOffset(), -1)
         .served(read.readCommitted(), served);
+    boolean startsAsRequested =
+        read.offset() == ContractRead.EARLIEST
+            ? served.startOffset() <= model.deletableOffset()
+            : served.startOffset()
+                == (read.offset() == ContractRead.LATEST ? visibleEnd : read.offset());
+    if (!startsAsRequested) {
+      violations.add(
+          Invariant.NOTHING_SKIPPED,
+          "%s responded to %s from offset %d".formatted(host, read, served.startOffset()));
+    }
+    boolean tokenCoversRecords =
+        !served.batches().hasRemaining()
+            || (next != null && next.offset() >= served.nextOffset() - 1);
     boolean holds =
         served.highWatermark() <= model.endOffset()
+            && tokenCoversRecords
             && (next == null || isCommitted(model, next))
             && (token == null
                 || (isCommitted(model, token)

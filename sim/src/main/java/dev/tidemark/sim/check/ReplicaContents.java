@@ -174,11 +174,11 @@ final class ReplicaContents {
 
   /**
    * Checks that the LSO is the first offset of the oldest transaction for which the replica has
-   * records but no marker.
+   * records but no marker, or the log start offset if that is higher.
    */
   void checkStableOffset(long highWatermark) {
     long actual = log.lastStableOffset(highWatermark);
-    long expected = model.lastStableOffset(highWatermark);
+    long expected = Math.max(log.logStartOffset(), model.lastStableOffset(highWatermark));
     boolean holds =
         actual == expected
             || (actual > expected

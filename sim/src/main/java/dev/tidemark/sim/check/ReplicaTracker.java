@@ -1,6 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
@@ -27,6 +28,7 @@ final class ReplicaTracker {
   /** Reads the batches that the replica commits as leader. */
   final SegmentReader commits;
 
+  private @Nullable LogConfig config;
   private long checkedHighWatermark = -1;
   private @Nullable PartitionLeader leader;
   private int leaderEpoch = -1;
@@ -68,6 +70,10 @@ final class ReplicaTracker {
 
   /** Records the current state, and reports the changes to {@code checks}. */
   void check(ClusterChecks checks, int nodeId, boolean mayServe) {
+    if (!log.config().equals(config)) {
+      config = log.config();
+      model.committed.onConfig(config);
+    }
     PartitionLeader currentLeader = replica.leader();
     if (currentLeader != null) {
       checkLeader(checks, nodeId, currentLeader);
@@ -136,7 +142,7 @@ final class ReplicaTracker {
             .count();
     long records = endOffset - newEndOffset - markers;
     // A repair may truncate into compacted segments, which have fewer records than offsets.
-    boolean isRepair = differed && log.config().compact();
+    boolean isRepair = differed && model.committed.isCompacted();
     boolean isListed =
         listed.stream()
             .anyMatch(

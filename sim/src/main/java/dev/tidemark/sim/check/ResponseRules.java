@@ -151,7 +151,7 @@ record ResponseRules(
     long visibleThen = isReadCommitted ? model.lastStableOffset(endOffsetThen) : endOffsetThen;
     boolean holds = offset <= model.endOffset();
     if (target == ListOffsetsRequest.LATEST_TIMESTAMP) {
-      holds &= offset >= visibleThen;
+      holds &= offset >= visibleThen && !(isReadCommitted && model.hasUndecidedBelow(offset));
     } else if (target == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
       holds = offset == -1;
     } else if (target == ListOffsetsRequest.EARLIEST_TIMESTAMP
@@ -165,6 +165,9 @@ record ResponseRules(
       holds &=
           (offset < 0 || hasRecord(offset, timestamp))
               && !keepsRecordFrom(timestamp + 1, visibleThen);
+    }
+    if (isReadCommitted && (target >= 0 || target == ListOffsetsRequest.MAX_TIMESTAMP)) {
+      holds &= !model.hasUndecidedBelow(offset + 1);
     }
     if (!holds) {
       add(

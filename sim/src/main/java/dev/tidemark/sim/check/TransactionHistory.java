@@ -37,6 +37,9 @@ public final class TransactionHistory {
    */
   public static final int INPUT_PARTITION = 0;
 
+  /** The partition from which a run may delete records. */
+  public static final int PRUNED_PARTITION = 1;
+
   public static final int OUTPUT_PARTITION = 2;
   public static final String INPUT = "in-";
   public static final String OUTPUT = "out-";
@@ -179,6 +182,11 @@ public final class TransactionHistory {
   /** The committed end offset of a partition, exclusive. */
   public long endOffset(int partition) {
     return requireNonNull(logs.get(partition)).endOffset();
+  }
+
+  /** The highest offset below which records of a partition may have been deleted. */
+  public long deletableOffset(int partition) {
+    return requireNonNull(logs.get(partition)).deletableOffset();
   }
 
   public int commits() {

@@ -16,6 +16,7 @@ public enum Emphasis {
   FAILOVERS(
       Map.of(
           FaultKind.KILL_IN_TURNS, new FaultShape(Emphasis.DOMINANT, 2_000),
+          FaultKind.AMBUSH, new FaultShape(Emphasis.DOMINANT / 4, 2_000),
           FaultKind.POWER_LOSS_ALL, new FaultShape(1, 500))),
 
   /** Events throw at many call sites. */
@@ -27,7 +28,16 @@ public enum Emphasis {
           FaultKind.DISK_ERRORS, new FaultShape(Emphasis.DOMINANT / 3, 3_000),
           FaultKind.FULL_DISK, new FaultShape(Emphasis.DOMINANT / 6, 3_000),
           FaultKind.REMOUNT, new FaultShape(Emphasis.DOMINANT / 6, 3_000),
-          FaultKind.MOVE_LOG_DIR, new FaultShape(1, 500)));
+          FaultKind.MOVE_LOG_DIR, new FaultShape(1, 500))),
+
+  /** Partitions and the active controller move while a broker's metadata lags. */
+  HANDOVERS(
+      Map.of(
+          FaultKind.STALE_METADATA, new FaultShape(Emphasis.DOMINANT, 15_000),
+          FaultKind.REASSIGN, new FaultShape(Emphasis.DOMINANT, 500),
+          FaultKind.ELECT, new FaultShape(Emphasis.DOMINANT / 6, 500),
+          FaultKind.CANCEL_REASSIGNMENT, new FaultShape(Emphasis.DOMINANT / 6, 2_000),
+          FaultKind.CHANGE_VOTERS, new FaultShape(1, 500)));
 
   /** About five times the drawn rates of all other machine faults together. */
   private static final int DOMINANT = 240;
@@ -35,7 +45,7 @@ public enum Emphasis {
   private static final int PERCENT_IDLE_LANES = 70;
 
   private static final List<Emphasis> DRAWS =
-      List.of(NONE, NONE, NONE, NONE, NONE, NONE, FAILOVERS, FAILOVERS, EXCEPTIONS, DISKS);
+      List.of(NONE, NONE, NONE, NONE, NONE, HANDOVERS, FAILOVERS, FAILOVERS, EXCEPTIONS, DISKS);
 
   @SuppressWarnings("ImmutableEnumChecker") // from Map.of
   private final Map<FaultKind, FaultShape> shapes;

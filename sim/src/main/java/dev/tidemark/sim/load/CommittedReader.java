@@ -87,6 +87,9 @@ final class CommittedReader {
           }
           if (data != null && error == Errors.NONE) {
             then.accept(history.onFetch(node, position, data));
+          } else if (error == Errors.OFFSET_OUT_OF_RANGE
+              && position < history.deletableOffset(partition)) {
+            then.accept(new Delivery(List.of(), history.deletableOffset(partition)));
           } else if (error.exception() instanceof RetriableException) {
             client.after(MAX_PAUSE_MS, () -> then.accept(new Delivery(List.of(), position)));
           } else {

@@ -9,6 +9,8 @@ import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,10 +26,14 @@ public final class DrawnProducer {
   private static final int MAX_PAUSE_MS = 200;
   private static final int MAX_RECORDS = 3;
   private static final int PERCENT_TOMBSTONES = 35;
+  private static final int PERCENT_HEADERS = 20;
   private static final int PERCENT_ACKS_1 = 15;
   private static final int FIRST_ZSTD_VERSION = 7;
   private static final int LARGE_EVERY = 150;
   private static final int PERCENT_INVALID = 15;
+
+  /** Enough that a codec or version that always fails is almost sure to break the series. */
+  private static final int FINAL_SUCCESSES = 30;
 
   /** Higher than any producer id that the controllers allocate in a run. */
   private static final long FIRST_PRODUCER_ID = 1L << 40;
@@ -54,7 +60,8 @@ public final class DrawnProducer {
   private final Options options;
   private final Violations violations;
   private int requests;
-  private boolean isStopped;
+  private boolean isFinishing;
+  private int successesInARow;
   private long nextProducerId = FIRST_PRODUCER_ID;
 
   /**
@@ -81,13 +88,18 @@ public final class DrawnProducer {
     client.execute(this::next);
   }
 
-  public void stop() {
-    isStopped = true;
+  /** From now on sends only valid batches, and stops after a series of successes. */
+  public void finish() {
+    isFinishing = true;
+  }
+
+  public boolean isFinished() {
+    return successesInARow >= FINAL_SUCCESSES;
   }
 
   private void next() {
     Integer leader = client.leaderOf(randomness.nextInt(partitions));
-    if (isStopped) {
+    if (isFinished()) {
       return;
     }
     if (leader == null) {
@@ -96,8 +108,11 @@ public final class DrawnProducer {
     }
     int version = client.anyVersion(ApiKeys.PRODUCE);
     boolean isLarge =
-        options.compresses && version >= FIRST_ZSTD_VERSION && randomness.nextInt(LARGE_EVERY) == 0;
-    boolean isInvalid = options.sendsInvalid && randomness.chance(PERCENT_INVALID);
+        !isFinishing
+            && options.compresses
+            && version >= FIRST_ZSTD_VERSION
+            && randomness.nextInt(LARGE_EVERY) == 0;
+    boolean isInvalid = !isFinishing && options.sendsInvalid && randomness.chance(PERCENT_INVALID);
     var topic = new ProduceRequestData.TopicProduceData();
     if (version >= Requests.PRODUCE_BY_ID_VERSION) {
       topic.setTopicId(client.topicId());
@@ -137,7 +152,9 @@ public final class DrawnProducer {
             violations.add(
                 Invariant.WRONG_ERROR, "%s for the invalid %s".formatted(response, request));
           }
-          scheduleNext(ResponseErrors.any(client, response, expected, violations));
+          boolean hasFailed = ResponseErrors.any(client, response, expected, violations);
+          successesInARow = isFinishing && !hasFailed ? successesInARow + 1 : 0;
+          scheduleNext(hasFailed);
         });
   }
 
@@ -148,15 +165,19 @@ public final class DrawnProducer {
       byte[] key = ("k" + (requests + randomness.nextInt(RECENT_KEYS))).getBytes(UTF_8);
       byte[] value =
           randomness.chance(PERCENT_TOMBSTONES) ? null : ("v" + requests).getBytes(UTF_8);
+      Header[] headers =
+          randomness.chance(PERCENT_HEADERS)
+              ? new Header[] {new RecordHeader("h" + i, value)}
+              : new Header[0];
       // Timestamps are deliberately out of order.
-      records[i] = new SimpleRecord(nowMs - randomness.nextInt(MAX_PAUSE_MS), key, value);
+      records[i] = new SimpleRecord(nowMs - randomness.nextInt(MAX_PAUSE_MS), key, value, headers);
     }
     CompressionType codec =
         options.compresses && randomness.chance(50)
             ? CODECS.get(randomness.nextInt(CODECS.size() - (version < FIRST_ZSTD_VERSION ? 1 : 0)))
             : CompressionType.NONE;
     Compression compression = Compression.of(codec).build();
-    return options.changesProducerId
+    return options.changesProducerId && !isFinishing
         ? MemoryRecords.withIdempotentRecords(compression, nextProducerId++, (short) 0, 0, records)
         : MemoryRecords.withRecords(compression, records);
   }

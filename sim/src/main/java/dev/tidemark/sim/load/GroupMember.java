@@ -264,6 +264,7 @@ public final class GroupMember {
       }
       long known = history.known(partition);
       long offset = position;
+      history.onCommitSent(partition, offset);
       OffsetCommitRequestData request =
           Requests.commit(GROUP, client.topic(), partition, offset)
               .setMemberId(client.name())

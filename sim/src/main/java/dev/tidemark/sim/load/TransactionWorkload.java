@@ -4,6 +4,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.TransactionHistory;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The transactional clients of a simulation. They start when this is constructed. */
 public final class TransactionWorkload {
@@ -11,6 +12,7 @@ public final class TransactionWorkload {
   private final Processor processor;
   private final List<CommittedReader> readers = new ArrayList<>();
   private final RepeatedBrokerRequests repeater;
+  private @Nullable TopicChanges pruner;
 
   /**
    * Starts the clients. With {@code version2}, clients of the old and the new transaction protocol
@@ -32,6 +34,16 @@ public final class TransactionWorkload {
     cluster.network.tap(repeater);
   }
 
+  /** Starts deleting the older records of one partition, even inside open transactions. */
+  public void deleteRecords(SimulatedCluster cluster) {
+    pruner =
+        new TopicChanges(
+            cluster,
+            TransactionHistory.TOPIC,
+            List.of(TransactionHistory.PRUNED_PARTITION),
+            List.of(TopicChanges.Change.DELETE_RECORDS));
+  }
+
   /** Declares that partitions may expire a producer between its transactions. */
   public void expectExpiry() {
     writers.forEach(TransactionalApp::expectExpiry);
@@ -43,6 +55,9 @@ public final class TransactionWorkload {
     writers.forEach(TransactionalApp::quiesce);
     processor.quiesce();
     repeater.stop();
+    if (pruner != null) {
+      pruner.stop();
+    }
   }
 
   public boolean isWritten() {

@@ -114,6 +114,11 @@ public final class Workload {
     return writers.stream().allMatch(Writer::isIdle);
   }
 
+  /** Whether a broker currently rejects an idempotent writer for lack of memory. */
+  public boolean isThrottled() {
+    return writers.stream().anyMatch(Writer::isThrottled);
+  }
+
   /** Describes the requests without a timeout that still await their responses. */
   public List<String> waiting() {
     return noTimeoutClient.waiting();

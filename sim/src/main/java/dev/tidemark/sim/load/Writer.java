@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -76,6 +77,7 @@ public final class Writer {
   private boolean isUniform;
   private boolean stopping;
   private boolean mayBeThrottled;
+  private long throttledUntilNs;
   private int abandonedPartition = -1;
 
   /**
@@ -130,6 +132,11 @@ public final class Writer {
 
   void expectThrottling() {
     mayBeThrottled = true;
+  }
+
+  /** Whether a broker has just rejected this producer for lack of memory. */
+  boolean isThrottled() {
+    return client.nowNs() < throttledUntilNs;
   }
 
   void makeBatchesUniform() {
@@ -349,8 +356,10 @@ public final class Writer {
         batch.keys.forEach(histories.get(partition)::acknowledgedDuplicate);
         batches.remove(batch);
         endIfDone();
-      } else if (error == Errors.NOT_ENOUGH_REPLICAS
-          || (mayBeThrottled && error == Errors.THROTTLING_QUOTA_EXCEEDED)) {
+      } else if (mayBeThrottled && error == Errors.THROTTLING_QUOTA_EXCEEDED) {
+        throttledUntilNs = client.nowNs() + TimeUnit.MILLISECONDS.toNanos(2L * MIN_ISR_BACKOFF_MS);
+        retryAfter(MIN_ISR_BACKOFF_MS);
+      } else if (error == Errors.NOT_ENOUGH_REPLICAS) {
         retryAfter(MIN_ISR_BACKOFF_MS);
       } else if (isBehindAnother || RETRIABLE.contains(error)) {
         retryLater();

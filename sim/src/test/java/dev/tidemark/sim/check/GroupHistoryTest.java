@@ -10,12 +10,20 @@ class GroupHistoryTest {
 
   @Test
   void aLaterOffsetFetchMustReturnTheCommittedOffset() {
+    history.onCommitSent(0, 10);
     history.committed("m1", 0, 10, history.known(0));
     history.onOffsetFetched("m2", 0, 10, history.known(0));
     assertThat(violations.all()).isEmpty();
 
     history.onOffsetFetched("m2", 0, 9, history.known(0));
     assertThat(violations.all()).singleElement().asString().contains("committed-offsets-stay");
+  }
+
+  @Test
+  void anOffsetFetchMustNotReturnAnOffsetThatNobodySent() {
+    history.onCommitSent(0, 10);
+    history.onOffsetFetched("m2", 0, 11, history.known(0));
+    assertThat(violations.all()).singleElement().asString().contains("nobody has committed");
   }
 
   @Test
