@@ -116,17 +116,16 @@ final class Convergence {
     if (!await(() -> "full ISRs: " + checks.notInSync(), checks::isFullyInSync)) {
       return false;
     }
+    Availability availability = new Availability(cluster, checks);
     LastingFault fault = faults.startLasting();
     checks.expectNoFencingExcept(fault == null ? List.of() : fault.suspects());
     if (fault == null) {
       return true;
     }
     cluster.scheduler.runForMs(SETTLE_MS);
-    Availability availability =
-        new Availability(cluster, checks, fault.suspects(), fault.isOutage());
     if (!await(
-        () -> "service while " + fault.description() + ": " + availability.unavailable(),
-        () -> availability.unavailable().isEmpty())) {
+        () -> "service while " + fault.description() + ": " + availability.unavailable(fault),
+        () -> availability.unavailable(fault).isEmpty())) {
       return false;
     }
     fault.undo().run();

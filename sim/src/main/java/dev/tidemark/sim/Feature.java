@@ -34,6 +34,8 @@ public enum Feature {
   UNIFORM_BATCHES,
   SHARDS,
   SEPARATE_CONTROLLERS,
+  /** Four or five brokers, so that a reassignment can add several replicas. */
+  SPARE_BROKERS,
   /** Some brokers have two or three log directories. */
   LOG_DIRS,
   /** Every request is authorized, and ACLs deny one topic. */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The size of a simulation's cluster and workload.
  *
- * @param nodes the number of brokers, 3 or more
+ * @param nodes the number of brokers, 3 or more, or {@link #DRAWN}
  * @param votersApart whether the controllers are three additional nodes; if false, the seed
  *     decides, and usually chooses combined nodes
  * @param partitions the number of partitions of the main topic, 3 or more, initially with three
@@ -15,7 +15,10 @@ import java.util.List;
  * @param recordsPerSecond the rate of the idempotent writers, 1 or more
  */
 public record Layout(int nodes, boolean votersApart, int partitions, int recordsPerSecond) {
-  public static final Layout DEFAULT = new Layout(3, false, 3, 200);
+  /** Leaves the number of brokers to the seed, which usually chooses three. */
+  public static final int DRAWN = 0;
+
+  public static final Layout DEFAULT = new Layout(DRAWN, false, 3, 200);
 
   private static final int VOTERS = 3;
 
@@ -25,6 +28,10 @@ public record Layout(int nodes, boolean votersApart, int partitions, int records
         new ArrayList<>(Collections.nCopies(nodes, votersApart ? "broker" : "broker,controller"));
     roles.addAll(Collections.nCopies(votersApart ? VOTERS : 0, "controller"));
     return roles;
+  }
+
+  Layout withNodes(int count) {
+    return new Layout(count, votersApart, partitions, recordsPerSecond);
   }
 
   Layout withVotersApart() {

@@ -46,6 +46,8 @@ public final class Simulation {
 
   private static final String TOPIC = "tides";
   private static final int REPLICAS = 3;
+  private static final int MAX_NODES = 5;
+  private static final int PERCENT_SPARE_BROKERS = 10;
   private static final int PERCENT_DEFAULTS = 33;
   private static final int PERCENT_VOTERS_APART = 15;
   private static final int PERCENT_UNSAFE = 25;
@@ -63,6 +65,7 @@ public final class Simulation {
 
   private final long seed;
   private final Plan plan;
+  private final Layout layout;
   private final List<PartitionHistory> histories = new ArrayList<>();
 
   private final SimulatedCluster cluster;
@@ -141,6 +144,8 @@ public final class Simulation {
             () -> cluster.scheduler.nowNs() / NS_PER_MS,
             lines == null ? one -> {} : one -> lines.accept(BROKEN + one));
     this.emphasis = Emphasis.draw(cluster.randomness("emphasis"), plan.faults);
+    this.layout =
+        plan.layout.nodes() == Layout.DRAWN ? plan.layout.withNodes(drawNodes()) : plan.layout;
     this.hasOutages = emphasis == Emphasis.FAILOVERS && cluster.randomness("outages").chance(50);
     this.parameters =
         RunParameters.draw(
@@ -153,10 +158,18 @@ public final class Simulation {
     this.transactions = new TransactionHistory(violations);
     this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
-    for (int i = 0; i < plan.layout.partitions(); i++) {
+    for (int i = 0; i < layout.partitions(); i++) {
       histories.add(new PartitionHistory(i, violations::add));
       checks.reportEpochs(TOPIC, i, histories.get(i));
     }
+  }
+
+  private int drawNodes() {
+    SeededRandomness randomness = cluster.randomness("nodes");
+    if (emphasis == Emphasis.HANDOVERS) {
+      return MAX_NODES;
+    }
+    return randomness.chance(PERCENT_SPARE_BROKERS) ? MAX_NODES - randomness.nextInt(2) : REPLICAS;
   }
 
   /** Whether the seed has drawn transactional clients. */
@@ -233,12 +246,12 @@ public final class Simulation {
       nodeConfigs.put("tidemark.replica.compare.interval.ms", "0");
     }
     coverage.addIf(Feature.DEFAULTS, parameters.hasDefaults());
+    coverage.addIf(Feature.SPARE_BROKERS, layout.nodes() > REPLICAS);
     coverage.addIf(Feature.SYNCS, parameters.syncs());
     boolean votersApart =
         coverage.addIf(
             Feature.SEPARATE_CONTROLLERS,
-            plan.layout.votersApart()
-                || cluster.randomness("controllers").chance(PERCENT_VOTERS_APART));
+            layout.votersApart() || cluster.randomness("controllers").chance(PERCENT_VOTERS_APART));
 
     coverage.addIf(Feature.TRANSACTIONS, transactionSetup != null);
     coverage.addIf(
@@ -250,8 +263,8 @@ public final class Simulation {
     coverage.addIf(
         Feature.EXPIRING_TRANSACTIONAL_IDS,
         transactionSetup != null && transactionSetup.idExpirationMs() > 0);
-    NodeFeatures features = new NodeFeatures(cluster, coverage, plan.layout, emphasis);
-    List<String> roles = (votersApart ? plan.layout.withVotersApart() : plan.layout).roles();
+    NodeFeatures features = new NodeFeatures(cluster, coverage, layout, emphasis);
+    List<String> roles = (votersApart ? layout.withVotersApart() : layout).roles();
     cluster.formatted(
         roles,
         IntStream.range(0, roles.size())
@@ -279,8 +292,7 @@ public final class Simulation {
     RunParameters.delayNewTopics(cluster);
     createMainTopic();
     Workload load =
-        new Workload(
-            cluster, TOPIC, histories, group, checks.reads(), plan.layout.recordsPerSecond());
+        new Workload(cluster, TOPIC, histories, group, checks.reads(), layout.recordsPerSecond());
     if (expiresProducers()) {
       load.keepWritersFromExpiring();
     }
@@ -422,7 +434,7 @@ public final class Simulation {
     Map<String, String> configs = new TreeMap<>(parameters.topicConfigs());
     int replicas = REPLICAS;
     if (coverage.addIf(Feature.QUORUM_COMMIT, commit.chance(PERCENT_QUORUM))) {
-      replicas += commit.nextInt(plan.layout.nodes() - REPLICAS + 1);
+      replicas += commit.nextInt(layout.nodes() - REPLICAS + 1);
       configs.put(CommitConfig.SLACK, String.valueOf(1 + commit.nextInt(replicas - 2)));
     }
     SeededRandomness reads = cluster.randomness("reads");

@@ -1,50 +1,44 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.fault.LastingFault;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Checks that every topic stays available when one broker is lost and does not return. */
+/** Checks that every topic stays available while a lasting fault is in effect. */
 public final class Availability {
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
-  private final List<Integer> suspects;
-  private final boolean isAfterOutage;
+  private final Map<Integer, Integer> earlierPowerLosses = new HashMap<>();
 
   /** By partition, the offset that the high watermark has to reach. */
   private final Map<TopicPartition, Long> targets = new HashMap<>();
 
-  /**
-   * {@code suspects} are the brokers affected by the fault, one of which the cluster may have to do
-   * without.
-   */
-  public Availability(
-      SimulatedCluster cluster,
-      ClusterChecks checks,
-      List<Integer> suspects,
-      boolean isAfterOutage) {
+  /** Call before the fault starts. */
+  public Availability(SimulatedCluster cluster, ClusterChecks checks) {
     this.cluster = cluster;
     this.checks = checks;
-    this.suspects = suspects;
-    this.isAfterOutage = isAfterOutage;
+    cluster.brokers().forEach(node -> earlierPowerLosses.put(node.id(), node.powerLosses()));
   }
 
   /**
    * Returns the partitions that have no serving leader, or that cannot commit although enough
    * replicas remain.
    */
-  public List<String> unavailable() {
+  public List<String> unavailable(LastingFault fault) {
     List<String> unavailable = new ArrayList<>();
     for (TopicImage topic : new TreeMap<>(checks.image().topics().topicsByName()).values()) {
       int minIsr =
@@ -58,7 +52,8 @@ public final class Availability {
           .forEach(
               (index, state) -> {
                 TopicPartition partition = new TopicPartition(topic.name(), index);
-                if (!isExcused(topic.name(), state) && !isAvailable(partition, state, minIsr)) {
+                if (!isExcused(topic.name(), state, minIsr, fault)
+                    && !isAvailable(partition, state, minIsr, fault.suspects())) {
                   unavailable.add(partition + " " + state);
                 }
               });
@@ -67,17 +62,35 @@ public final class Availability {
   }
 
   /**
-   * Whether a partition is allowed to be offline. It is if all its replicas are suspects, or if it
-   * never syncs and only a suspect may still have the complete log after an outage.
+   * Whether a partition is allowed to be offline. It is if the fault leaves it too few replicas, or
+   * if it never syncs and a power loss has left too few complete logs outside the suspects to elect
+   * from.
    */
-  private boolean isExcused(String topic, PartitionRegistration state) {
-    return Arrays.stream(state.replicas).allMatch(suspects::contains)
-        || (topic.equals(ClusterChecks.UNSAFE_TOPIC)
-            && state.isr.length == 0
-            && Arrays.stream(state.elr).allMatch(id -> isAfterOutage && suspects.contains(id)));
+  private boolean isExcused(
+      String topic, PartitionRegistration state, int minIsr, LastingFault fault) {
+    List<Integer> suspects = fault.suspects();
+    int slack = CommitConfig.of(checks.image(), topic).slack();
+    long affected = Arrays.stream(state.replicas).filter(suspects::contains).count();
+    long remaining = state.replicas.length - affected;
+    if (remaining == 0
+        || (fault.losesAll() && affected > 1 && remaining < Math.max(minIsr, slack + 1))) {
+      return true;
+    }
+    if (!topic.equals(ClusterChecks.UNSAFE_TOPIC) || state.hasLeader()) {
+      return false;
+    }
+    int[] members = IntStream.concat(Arrays.stream(state.isr), Arrays.stream(state.elr)).toArray();
+    boolean hasLostPower =
+        Arrays.stream(state.replicas)
+            .filter(id -> !suspects.contains(id))
+            .anyMatch(
+                id -> cluster.node(id).powerLosses() > earlierPowerLosses.getOrDefault(id, 0));
+    long reachable = Arrays.stream(members).filter(id -> !suspects.contains(id)).count();
+    return members.length == 0 || (hasLostPower && reachable <= slack);
   }
 
-  private boolean isAvailable(TopicPartition partition, PartitionRegistration state, int minIsr) {
+  private boolean isAvailable(
+      TopicPartition partition, PartitionRegistration state, int minIsr, List<Integer> suspects) {
     NodeInsight node = state.hasLeader() ? cluster.node(state.leader).insight() : null;
     if (node == null
         || !node.mayServe()

@@ -506,6 +506,12 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     return state == null ? List.of() : Replicas.toList(state.replicas);
   }
 
+  @Override
+  public List<Integer> isr(String topic, int partition) {
+    PartitionRegistration state = state(topic, partition);
+    return state == null ? List.of() : Replicas.toList(state.isr);
+  }
+
   private @Nullable PartitionRegistration state(String topic, int partition) {
     TopicImage found = metadata.newest().topics().getTopic(topic);
     return found == null ? null : found.partitions().get(partition);

@@ -70,8 +70,8 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Number of brokers, 3 to 5 (default: ${DEFAULT-VALUE}).")
-  private int nodes = Layout.DEFAULT.nodes();
+      description = "Number of brokers, 3 to 5 (default: the seed chooses, usually 3).")
+  private @Nullable Integer nodes;
 
   @Option(
       names = "--voters-apart",
@@ -168,7 +168,7 @@ public final class SimCommand implements Callable<Integer> {
 
   private Layout layout() {
     return new Layout(
-        requireInRange("--nodes", nodes, MIN_NODES, MAX_NODES),
+        nodes == null ? Layout.DRAWN : requireInRange("--nodes", nodes, MIN_NODES, MAX_NODES),
         votersApart,
         requireInRange("--partitions", partitions, Workload.MIN_PARTITIONS, MAX_PARTITIONS),
         requireInRange("--rate", rate, 1, MAX_RATE));
@@ -306,9 +306,10 @@ public final class SimCommand implements Callable<Integer> {
   private String command(long one, Simulation.Plan plan) {
     String line = "tidemark sim --seed %d --seconds %d".formatted(one, plan.seconds());
     if (!plan.layout().equals(Layout.DEFAULT)) {
+      line += nodes == null ? "" : " --nodes " + nodes;
       line +=
-          " --nodes %d --partitions %d --rate %d%s"
-              .formatted(nodes, partitions, rate, votersApart ? " --voters-apart" : "");
+          " --partitions %d --rate %d%s"
+              .formatted(partitions, rate, votersApart ? " --voters-apart" : "");
     }
     if (!faults.equals("all")) {
       line += " --faults " + faults.replace(" ", "");

@@ -73,14 +73,23 @@ final class AdminOperations {
     }
   }
 
+  /** Reassigns a partition of the main topic. */
+  void reassign(int partition) {
+    reassign(context.topic, partition, drawReplicas());
+  }
+
+  void cancel(int partition) {
+    reassign(context.topic, partition, null);
+  }
+
   void reassignAndCancel(int durationMs, Runnable onDone) {
     int partition = context.randomness.nextInt(context.partitions);
-    reassign(context.topic, partition, drawReplicas());
+    reassign(partition);
     context.after(
         context.randomness.nextInt(1 + durationMs / 10),
         "cancel",
         () -> {
-          reassign(context.topic, partition, null);
+          cancel(partition);
           onDone.run();
         });
   }

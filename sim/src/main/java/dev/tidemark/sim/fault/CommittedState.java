@@ -22,6 +22,8 @@ public interface CommittedState {
   /** The assigned replicas of a partition, in order. */
   List<Integer> assigned(String topic, int partition);
 
+  List<Integer> isr(String topic, int partition);
+
   /** All states that a partition has had, oldest first. */
   List<PartitionRegistration> states(LogId id);
 }

@@ -30,14 +30,8 @@ public enum Emphasis {
           FaultKind.REMOUNT, new FaultShape(Emphasis.DOMINANT / 6, 3_000),
           FaultKind.MOVE_LOG_DIR, new FaultShape(1, 500))),
 
-  /** Partitions and the active controller move while a broker's metadata lags. */
-  HANDOVERS(
-      Map.of(
-          FaultKind.STALE_METADATA, new FaultShape(Emphasis.DOMINANT, 15_000),
-          FaultKind.REASSIGN, new FaultShape(Emphasis.DOMINANT, 500),
-          FaultKind.ELECT, new FaultShape(Emphasis.DOMINANT / 6, 500),
-          FaultKind.CANCEL_REASSIGNMENT, new FaultShape(Emphasis.DOMINANT / 6, 2_000),
-          FaultKind.CHANGE_VOTERS, new FaultShape(1, 500)));
+  /** Leadership and replicas move among five brokers, faster than the metadata spreads. */
+  HANDOVERS(Map.of(FaultKind.HANDOVER_CHURN, new FaultShape(Emphasis.DOMINANT, 500)));
 
   /** About five times the drawn rates of all other machine faults together. */
   private static final int DOMINANT = 240;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster, randomness and scheduling that the faults of a lane use. */
@@ -23,6 +24,8 @@ final class FaultContext {
   final String topic;
 
   final int partitions;
+
+  private String controllerHost = "";
 
   FaultContext(
       SimulatedCluster cluster, SeededRandomness randomness, String topic, int partitions) {
@@ -63,6 +66,21 @@ final class FaultContext {
   ClusterNode anyLeader(CommittedState committed, ClusterNode fallback) {
     ClusterNode leader = leader(committed, randomness.nextInt(partitions));
     return leader == null ? fallback : leader;
+  }
+
+  /** Starts following the heartbeats, for {@link #isController}. */
+  void watchController() {
+    cluster.network.tap(
+        frame -> {
+          if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
+            controllerHost = frame.to();
+          }
+        });
+  }
+
+  /** Whether the last heartbeat went to this node, which makes it the likely active controller. */
+  boolean isController(ClusterNode node) {
+    return node.host().equals(controllerHost);
   }
 
   <T> T pick(List<T> choices) {

@@ -12,6 +12,8 @@ public enum FaultKind {
   KILL_AT_START(Lane.MACHINES),
   /** A leader is killed after its followers have fallen behind, and often its successor too. */
   KILL_IN_TURNS(Lane.MACHINES),
+  /** One partition is reassigned again and again, while nodes stall and restart. */
+  HANDOVER_CHURN(Lane.MACHINES),
   /** A node is killed, frozen or loses power right after it reaches a rare branch. */
   AMBUSH(Lane.MACHINES),
   /** An event or a background task throws, at its start or at one of its port calls. */

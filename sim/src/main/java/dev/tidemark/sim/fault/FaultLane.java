@@ -91,6 +91,9 @@ final class FaultLane {
     if (kinds.contains(FaultKind.THROW)) {
       context.cluster.network.closeInsteadOfSending(new FailedRequests(context.cluster));
     }
+    if (kinds.contains(FaultKind.HANDOVER_CHURN)) {
+      context.watchController();
+    }
     if (kinds.contains(FaultKind.LATE_FRAMES)) {
       links.recordFirstFetches();
     }
@@ -177,6 +180,8 @@ final class FaultLane {
       case KILL_IN_TURNS ->
           new LeaderKills(context, committed, allowsOutage(), mix.details(), this::pause)
               .inject(durationMs);
+      case HANDOVER_CHURN ->
+          new HandoverChurn(context, committed, mix.details(), this::pause).inject();
       case AMBUSH -> ambush(durationMs);
       case KILL_AT_START -> processes.killAtStart(one, durationMs);
       case THROW -> throwException(one, durationMs);

@@ -42,7 +42,9 @@ public record FaultShape(int rate, int maxDurationMs) {
 
   /** Returns this shape with each {@link #DRAWN} replaced by a drawn value. */
   FaultShape draw(FaultKind kind, SeededRandomness randomness) {
-    int drawnRate = RATES.get(randomness.nextInt(RATES.size()));
+    // The churn takes seconds and needs spare brokers, so only an emphasis gives it a rate.
+    int drawnRate =
+        kind == FaultKind.HANDOVER_CHURN ? 0 : RATES.get(randomness.nextInt(RATES.size()));
     int drawnMs =
         DURATIONS_MS.get(randomness.nextInt(DURATIONS_MS.size()))
             * (kind.isAimedAtLeaders() ? LEADER_FAULT_FACTOR : 1);

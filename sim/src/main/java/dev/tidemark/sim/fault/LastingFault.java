@@ -19,11 +19,11 @@ import org.apache.kafka.metadata.Replicas;
  * A fault that the cluster has to work around, because it lasts until liveness has been checked.
  *
  * @param suspects the affected brokers, one of which the cluster may have to do without
- * @param isOutage whether the fault started with a power loss of all nodes
+ * @param losesAll whether it has to do without all suspects
  * @param undo ends the fault, so that the final checks can compare all replicas
  */
 public record LastingFault(
-    String description, List<Integer> suspects, boolean isOutage, Runnable undo) {
+    String description, List<Integer> suspects, boolean losesAll, Runnable undo) {
   private static final int MAX_RESTART_MS = 1_000;
   private static final int MIN_CALM_MS = 1_500;
   private static final int MAX_SECOND_FAULT_MS = 3_000;
@@ -102,6 +102,7 @@ public record LastingFault(
         return new LastingFault(
             two.stream().map(ClusterNode::host).toList() + " are cut from the rest",
             two.stream().map(ClusterNode::id).toList(),
+            true,
             network::heal);
       }
     }
@@ -150,7 +151,7 @@ public record LastingFault(
         restart(context, node);
       }
     }
-    return new LastingFault(victim.host() + " is dead", List.of(victim.id()), syncs, victim::start);
+    return new LastingFault(victim.host() + " is dead", List.of(victim.id()), victim::start);
   }
 
   /**
