@@ -123,17 +123,47 @@ final class LogReader {
         return null;
       }
       if (segment.maxTimestampMs() >= timestampMs) {
-        BatchScanner scanner = segment.shortScan(segment.positionBeforeTime(timestampMs));
-        while (scanner.next()) {
-          TimestampedOffset found = inBatch(scanner, timestampMs);
-          if (found != null) {
-            return found.offset() < endOffsetExclusive ? found : null;
-          }
+        TimestampedOffset found = inSegment(i, timestampMs);
+        if (found != null) {
+          return found.offset() < endOffsetExclusive ? found : null;
         }
-        segment.requireScannedToEnd(scanner);
       }
     }
     return null;
+  }
+
+  /** Verifies every batch on the way, since a wrong result makes a consumer skip records. */
+  private @Nullable TimestampedOffset inSegment(int index, long timestampMs) throws IOException {
+    Segment segment = state.segments.get(index);
+    BatchScanner scanner = segment.shortScan(segment.positionBeforeTime(timestampMs));
+    long nextOffset = segment.baseOffset();
+    while (scanner.next()) {
+      int position = (int) scanner.position();
+      nextOffset = requireInOrder(index, scanner, nextOffset);
+      TimestampedOffset found = inBatch(scanner, timestampMs);
+      if (!scanner.crcMatches()) {
+        throw OffsetSearch.wrongCrc(segment, position);
+      }
+      if (found != null) {
+        if (segment.checkedPositionOf(found.offset()) != position) {
+          throw OffsetSearch.outOfOrder(segment, position);
+        }
+        return found;
+      }
+    }
+    segment.requireScannedToEnd(scanner);
+    return null;
+  }
+
+  /** Checks the offsets of the scanner's batch, and returns the offset after it. */
+  private long requireInOrder(int index, BatchScanner scanner, long minBaseOffset)
+      throws CorruptLogException {
+    BatchHeader batch = scanner.header();
+    if (batch.baseOffset() < minBaseOffset
+        || batch.lastOffset() >= state.segments.endOffset(index, state.logEndOffset)) {
+      throw OffsetSearch.outOfOrder(state.segments.get(index), (int) scanner.position());
+    }
+    return batch.lastOffset() + 1;
   }
 
   private @Nullable TimestampedOffset inBatch(BatchScanner scanner, long timestampMs)
@@ -173,17 +203,23 @@ final class LogReader {
               maxTimestampMs,
               whole && usesIndexes
                   ? segment.maxTimestampMs()
-                  : scanMaxTimestamp(segment, endOffsetExclusive));
+                  : scanMaxTimestamp(i, endOffsetExclusive));
     }
     return maxTimestampMs == TimeIndex.NO_TIMESTAMP
         ? null
         : offsetForTimestamp(maxTimestampMs, endOffsetExclusive);
   }
 
-  private long scanMaxTimestamp(Segment segment, long endOffsetExclusive) throws IOException {
+  private long scanMaxTimestamp(int index, long endOffsetExclusive) throws IOException {
+    Segment segment = state.segments.get(index);
     long maxTimestampMs = TimeIndex.NO_TIMESTAMP;
-    BatchScanner scanner = segment.longScan(segment.positionOf(state.logStartOffset));
-    while (scanner.next() && scanner.header().lastOffset() < endOffsetExclusive) {
+    BatchScanner scanner = segment.longScan(segment.checkedPositionOf(state.logStartOffset));
+    long nextOffset = segment.baseOffset();
+    while (scanner.next()) {
+      nextOffset = requireInOrder(index, scanner, nextOffset);
+      if (nextOffset > endOffsetExclusive) {
+        return maxTimestampMs;
+      }
       BatchHeader batch = scanner.header();
       if (batch.baseOffset() < state.logStartOffset) {
         maxTimestampMs = Math.max(maxTimestampMs, maxTimestampFromLogStart(scanner));
@@ -191,6 +227,7 @@ final class LogReader {
         maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestampMs());
       }
     }
+    segment.requireScannedToEnd(scanner);
     return maxTimestampMs;
   }
 
