@@ -64,6 +64,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private final VoterDisks voters;
   private final Map<LogId, Long> purgedEndOffsets = new HashMap<>();
   private final Set<String> forgedTopics = new HashSet<>();
+  private final Set<Integer> mayBeFenced = new HashSet<>();
   private final Set<LogId> electedByOperator = new HashSet<>();
   private final List<LostTailEntry> deletedTails = new ArrayList<>();
 
@@ -239,7 +240,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     }
     PartitionHistory history = histories.get(id.dirName());
     if (history != null) {
-      history.epochStarts(nodeId, leaderEpoch, startOffset);
+      history.epochStarts(nodeId, leaderEpoch, startOffset, violations.nowMs());
     }
   }
 
@@ -273,7 +274,13 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     metadata.setHealthy(
         id ->
             running.get(id) != null
+                && !mayBeFenced.contains(id)
                 && running.get(id).equals(Objects.requireNonNull(nodes.get(id)).node.insight()));
+  }
+
+  @Override
+  public void allowFencing(ClusterNode node) {
+    mayBeFenced.add(node.id());
   }
 
   /** Declares that an operator requests an unclean election. */

@@ -8,9 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +29,7 @@ public final class PartitionHistory {
   private final Map<Long, String> acknowledged = new LinkedHashMap<>();
   private final Set<String> acknowledgedDuplicate = new LinkedHashSet<>();
   private final Map<String, Appended> leaderOnlyAcks = new LinkedHashMap<>();
-  private final Map<Integer, NavigableMap<Long, Integer>> epochsByLeader = new HashMap<>();
+  private final List<LedEpoch> ledEpochs = new ArrayList<>();
   private final Map<Long, String> seen = new LinkedHashMap<>();
   private final Set<String> unorderedWriters = new HashSet<>();
   private final List<LeaderObservation> leaderResponses = new ArrayList<>();
@@ -119,22 +117,29 @@ public final class PartitionHistory {
 
   /** Records an acknowledgment that guarantees only that the leader has the record (acks=1). */
   public void acknowledgedByLeader(int broker, long offset, String key) {
-    Map.Entry<Long, Integer> epoch = epochsOf(broker).floorEntry(offset);
-    leaderOnlyAcks.put(key, new Appended(broker, epoch == null ? -1 : epoch.getValue(), offset));
+    acknowledgedByLeader(broker, offset, key, Long.MAX_VALUE);
+  }
+
+  /** For a response that may have been in flight while its broker restarted and led again. */
+  public void acknowledgedByLeader(int broker, long offset, String key, long sentAtMs) {
+    int epoch = -1;
+    for (LedEpoch one : ledEpochs) {
+      if (one.broker == broker && one.startOffset <= offset && one.atMs <= sentAtMs) {
+        epoch = one.leaderEpoch;
+      }
+    }
+    leaderOnlyAcks.put(key, new Appended(broker, epoch, offset));
   }
 
   /**
-   * Records where a broker's leader epoch starts. A Produce response has no leader epoch, so the
-   * epoch of an acknowledgment is derived from these offsets.
+   * Records where and when a broker's leader epoch starts. A Produce response has no leader epoch,
+   * so the epoch of an acknowledgment is derived from these.
    */
-  void epochStarts(int broker, int leaderEpoch, long startOffset) {
-    epochsOf(broker).tailMap(startOffset).clear();
-    epochsOf(broker).put(startOffset, leaderEpoch);
+  void epochStarts(int broker, int leaderEpoch, long startOffset, long atMs) {
+    ledEpochs.add(new LedEpoch(broker, leaderEpoch, startOffset, atMs));
   }
 
-  private NavigableMap<Long, Integer> epochsOf(int broker) {
-    return epochsByLeader.computeIfAbsent(broker, any -> new TreeMap<>());
-  }
+  private record LedEpoch(int broker, int leaderEpoch, long startOffset, long atMs) {}
 
   /** Records that a consumer received a record. */
   public void seen(long offset, String key) {

@@ -24,6 +24,9 @@ public interface CommittedState {
 
   List<Integer> isr(String topic, int partition);
 
+  /** Declares that a fault may get a broker fenced although its process keeps running. */
+  void allowFencing(ClusterNode node);
+
   /** All states that a partition has had, oldest first. */
   List<PartitionRegistration> states(LogId id);
 }

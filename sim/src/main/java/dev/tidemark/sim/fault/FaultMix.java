@@ -119,7 +119,7 @@ public final class FaultMix {
     }
     List<ClusterNode> brokers = context.shuffled().stream().filter(ClusterNode::isBroker).toList();
     recordFault(number, FaultKind.NEVER_RETURNS, brokers);
-    return LastingFault.inject(context, brokers, syncs, details());
+    return LastingFault.inject(context, committed, brokers, syncs, details());
   }
 
   Emphasis emphasis() {

@@ -28,12 +28,19 @@ public record LastingFault(
   private static final int MIN_CALM_MS = 1_500;
   private static final int MAX_SECOND_FAULT_MS = 3_000;
 
+  /** Less than the shortest session minus its heartbeat interval. */
+  private static final int HARMLESS_FREEZE_MS = 2_000;
+
   private LastingFault(String description, List<Integer> suspects, Runnable undo) {
     this(description, suspects, false, undo);
   }
 
   static LastingFault inject(
-      FaultContext context, List<ClusterNode> brokers, boolean syncs, Consumer<String> addDetail) {
+      FaultContext context,
+      CommittedState committed,
+      List<ClusterNode> brokers,
+      boolean syncs,
+      Consumer<String> addDetail) {
     ClusterNode victim = brokers.get(0);
     LastingFault fault =
         switch (context.randomness.nextInt(5)) {
@@ -48,7 +55,7 @@ public record LastingFault(
       context.after(
           MIN_CALM_MS + context.randomness.nextInt(MAX_SECOND_FAULT_MS),
           "a second fault",
-          () -> addDetail.accept(secondFault(context, brokers.get(1), syncs)));
+          () -> addDetail.accept(secondFault(context, committed, brokers.get(1), syncs)));
     }
     return fault;
   }
@@ -57,7 +64,8 @@ public record LastingFault(
    * Injects a fault that loses no data and ends before liveness is checked. Returns its
    * description.
    */
-  private static String secondFault(FaultContext context, ClusterNode node, boolean syncs) {
+  private static String secondFault(
+      FaultContext context, CommittedState committed, ClusterNode node, boolean syncs) {
     int durationMs = 1 + context.randomness.nextInt(MAX_SECOND_FAULT_MS);
     List<FaultKind> kinds =
         new ArrayList<>(List.of(FaultKind.KILL, FaultKind.FREEZE, FaultKind.ELECT));
@@ -69,6 +77,9 @@ public record LastingFault(
     }
     ProcessFaults processes = new ProcessFaults(context, () -> {});
     FaultKind kind = context.pick(kinds);
+    if (kind == FaultKind.FREEZE && durationMs > HARMLESS_FREEZE_MS) {
+      committed.allowFencing(node);
+    }
     switch (kind) {
       case KILL -> processes.kill(List.of(node), durationMs);
       case FREEZE -> processes.freeze(node, durationMs);

@@ -86,7 +86,7 @@ public final class AtMostOnceWriter {
     long offset = Requests.producedAt(response);
     if (offset >= 0) {
       PartitionHistory history = histories.get(partition);
-      history.acknowledgedByLeader(leader, offset, key);
+      history.acknowledgedByLeader(leader, offset, key, client.responseSentAtMs());
       if (acks == 1) {
         long unused = client.requireLease(leader, history);
       }

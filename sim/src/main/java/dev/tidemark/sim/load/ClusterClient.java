@@ -14,6 +14,7 @@ import dev.tidemark.virtual.VirtualNetwork;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -244,6 +245,11 @@ final class ClusterClient {
               .formatted(Invariant.ANSWER_UNDER_LEASE.word(), nodeId, name, departure.atNs()));
     }
     return departure.atNs();
+  }
+
+  /** When the response being handled was sent. */
+  long responseSentAtMs() {
+    return TimeUnit.NANOSECONDS.toMillis(network.departure().atNs());
   }
 
   private PeerConnection connect(int nodeId) {

@@ -29,7 +29,7 @@ class PartitionHistoryTest {
   void aLogThatMatchesTheClientsResultsIsValid() {
     history.acknowledged(0, "a-0");
     history.acknowledged(1, "a-1");
-    history.epochStarts(1, 4, 0);
+    history.epochStarts(1, 4, 0, 0);
     history.acknowledgedByLeader(1, 2, "b-0");
     readAll(log("a-0", "a-1", "b-0"));
 
@@ -96,7 +96,7 @@ class PartitionHistoryTest {
   void anAcksOneRecordMayBeLostOnlyIfALostTailReportsIt() {
     List<StoredRecord> records = log("a-0");
     readAll(records);
-    history.epochStarts(1, 4, 0);
+    history.epochStarts(1, 4, 0, 0);
     history.acknowledgedByLeader(1, 1, "b-0");
     LostRecords told = new LostRecords("t", 0);
     told.add(new LostRecords.Range(1, 4, 1, 2));
@@ -136,9 +136,20 @@ class PartitionHistoryTest {
   }
 
   @Test
+  void aResponseThatArrivesAfterARestartBelongsToTheEpochInWhichItWasSent() {
+    history.epochStarts(1, 4, 0, 0);
+    history.epochStarts(1, 6, 0, 200);
+    history.acknowledgedByLeader(1, 0, "b-0", 100);
+    LostRecords lost = new LostRecords("t", 0);
+    lost.add(new LostRecords.Range(1, 4, 0, 1));
+
+    assertThat(history.verify(List.of(), lost)).isEmpty();
+  }
+
+  @Test
   void aLostTailOfAnotherBrokerOrEpochExplainsNoLoss() {
     PartitionHistory own = new PartitionHistory(0);
-    own.epochStarts(1, 4, 0);
+    own.epochStarts(1, 4, 0, 0);
     own.acknowledgedByLeader(1, 0, "b-0");
     LostRecords others = new LostRecords("t", 0);
     others.add(new LostRecords.Range(2, 4, 0, 9));
