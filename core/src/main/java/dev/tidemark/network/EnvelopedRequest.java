@@ -2,7 +2,6 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.OutboundFrame;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -55,13 +54,11 @@ final class EnvelopedRequest implements RequestOwner {
 
   /**
    * Fails the envelope with NOT_CONTROLLER if this controller is not active, so that the broker
-   * retries with the active one; nothing was changed here. This includes a controller that is still
-   * loading its ACLs: it has just restarted, and the broker has not yet noticed that it is no
-   * longer active.
+   * retries with the active one; nothing was changed here.
    */
   @Override
   public boolean interceptFailure(Request request, Throwable cause) {
-    if (cause instanceof NotControllerException || cause instanceof AuthorizerNotReadyException) {
+    if (cause instanceof NotControllerException) {
       reject(Errors.NOT_CONTROLLER);
       return true;
     }

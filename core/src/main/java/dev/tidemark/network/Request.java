@@ -16,7 +16,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.network.ClientInformation;
@@ -250,8 +252,14 @@ public final class Request {
   }
 
   /** Sends the API's error response, or closes the connection if there is none. */
-  public void fail(Throwable cause) {
+  public void fail(Throwable failure) {
     failing = true;
+    // The exception has no error code. Only a controller that has just started can throw it, and
+    // the sender should look for the active one.
+    Throwable cause =
+        failure instanceof AuthorizerNotReadyException
+            ? new NotControllerException("This controller has not loaded its ACLs yet. Retry.")
+            : failure;
     if (owner.interceptFailure(this, cause)) {
       return;
     }

@@ -6,6 +6,7 @@ import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.virtual.FakeShard;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,26 +39,48 @@ class EnvelopeHandlerTest {
               request.beforeResponse(data -> response[0] = (EnvelopeResponseData) data);
               new EnvelopeHandler(handlers, shard).handle(request);
             });
-    var election =
-        new ElectLeadersRequest.Builder(ElectionType.PREFERRED, null, 1_000).build((short) 2);
     var envelope =
         new EnvelopeRequestData()
             .setRequestData(
-                election.serializeWithHeader(
-                    new RequestHeader(ApiKeys.ELECT_LEADERS, (short) 2, "admin", 1)))
+                election()
+                    .serializeWithHeader(
+                        new RequestHeader(ApiKeys.ELECT_LEADERS, (short) 2, "admin", 1)))
             .setRequestPrincipal(ForwardedPrincipal.write(KafkaPrincipal.ANONYMOUS))
             .setClientHostAddress(new byte[] {127, 0, 0, 1});
 
-    new ClientConnection(
-            peer,
-            shard,
-            handlers,
-            new RequestMetrics(shard.clock()),
-            new ClientErrorLogLimiter(shard.clock(), shard.timers()),
-            null,
-            null)
-        .onFrame(peer, peer.frame(new EnvelopeRequest(envelope, (short) 0), 1));
+    connection().onFrame(peer, peer.frame(new EnvelopeRequest(envelope, (short) 0), 1));
 
     assertThat(Errors.forCode(response[0].errorCode())).isEqualTo(Errors.NOT_CONTROLLER);
+  }
+
+  @Test
+  void aDirectRequestGetsTheSameError() {
+    ElectLeadersResponseData[] response = {null};
+    handlers.add(
+        ApiKeys.ELECT_LEADERS,
+        AccessRule.OPEN,
+        request -> {
+          request.beforeResponse(data -> response[0] = (ElectLeadersResponseData) data);
+          throw new AuthorizerNotReadyException();
+        });
+
+    connection().onFrame(peer, peer.frame(election(), 1));
+
+    assertThat(response[0].errorCode()).isEqualTo(Errors.NOT_CONTROLLER.code());
+  }
+
+  private static ElectLeadersRequest election() {
+    return new ElectLeadersRequest.Builder(ElectionType.PREFERRED, null, 1_000).build((short) 2);
+  }
+
+  private ClientConnection connection() {
+    return new ClientConnection(
+        peer,
+        shard,
+        handlers,
+        new RequestMetrics(shard.clock()),
+        new ClientErrorLogLimiter(shard.clock(), shard.timers()),
+        null,
+        null);
   }
 }
