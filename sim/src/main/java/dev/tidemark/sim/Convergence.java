@@ -70,6 +70,10 @@ final class Convergence {
     if (!await(() -> "the last fault to end: " + checks.notInSync(), faults::isOver)) {
       return false;
     }
+    if (!await(
+        () -> "all nodes to start", () -> cluster.all().stream().allMatch(ClusterNode::isReady))) {
+      return false;
+    }
     electAmongDivergedLogs();
     boolean recovered =
         await(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())

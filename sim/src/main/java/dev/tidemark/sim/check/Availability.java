@@ -72,8 +72,9 @@ public final class Availability {
     int slack = CommitConfig.of(checks.image(), topic).slack();
     long affected = Arrays.stream(state.replicas).filter(suspects::contains).count();
     long remaining = state.replicas.length - affected;
-    if (remaining == 0
-        || (fault.losesAll() && affected > 1 && remaining < Math.max(minIsr, slack + 1))) {
+    boolean toleratesLoss =
+        remaining >= Math.max(minIsr, slack + 1) && (slack == 0 || affected <= slack);
+    if (remaining == 0 || (fault.losesAll() && affected > 1 && !toleratesLoss)) {
       return true;
     }
     if (!topic.equals(ClusterChecks.UNSAFE_TOPIC) || state.hasLeader()) {
