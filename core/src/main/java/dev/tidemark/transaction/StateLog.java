@@ -118,6 +118,11 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
+  /** Fails the log, so that the ids are loaded again in a new epoch. Returns {@code cause}. */
+  RuntimeException failUnexpectedly(RuntimeException cause) {
+    return leader.log().failUnexpectedly("a request to the transaction coordinator", cause);
+  }
+
   /**
    * Runs {@code action} in a later event, once everything appended so far is committed. It never
    * runs if the leadership ends first. There is no timeout, since an appended record may always

@@ -60,12 +60,24 @@ final class TransactionalId {
 
   void submit(Operation operation) {
     if (waiting == null && !isBusy()) {
-      run(operation);
+      runOrReload(operation);
       proceed();
     } else if (operation.sharesResponse() || (waiting != null && waiting.size() >= MAX_WAITING)) {
       operation.fail(Errors.CONCURRENT_TRANSACTIONS);
     } else {
       queue(operation).addLast(operation);
+    }
+  }
+
+  /**
+   * An exception here fails only the request, so nothing else would end an operation that it has
+   * left half started. The id would then stay busy.
+   */
+  private void runOrReload(Operation operation) {
+    try {
+      run(operation);
+    } catch (RuntimeException e) {
+      throw running == null ? e : partition.log().failUnexpectedly(e);
     }
   }
 
@@ -150,9 +162,9 @@ final class TransactionalId {
       operation.fail(error);
       return;
     }
+    startOperation(operation);
     Probe step = next.isOngoing() ? Probe.TXN_PARTITIONS_APPENDED : Probe.TXN_INIT_APPENDED;
     (next.isPrepared() ? Probe.TXN_DECISION_APPENDED : step).reached();
-    startOperation(operation);
     partition
         .log()
         .whenCommitted(

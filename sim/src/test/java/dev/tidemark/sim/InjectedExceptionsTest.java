@@ -14,6 +14,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,41 @@ class InjectedExceptionsTest {
             (short) 4,
             new HeartbeatRequestData().setGroupId("g").setMemberId("m"),
             response -> Errors.forCode(((HeartbeatResponseData) response).errorCode())));
+  }
+
+  /** A new id waits for a producer id, and a known one for its record to commit. */
+  @ParameterizedTest
+  @ValueSource(strings = {"new", "known"})
+  void aTransactionalIdIsUsableAfterItsTimeoutWasNotScheduled(String id) throws IOException {
+    ClusterDriver cluster =
+        new ClusterDriver(
+            1,
+            1,
+            Map.of(
+                "transaction.state.log.replication.factor", "1",
+                "transaction.state.log.min.isr", "1",
+                "transaction.state.log.num.partitions", "1"));
+    var find = new FindCoordinatorRequestData().setKey(id).setKeyType((byte) 1);
+    cluster.awaitResult(cluster.send(1, ApiKeys.FIND_COORDINATOR, (short) 3, find, response -> ""));
+    cluster.runForMs(2_000);
+    assertThat(initProducer(cluster, "known")).isEqualTo(Errors.NONE);
+    setTrap(cluster.broker(1), "TransactionalId", PortCall.TIMER);
+
+    assertThat(initProducer(cluster, id)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+    cluster.runForMs(5_000);
+
+    assertThat(initProducer(cluster, id)).isEqualTo(Errors.NONE);
+    assertThat(uncaught).isEmpty();
+  }
+
+  private static @Nullable Object initProducer(ClusterDriver cluster, String id) {
+    return cluster.awaitResult(
+        cluster.send(
+            1,
+            ApiKeys.INIT_PRODUCER_ID,
+            (short) 4,
+            new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1_000),
+            response -> Errors.forCode(((InitProducerIdResponseData) response).errorCode())));
   }
 
   @Test
