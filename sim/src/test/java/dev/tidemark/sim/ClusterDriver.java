@@ -13,6 +13,7 @@ import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.virtual.DiskFaults;
+import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.VirtualDialer;
 import java.io.IOException;
@@ -223,7 +224,7 @@ final class ClusterDriver {
   }
 
   /** Restarts a broker with the second log directory {@code /other}. */
-  void addLogDirectory(int id) throws IOException {
+  void addLogDirectory(int id, SeededRandomness randomness) throws IOException {
     ClusterNode node = broker(id);
     node.stop();
     await(node::isStopped);
@@ -233,7 +234,7 @@ final class ClusterDriver {
         ClusterNode.CLUSTER,
         id,
         new InitialVoters.Unknown(),
-        cluster.randomness("second directory " + id),
+        randomness,
         node.machine().clock());
     node.start();
   }

@@ -43,7 +43,7 @@ public class MovesDuringFailoverTest {
     randomness = new SeededRandomness(seed);
     driver = new ClusterDriver(seed, BROKERS.size(), settings);
     for (int id : BROKERS) {
-      driver.addLogDirectory(id);
+      driver.addLogDirectory(id, randomness);
     }
     driver.runForMs(20_000);
     driver.create(TOPIC, BROKERS);
@@ -69,7 +69,7 @@ public class MovesDuringFailoverTest {
   void aReplicaThatIsRemovedAndAddedWhilePausedForAMoveIsCopiedAgain() throws IOException {
     randomness = new SeededRandomness(1);
     driver = new ClusterDriver(1, BROKERS.size(), Map.of());
-    driver.addLogDirectory(3);
+    driver.addLogDirectory(3, randomness);
     driver.runForMs(20_000);
     driver.create(TOPIC, BROKERS);
     write(1, "first");

@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +18,7 @@ class RecoveredLogDirTest {
   @BeforeEach
   void start() throws IOException {
     driver = new ClusterDriver(1, 2);
-    driver.addLogDirectory(2);
+    driver.addLogDirectory(2, new SeededRandomness(1));
     driver.runForMs(20_000);
   }
 

@@ -2,6 +2,8 @@ package dev.tidemark.sim.check;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,15 +99,27 @@ public final class ReplicaSurvey {
 
   /**
    * Checks that the replicas of a partition have the same producer state. Call once they all have
-   * the same log.
+   * the same log. A replica that has evicted producers may lack some.
    */
-  public void compareProducers(String topic, int partition, Predicate<Long> producerIds) {
+  public void compareProducers(String topic, int partition, Predicate<Long> candidates) {
+    List<PartitionLog> evicting =
+        replicas(topic, partition).map(one -> one.log).filter(ReplicaSurvey::hasEvicted).toList();
+    Predicate<Long> producerIds =
+        candidates.and(id -> evicting.stream().allMatch(log -> log.producers().contains(id)));
     Map<List<String>, Integer> known = new LinkedHashMap<>();
     replicas(topic, partition)
         .forEach(one -> known.putIfAbsent(producers(one.log, producerIds), one.nodeId));
     if (known.size() > 1) {
       violations.add(
           Invariant.SAME_PRODUCERS, "%s-%d: by node %s".formatted(topic, partition, known));
+    }
+  }
+
+  private static boolean hasEvicted(PartitionLog log) {
+    try {
+      return log.dir().exists("tidemark-evicted-producers");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -126,12 +126,12 @@ class PlantedBugsTest {
     assertThat(told.toString())
         .containsSubsequence(
             "seed 7: BROKEN",
-            "high-watermark-counts-all at",
+            "leader-completeness at",
             "repeat it with tidemark sim --seed 7 --seconds 60 --faults kill:2",
             "still fails: tidemark sim --seed 7 --seconds 1 ",
             "its last events:",
             " arrival",
-            "BROKEN: high-watermark-counts-all",
+            "BROKEN: leader-completeness",
             "BROKEN: seeds [7]");
   }
 
