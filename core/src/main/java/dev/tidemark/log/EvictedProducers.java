@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * A file with the offset up to which a log has evicted producers, so that recovery does not restore
  * more producers than fit into the heap. Losing the file costs only memory.
  */
-final class EvictedProducers {
-  private static final String FILE = FileNames.TIDEMARK_PREFIX + "evicted-producers";
+public final class EvictedProducers {
+  public static final String FILE = FileNames.TIDEMARK_PREFIX + "evicted-producers";
   private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,9})\n");
 
   private EvictedProducers() {}

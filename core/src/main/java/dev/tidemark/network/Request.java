@@ -254,7 +254,8 @@ public final class Request {
   /** Sends the API's error response, or closes the connection if there is none. */
   public void fail(Throwable failure) {
     failing = true;
-    // The exception has no error code. Only a controller that has just started can throw it, and
+    // Kafka has no error code for unloaded ACLs. Only a controller that has just started lacks
+    // them, and
     // the sender should look for the active one.
     Throwable cause =
         failure instanceof AuthorizerNotReadyException

@@ -162,9 +162,9 @@ final class TransactionalId {
       operation.fail(error);
       return;
     }
-    startOperation(operation);
     Probe step = next.isOngoing() ? Probe.TXN_PARTITIONS_APPENDED : Probe.TXN_INIT_APPENDED;
     (next.isPrepared() ? Probe.TXN_DECISION_APPENDED : step).reached();
+    startOperation(operation);
     partition
         .log()
         .whenCommitted(

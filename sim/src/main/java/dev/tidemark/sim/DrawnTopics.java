@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Topics whose cleanup policies and other configs are drawn from the seed, with limits small enough
@@ -132,22 +131,16 @@ final class DrawnTopics {
   void createOffsetsTopic() {
     if (compactsOffsets) {
       String name = GROUP_METADATA_TOPIC_NAME;
-      create(
+      cluster.requireTopic(
           name,
           1,
+          REPLICAS,
           Map.of(
               "cleanup.policy", "compact",
               "internal.segment.bytes", "2000",
               "min.cleanable.dirty.ratio", "0.1",
               "delete.retention.ms", "2000"));
       admins.add(new TopicChanges(cluster, name, List.of(0), List.of(Change.REASSIGN)));
-    }
-  }
-
-  private void create(String name, int partitions, Map<String, String> configs) {
-    Errors created = cluster.create(1, name, partitions, REPLICAS, configs);
-    if (created != Errors.NONE) {
-      throw new IllegalStateException(name + " was not created: " + created);
     }
   }
 
@@ -158,7 +151,7 @@ final class DrawnTopics {
         topic.configs.put(
             "message.timestamp.type", "CreateTime"); // so that brokers see producers as idle
       }
-      create(topic.name, topic.partitions, topic.configs);
+      cluster.requireTopic(topic.name, topic.partitions, REPLICAS, topic.configs);
       var options =
           new DrawnProducer.Options(
               topic.isCompressed,

@@ -280,6 +280,14 @@ public final class SimulatedCluster {
     return call(nodeId, ApiKeys.METADATA, 12, request, MetadataResponseData.class);
   }
 
+  /** Creates a topic that a run needs, through node 1. Throws if that fails. */
+  void requireTopic(String topic, int partitions, int replicas, Map<String, String> configs) {
+    Errors created = create(1, topic, partitions, replicas, configs);
+    if (created != Errors.NONE) {
+      throw new IllegalStateException(topic + " was not created: " + created);
+    }
+  }
+
   /** The active controller, as a node reports it. */
   int controller(int nodeId) {
     return quorum(nodeId).leaderId();

@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -319,7 +318,7 @@ public final class Simulation {
         configs.put("min.insync.replicas", "2");
         configs.put(CommitConfig.SLACK, "1");
       }
-      create(ClusterChecks.UNSAFE_TOPIC, 1, REPLICAS, configs);
+      cluster.requireTopic(ClusterChecks.UNSAFE_TOPIC, 1, REPLICAS, configs);
       load.writeUnsafeTopic(ClusterChecks.UNSAFE_TOPIC, unsafeHistory);
       new DrawnConsumer(cluster, ClusterChecks.UNSAFE_TOPIC, 1, violations);
     }
@@ -446,14 +445,7 @@ public final class Simulation {
     if (expiresProducers()) {
       configs.put("message.timestamp.type", "CreateTime"); // see keepWritersFromExpiring
     }
-    create(TOPIC, histories.size(), replicas, configs);
-  }
-
-  private void create(String topic, int partitions, int replicas, Map<String, String> configs) {
-    Errors created = cluster.create(1, topic, partitions, replicas, configs);
-    if (created != Errors.NONE) {
-      throw new IllegalStateException(topic + " was not created: " + created);
-    }
+    cluster.requireTopic(TOPIC, histories.size(), replicas, configs);
   }
 
   private void compareLogsPeriodically() {

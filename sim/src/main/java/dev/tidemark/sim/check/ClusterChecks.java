@@ -450,7 +450,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     return metadata.notInSync();
   }
 
-  /** Describes the replicas whose log directory the metadata lists as failed. */
+  /** Describes the partitions with a replica whose log directory the metadata lists as failed. */
   public List<String> inOfflineDirectories() {
     return metadata.inOfflineDirectories();
   }

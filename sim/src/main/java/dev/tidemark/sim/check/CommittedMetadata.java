@@ -3,11 +3,13 @@ package dev.tidemark.sim.check;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -168,39 +170,37 @@ final class CommittedMetadata {
    * Describes the partitions that have no leader, are under-replicated, or are being reassigned.
    */
   List<String> notInSync() {
-    List<String> lacking = new ArrayList<>();
-    for (TopicImage topic : newest.topics().topicsByName().values()) {
-      topic
-          .partitions()
-          .forEach(
-              (index, one) -> {
-                if (one.leader < 0
-                    || one.isr.length != one.replicas.length
-                    || one.addingReplicas.length + one.removingReplicas.length > 0) {
-                  lacking.add(topic.name() + "-" + index + " " + one);
-                }
-              });
-    }
-    return lacking;
+    return describe(
+        one ->
+            one.leader < 0
+                || one.isr.length != one.replicas.length
+                || one.addingReplicas.length + one.removingReplicas.length > 0);
   }
 
-  /** Describes the replicas that cannot be elected because their log directory counts as failed. */
+  /** Describes the partitions with a replica that a failed log directory keeps from elections. */
   List<String> inOfflineDirectories() {
-    List<String> offline = new ArrayList<>();
+    return describe(
+        one -> Arrays.stream(one.replicas).anyMatch(id -> isOffline(id, one.directory(id))));
+  }
+
+  private boolean isOffline(int brokerId, Uuid directory) {
+    BrokerRegistration broker = newest.cluster().broker(brokerId);
+    return broker != null && !broker.hasOnlineDir(directory);
+  }
+
+  private List<String> describe(Predicate<PartitionRegistration> which) {
+    List<String> found = new ArrayList<>();
     for (TopicImage topic : newest.topics().topicsByName().values()) {
       topic
           .partitions()
           .forEach(
               (index, one) -> {
-                for (int id : one.replicas) {
-                  BrokerRegistration broker = newest.cluster().broker(id);
-                  if (broker != null && !broker.hasOnlineDir(one.directory(id))) {
-                    offline.add("%s-%d on node %d".formatted(topic.name(), index, id));
-                  }
+                if (which.test(one)) {
+                  found.add(topic.name() + "-" + index + " " + one);
                 }
               });
     }
-    return offline;
+    return found;
   }
 
   /**

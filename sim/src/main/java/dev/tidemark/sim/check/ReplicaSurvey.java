@@ -1,5 +1,6 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.log.EvictedProducers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
@@ -117,7 +118,7 @@ public final class ReplicaSurvey {
 
   private static boolean hasEvicted(PartitionLog log) {
     try {
-      return log.dir().exists("tidemark-evicted-producers");
+      return log.dir().exists(EvictedProducers.FILE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
