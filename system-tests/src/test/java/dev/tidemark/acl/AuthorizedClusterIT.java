@@ -215,8 +215,8 @@ class AuthorizedClusterIT {
       ApiMessage request = new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build().data();
       var response =
           (DescribeAclsResponseData) Caller.PLAINTEXT.call("127.0.0.1", ports.get(0), request, 3);
-      assertThat(Errors.forCode(response.errorCode()))
-          .isEqualTo(Errors.UNKNOWN_SERVER_ERROR); // Kafka has no code for it
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NOT_CONTROLLER);
+      assertThat(response.errorMessage()).contains("has not loaded its ACLs");
     } finally {
       lone.kill();
     }
