@@ -73,6 +73,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean startScheduled;
   private boolean suspended;
   private @Nullable LargeFrame reading; // being parsed in the background
+  private @Nullable String closeReason; // set while the last started requests finish
   private Runnable whenEnded = () -> {};
 
   /** {@code saslListener} is required if the connection's protocol has SASL. */
@@ -171,7 +172,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private boolean mayStart(InboundFrame frame) {
-    if (reading != null || suspended || quota.isMuted()) {
+    if (reading != null || suspended || closeReason != null || quota.isMuted()) {
       return false;
     }
     if (started.isEmpty()) {
@@ -386,6 +387,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (closed) {
       started.forEach(Request::abandon);
       started.clear();
+    } else if (closeReason != null && started.isEmpty()) {
+      closeFor(closeReason);
     } else if (peerClosed && reading == null && started.isEmpty() && queued.isEmpty()) {
       release();
     } else {
@@ -426,6 +429,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       }
       end();
     }
+  }
+
+  @Override
+  public void closeAfterResponses(String reason) {
+    closeReason = reason;
+    drainOnce(false);
   }
 
   /** Closes the connection after a failed or abandoned authentication, and logs the reason. */

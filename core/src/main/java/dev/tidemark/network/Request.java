@@ -255,8 +255,7 @@ public final class Request {
   public void fail(Throwable failure) {
     failing = true;
     // Kafka has no error code for unloaded ACLs. Only a controller that has just started lacks
-    // them, and
-    // the sender should look for the active one.
+    // them, and the sender should look for the active one.
     Throwable cause =
         failure instanceof AuthorizerNotReadyException
             ? new NotControllerException("This controller has not loaded its ACLs yet. Retry.")
@@ -313,6 +312,16 @@ public final class Request {
   /** Closes the client's connection, to signal an error for a request that gets no response. */
   public void closeConnection(String reason) {
     owner.closeFor(reason);
+  }
+
+  /**
+   * Closes the connection after the response to a Produce request that a bug has failed. If that
+   * response is lost, the producer sends the batches again, so no later ones may overtake them.
+   */
+  public void onInternalError() {
+    if (api() == ApiKeys.PRODUCE) {
+      owner.closeAfterResponses("Produce failed with an internal error");
+    }
   }
 
   /** The size of the whole frame. */
@@ -445,6 +454,7 @@ public final class Request {
     aborted = true;
     if (!(cause instanceof ApiException)) {
       owner.logFailure(this, cause);
+      onInternalError();
     }
     Runnable cancel = onAbandoned;
     if (!completed) {

@@ -37,6 +37,9 @@ interface RequestOwner {
   /** Closes the connection and logs the reason. */
   void closeFor(String reason);
 
+  /** Starts no further request, and closes the connection once the started ones are done. */
+  default void closeAfterResponses(String reason) {}
+
   /** Runs a step of a request and charges its time. */
   default void run(Request request, Runnable step) {
     step.run();

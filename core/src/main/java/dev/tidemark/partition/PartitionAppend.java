@@ -66,6 +66,15 @@ final class PartitionAppend implements WaitingAcknowledgement {
   }
 
   void start() {
+    try {
+      checkAndAppend();
+    } catch (RuntimeException e) {
+      rememberRejection();
+      throw e;
+    }
+  }
+
+  private void checkAndAppend() {
     PartitionLeader leader = findLeader();
     ByteBuffer records = batch.records();
     TransactionalWrite transaction = batch.transaction();
@@ -159,6 +168,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
               try {
                 onValidated(leader, parsed, validation, failure);
               } catch (RuntimeException e) {
+                rememberRejection();
                 listener.onFailure(e);
                 return;
               }
@@ -185,7 +195,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     } else if (validation == null) {
       LOG.error("Failed to validate a batch for {}", leader.log().id(), failure);
       leader.countProduce(false);
-      fail(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be validated");
+      failBeforeRetry(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be validated");
     } else if (validation.rejection() != null) {
       onRejected(leader, validation.rejection());
     } else if (leader.isStopped()) {
@@ -294,8 +304,12 @@ final class PartitionAppend implements WaitingAcknowledgement {
    * producer's later batches cannot overtake the retry.
    */
   private void failBeforeRetry(Errors error, @Nullable String message) {
-    sequences.onRejected(batch.topicKey(), batch.partition(), batch.records(), recordsAt);
+    rememberRejection();
     fail(error, message);
+  }
+
+  private void rememberRejection() {
+    sequences.onRejected(batch.topicKey(), batch.partition(), batch.records(), recordsAt);
   }
 
   private void fail(Errors error, @Nullable String message) {

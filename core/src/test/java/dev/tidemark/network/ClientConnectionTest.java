@@ -38,6 +38,7 @@ class ClientConnectionTest {
               AccessRule.OPEN,
               request -> request.respond(new ApiVersionsResponseData()));
   private boolean slow;
+  private boolean throwsOnce;
   private final FakeShard shard = new FakeShard();
   private final ClientErrorLogLimiter mistakes =
       new ClientErrorLogLimiter(shard.clock(), shard.timers());
@@ -47,6 +48,10 @@ class ClientConnectionTest {
           peer, shard, handlers, new RequestMetrics(shard.clock()), mistakes, null, null);
 
   private void onProduce(Request request) {
+    if (throwsOnce) {
+      throwsOnce = false;
+      throw new IllegalStateException("a bug");
+    }
     produces.add(request);
     if (slow) {
       request.suspend();
@@ -86,6 +91,24 @@ class ClientConnectionTest {
     assertThat(peer.respondedIds()).containsExactly(1, 2);
     produces.remove().respond(new ProduceResponseData());
     assertThat(peer.respondedIds()).containsExactly(1, 2, 3);
+    assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void noProduceRequestOvertakesOneThatABugHasFailed() {
+    receive(produce(), 1);
+    throwsOnce = true;
+    receive(produce(), 2);
+    receive(produce(), 3);
+    assertThat(produces).hasSize(1);
+    assertThat(peer.closed).isFalse();
+
+    produces.remove().respond(new ProduceResponseData());
+    shard.runAll();
+
+    assertThat(produces).isEmpty();
+    assertThat(peer.respondedIds()).containsExactly(1, 2);
+    assertThat(peer.closed).isTrue();
     assertThat(peer.framesInUse).isZero();
   }
 
@@ -172,14 +195,14 @@ class ClientConnectionTest {
 
   @Test
   void aFailedContinuationFailsItsRequestAndLaterRequestsProceed() {
-    slow = true;
-    receive(produce(), 1);
+    receive(metadata(), 1);
     receive(metadata(), 2);
-    Request failing = produces.remove();
+    Request failing = metadatas.remove();
     failing.runContinuation(
         () -> {
           throw new IllegalStateException("for this test");
         });
+    shard.runAll();
     assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(metadatas).hasSize(1);
     assertThat(peer.framesInUse).isZero();

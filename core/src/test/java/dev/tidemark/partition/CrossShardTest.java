@@ -162,7 +162,23 @@ class CrossShardTest {
   }
 
   /** {@code knownName} is the topic name that the connection's shard has resolved for the id. */
+  @Test
+  void aBatchDoesNotOvertakeAFirstBatchThatThrewOnAnotherShard() {
+    produceById("events", 0, null); // the append throws for lack of options
+    produceById("events", 1);
+    assertThat(remote.log().logEndOffset()).isZero();
+
+    produceById("events", 0);
+    produceById("events", 1);
+    assertThat(remote.log().logEndOffset()).isEqualTo(2);
+  }
+
   private void produceById(String knownName, int sequence) {
+    DecompressionBudget budget = DecompressionBudget.of(NO_LIMIT);
+    produceById(knownName, sequence, new ProduceOptions((short) -1, false, true, budget, budget));
+  }
+
+  private void produceById(String knownName, int sequence, ProduceOptions options) {
     MemoryRecords records =
         MemoryRecords.withIdempotentRecords(
             Compression.NONE,
@@ -170,8 +186,6 @@ class CrossShardTest {
             (short) 0,
             sequence,
             new SimpleRecord(here.shard.clock().wallMs(), new byte[1]));
-    DecompressionBudget budget = DecompressionBudget.of(NO_LIMIT);
-    ProduceOptions options = new ProduceOptions((short) -1, false, true, budget, budget);
     ProduceBatch batch =
         new ProduceBatch(
             knownName, LocalPartitions.TOPIC, REMOTE, records.buffer(), false, options, null);

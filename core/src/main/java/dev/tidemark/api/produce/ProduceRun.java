@@ -195,6 +195,9 @@ final class ProduceRun {
       result = appended;
       codeIfAcknowledged = appended.errorCode();
       results.set(position, appended);
+      if (codeIfAcknowledged == Errors.UNKNOWN_SERVER_ERROR.code()) {
+        request.onInternalError();
+      }
       response.onResult(appended, awaitsAck);
       if (!isLocal) {
         onRemoteResult();
