@@ -88,22 +88,22 @@ public final class ElectionAlarms {
     LogComparison logs = partition.logs();
     List<Integer> eligible =
         Stream.concat(partition.isr().stream(), partition.elr().stream()).toList();
-    List<Integer> awaited = eligible.isEmpty() ? logs.safeLeaders() : eligible;
+    int slack = partition.commitSlack();
+    List<Integer> awaited = eligible.size() > slack ? eligible : logs.safeLeaders();
+    String shortage =
+        slack == 0 ? "no replica is eligible" : "too few replicas are eligible for quorum commit";
     String cause;
-    if (partition.commitSlack() > 0) {
+    if (slack > 0 && eligible.size() > slack) {
       cause =
-          eligible.size() > partition.commitSlack()
-              ? "quorum commit needs the logs of %d of the brokers %s, and the broker with the best log must be running"
-                  .formatted(partition.commitSlack() + 1, eligible)
-              : "too few replicas are eligible for quorum commit, so it needs the logs of all replicas";
+          "quorum commit needs the logs of %d of the brokers %s, and the broker with the best log must be running"
+              .formatted(slack + 1, eligible);
     } else if (!awaited.isEmpty()) {
       cause =
           "it waits for one of the brokers %s, which are eligible to lead it".formatted(awaited);
     } else if (!logs.missing().isEmpty()) {
-      cause =
-          "no replica is eligible, and it waits to compare the logs of brokers " + logs.missing();
+      cause = shortage + ", and it waits to compare the logs of brokers " + logs.missing();
     } else {
-      cause = "no replica is eligible, and none is known to have all committed records";
+      cause = shortage + ", and none is known to have all committed records";
     }
     return "%s (%s). Start or repair what is missing, or accept a possible loss of records with 'tidemark topic elect --unclean TOPIC'"
         .formatted(cause, logs.describe());

@@ -35,11 +35,9 @@ record LeaderChoice(int leader, boolean isUnclean) {
       }
     }
     if (isr.isEmpty() && elr.isEmpty()) {
-      for (int replica : logs.safeLeaders()) {
-        if (isActive.test(replica)) {
-          Probe.ELECTED_BY_LOG_COMPARISON.reached();
-          return new LeaderChoice(replica, true);
-        }
+      LeaderChoice covering = byComparison(logs, isActive);
+      if (!covering.equals(NONE)) {
+        return covering;
       }
     }
     if (allowsUnclean) {
@@ -47,6 +45,17 @@ record LeaderChoice(int leader, boolean isUnclean) {
         if (isActive.test(replica)) {
           return new LeaderChoice(replica, true);
         }
+      }
+    }
+    return NONE;
+  }
+
+  /** The best active replica whose log covers all others, if there is one. */
+  static LeaderChoice byComparison(LogComparison logs, IntPredicate isActive) {
+    for (int replica : logs.safeLeaders()) {
+      if (isActive.test(replica)) {
+        Probe.ELECTED_BY_LOG_COMPARISON.reached();
+        return new LeaderChoice(replica, true);
       }
     }
     return NONE;

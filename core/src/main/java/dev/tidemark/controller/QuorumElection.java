@@ -56,10 +56,9 @@ final class QuorumElection {
     if (facts.allowsUncleanElection() && haveReported(partition.replicas())) {
       return chooseUncleanly();
     }
-    boolean isLastResort =
-        partition.logs().missing().isEmpty() && members.stream().noneMatch(this::qualifies);
-    return isLastResort
-        ? highest(List.copyOf(logs.keySet()), lostHighWatermark())
+    // If a member qualifies but is not running, the partition waits for it.
+    return members.stream().noneMatch(this::qualifies)
+        ? LeaderChoice.byComparison(partition.logs(), partition::isActive)
         : LeaderChoice.NONE;
   }
 
@@ -77,7 +76,7 @@ final class QuorumElection {
     }
     return firstQualified()
         .map(id -> new LeaderChoice(id, false))
-        .orElseGet(() -> highest(present, 0));
+        .orElseGet(() -> highest(present));
   }
 
   private Optional<Integer> firstQualified() {
@@ -122,21 +121,11 @@ final class QuorumElection {
     return replicas.stream().filter(partition::isActive).allMatch(id -> facts.report(id) != null);
   }
 
-  /** The largest high watermark in the checkpoints of damaged replicas. */
-  private long lostHighWatermark() {
-    return partition.replicas().stream()
-        .map(facts::report)
-        .mapToLong(report -> report == null || report.isOnline() ? 0 : report.highWatermark())
-        .max()
-        .orElse(0);
-  }
-
   /**
-   * Chooses an active replica whose log is as good as the best log among {@code replicas}. A higher
-   * epoch alone does not decide, because a power loss can remove the epoch marker that committed a
-   * log's records.
+   * Chooses the best log among {@code replicas} for an unclean election. A higher epoch alone does
+   * not decide, because a power loss can remove the epoch marker that committed a log's records.
    */
-  private LeaderChoice highest(List<Integer> replicas, long minEndOffset) {
+  private LeaderChoice highest(List<Integer> replicas) {
     LogComparison comparison = partition.logs();
     List<Integer> live = replicas.stream().filter(id -> !comparison.isDeadBranch(id)).toList();
     List<Integer> candidates = live.isEmpty() ? replicas : live;
@@ -156,8 +145,7 @@ final class QuorumElection {
             ? log -> log.highWatermark() >= emptyEnd
             : log -> POSITION.compare(log, best) == 0;
     return candidates.stream()
-        .filter(partition::isActive)
-        .filter(id -> isHighest.test(log(id)) && log(id).logEndOffset() >= minEndOffset)
+        .filter(id -> isHighest.test(log(id)))
         // Among equal logs, prefer the highest log start offset, so that no deletion is undone.
         // Then prefer a healthy replica: an unhealthy one would withdraw and be reelected forever.
         .max(

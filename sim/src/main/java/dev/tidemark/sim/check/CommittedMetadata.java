@@ -158,9 +158,10 @@ final class CommittedMetadata {
     listener.onPartition(id, current);
   }
 
-  List<LogId> withoutEligibleReplica() {
+  List<LogId> withoutEnoughEligibleReplicas() {
     return partitions.entrySet().stream()
-        .filter(one -> one.getValue().isr.length + one.getValue().elr.length == 0)
+        .filter(one -> !one.getValue().hasLeader())
+        .filter(one -> one.getValue().isr.length + one.getValue().elr.length <= slack(one.getKey()))
         .map(Map.Entry::getKey)
         .sorted(Comparator.comparing(LogId::topic).thenComparingInt(LogId::partition))
         .toList();

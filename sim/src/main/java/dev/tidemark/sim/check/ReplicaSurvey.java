@@ -32,9 +32,9 @@ public final class ReplicaSurvey {
         .filter(one -> one.model.id.topic().equals(topic) && one.model.id.partition() == partition);
   }
 
-  /** Partitions without an in-sync or eligible replica, in which two logs have diverged. */
+  /** Partitions with too few in-sync or eligible replicas, in which two logs have diverged. */
   public List<LogId> offlineAndDiverged() {
-    return metadata.withoutEligibleReplica().stream().filter(this::hasDiverged).toList();
+    return metadata.withoutEnoughEligibleReplicas().stream().filter(this::hasDiverged).toList();
   }
 
   private boolean hasDiverged(LogId id) {

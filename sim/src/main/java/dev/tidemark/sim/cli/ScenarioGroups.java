@@ -71,7 +71,7 @@ final class ScenarioGroups {
               quorum-lost-vote quorum-last-in-sync quorum-reassignment quorum-switch-off
               quorum-switch-on quorum-deleted-log quorum-power-outage quorum-last-resort
               quorum-slow-follower quorum-slow-newcomer quorum-handover quorum-isolated-pair
-              quorum-leader-keeps-its-vote quorum-stale-marker
+              quorum-leader-keeps-its-vote quorum-stale-marker quorum-undecided-logs
               """),
           new Group(
               "Idempotent producers",
