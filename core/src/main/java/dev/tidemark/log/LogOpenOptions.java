@@ -38,8 +38,8 @@ public record LogOpenOptions(
     /** No truncation, because the log has no other replica. */
     NONE,
     /**
-     * Only the truncation of a complete but invalid batch. A partial batch is expected after a
-     * power loss.
+     * Every truncation except that of a partial batch in the last segment, which is expected after
+     * a power loss.
      */
     INVALID_BATCH,
     /** Every truncation, because the page cache has survived and so nothing should be missing. */
@@ -147,7 +147,7 @@ public record LogOpenOptions(
     return marking != Marking.NONE || maxLeaderEpoch != ANY_EPOCH;
   }
 
-  boolean marksTruncation(boolean ofCompleteBatch) {
-    return marking == Marking.ALL || (marking == Marking.INVALID_BATCH && ofCompleteBatch);
+  boolean marksTruncation(boolean suggestsDamage) {
+    return marking == Marking.ALL || (marking == Marking.INVALID_BATCH && suggestsDamage);
   }
 }

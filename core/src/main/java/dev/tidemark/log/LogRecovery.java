@@ -172,7 +172,7 @@ final class LogRecovery {
       Segment segment = state.segments.get(i);
       if (!followsPrevious(segment)) {
         requireUnsynced(segment, 0, "does not start where the previous segment ends");
-        if (options.marksTruncation(false)) {
+        if (options.marksTruncation(true)) {
           ExpectedEndMarker.raise(state.dir, ExpectedEndMarker.UNKNOWN);
         }
         dropFrom(i, segment, 0, "does not start where the previous segment ends");
@@ -274,8 +274,9 @@ final class LogRecovery {
       requireUnsynced(segment, position, fault);
       throw damaged(segment, position, fault);
     }
+    boolean isLastSegment = index == state.segments.count() - 1;
     if (options.marksTruncation(
-        isCompleteBatch || headers.wasWrittenInFull(file, position, bytes))) {
+        isCompleteBatch || !isLastSegment || headers.wasWrittenInFull(file, position, bytes))) {
       ExpectedEndMarker.raise(state.dir, ExpectedEndMarker.UNKNOWN);
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();

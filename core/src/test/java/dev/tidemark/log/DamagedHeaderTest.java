@@ -75,6 +75,15 @@ class DamagedHeaderTest {
     assertThat(ExpectedEndMarker.read(fixture.dir())).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aShortenedOlderSegmentIsNotTakenForAnInterruptedWrite(int extraBytes) throws Exception {
+    fixture.truncateFile(FileNames.of(0, FileNames.LOG), batchBytes + extraBytes);
+
+    assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(1);
+    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
   private PartitionLog recoverFromPowerLoss() throws IOException {
     fixture.disk.processKill();
     return fixture.open(LogOpenOptions.unknown().withMarking(false));
