@@ -84,11 +84,18 @@ public final class BatchFilter {
   public ByteBuffer filter(ByteBuffer batches, long nowMs, long deleteRetentionMs) {
     target.clear();
     Adapter adapter = new Adapter(nowMs, deleteRetentionMs);
-    target =
-        MemoryRecords.readableRecords(batches)
-            .filterTo(adapter, target, Codecs.buffers(), Integer.MAX_VALUE)
-            .outputBuffer()
-            .flip();
+    // filterTo returns early, with input left over, whenever it has had to enlarge the output.
+    for (ByteBuffer rest = batches.slice(); rest.hasRemaining(); ) {
+      MemoryRecords.FilterResult result =
+          MemoryRecords.readableRecords(rest)
+              .filterTo(adapter, target, Codecs.buffers(), Integer.MAX_VALUE);
+      if (result.bytesRead() == 0) {
+        throw new IllegalArgumentException("The last batch is incomplete");
+      }
+      target = result.outputBuffer();
+      rest.position(rest.position() + result.bytesRead());
+    }
+    target.flip();
     dropProducers(target, adapter.keptForEpoch);
     return target;
   }

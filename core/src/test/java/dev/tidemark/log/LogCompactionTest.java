@@ -123,6 +123,33 @@ class LogCompactionTest {
   }
 
   @Test
+  void nothingIsLostAfterABatchThatIsLargerThanTheIoBuffer() throws Exception {
+    append("large", "x".repeat(3 * BOUNDS.ioBufferBytes()));
+    append("large", "small");
+    for (int i = 0; i < 500; i++) {
+      append("key" + i, "value");
+    }
+    List<String> before = records();
+
+    compact();
+
+    assertThat(records()).hasSize(501).isEqualTo(before.subList(1, before.size()));
+  }
+
+  /** The delete horizon becomes the base timestamp, which lengthens each timestamp delta. */
+  @Test
+  void nothingIsLostWhenBatchesGrowByTheirDeleteHorizon() throws Exception {
+    for (int i = 0; i < 500; i++) {
+      append("deleted" + i, null, "a" + i, "1", "b" + i, "1");
+    }
+    List<String> before = records();
+
+    compact();
+
+    assertThat(records()).hasSize(1_500).isEqualTo(before);
+  }
+
+  @Test
   void aTombstoneIsRemovedDeleteRetentionMsAfterItsFirstCompaction() throws Exception {
     append("a", "1");
     fixture.clock.advanceMs(10 * DELETE_RETENTION_MS);
