@@ -77,9 +77,13 @@ public final class MetadataView {
   /**
    * Publishes a change that the control shard has committed. Runs on the data shard.
    *
-   * @throws MetadataApplyException if a listener fails
+   * @throws MetadataApplyException if a listener fails, or the previous change was not published
    */
   public void publish(MetadataDelta delta, MetadataImage newImage) {
+    if (delta.image().offset() != image.offset()) {
+      // Listeners act on deltas, so a heartbeat would acknowledge role changes that never happened.
+      throw new MetadataApplyException(image.offset(), delta.image().offset());
+    }
     image = newImage;
     if (keepsDeletions && delta.topicsDelta() != null) {
       deletedBefore.addAll(delta.topicsDelta().deletedTopicIds());

@@ -32,6 +32,21 @@ class MetadataViewTest {
   }
 
   @Test
+  void aChangeIsRejectedIfTheOneBeforeItWasNotApplied() {
+    MetadataView current = new MetadataView();
+    change(current, new TopicRecord().setName("missed").setTopicId(new Uuid(1, 1)));
+    MetadataView behind = new MetadataView();
+    current.addListener(behind::publish);
+
+    assertThatThrownBy(
+            () -> change(current, new TopicRecord().setName("next").setTopicId(new Uuid(1, 2))))
+        .rootCause()
+        .isInstanceOf(MetadataApplyException.class)
+        .hasMessageContaining("after offset 0");
+    assertThat(behind.image().offset()).isEqualTo(-1);
+  }
+
+  @Test
   void topicDeletionsAreRememberedUntilTheLogsAreOpened() {
     MetadataView view = new MetadataView();
     Uuid before = new Uuid(1, 1);
