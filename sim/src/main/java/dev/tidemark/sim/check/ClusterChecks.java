@@ -2,10 +2,8 @@ package dev.tidemark.sim.check;
 
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PurgeMark;
-import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
@@ -232,12 +230,6 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   void onEpochStart(ReplicaTracker leader, int nodeId, int leaderEpoch, long startOffset) {
     LogId id = leader.log.id();
     requireUnavoidable(id, leader.model.onLeader(leaderEpoch, leader.log));
-    NodeInsight insight = Objects.requireNonNull(nodes.get(nodeId)).node.insight();
-    if (leaderEpoch > 0
-        && insight != null
-        && CommitConfig.of(insight.applied(id), id.topic()).isQuorum()) {
-      modelOf(id).markers.add(new EpochStart(leaderEpoch, startOffset));
-    }
     PartitionHistory history = histories.get(id.dirName());
     if (history != null) {
       history.epochStarts(nodeId, leaderEpoch, startOffset, violations.nowMs());

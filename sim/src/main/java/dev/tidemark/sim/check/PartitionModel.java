@@ -1,13 +1,10 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class PartitionModel {
   final LogId id;
   final CommittedLog committed;
-
-  /** Where leaders under quorum commit have started their epochs. */
-  final Set<EpochStart> markers = new HashSet<>();
 
   /** By node, the log end offset of a replica that has not been opened since its process ended. */
   final Map<Integer, Long> closedEndOffsets = new HashMap<>();

@@ -10,7 +10,9 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks a replica's state between the events of its node, and checks each change. */
@@ -41,7 +43,7 @@ final class ReplicaTracker {
 
   private boolean serving;
   private boolean differed;
-  private List<EpochStart> epochs = List.of();
+  private List<Long> markerOffsets = List.of();
   private int latestEpoch = -1;
 
   ReplicaTracker(
@@ -107,7 +109,7 @@ final class ReplicaTracker {
     }
     if (end != endOffset && log.latestEpoch() != latestEpoch) {
       latestEpoch = log.latestEpoch();
-      epochs = log.epochStarts();
+      markerOffsets = findEpochMarkers();
     }
     endOffset = end;
     differed = replica.marks().differs();
@@ -125,6 +127,23 @@ final class ReplicaTracker {
     }
   }
 
+  /** Under quorum commit, a leader starts its epoch with a marker, which is no client's record. */
+  private List<Long> findEpochMarkers() {
+    List<Long> offsets = new ArrayList<>();
+    SegmentReader reader = contents.reader();
+    for (EpochStart epoch : log.epochStarts()) {
+      reader.read(
+          epoch.startOffset(),
+          epoch.startOffset() + 1,
+          batch -> {
+            if (batch.isControlBatch() && batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
+              offsets.add(batch.baseOffset());
+            }
+          });
+    }
+    return offsets;
+  }
+
   private void requireListed(ClusterChecks checks, int nodeId, long newEndOffset) {
     List<LostTailEntry> listed;
     try {
@@ -136,10 +155,7 @@ final class ReplicaTracker {
       throw new UncheckedIOException(e);
     }
     long markers =
-        epochs.stream()
-            .filter(model.markers::contains)
-            .filter(one -> newEndOffset <= one.startOffset() && one.startOffset() < endOffset)
-            .count();
+        markerOffsets.stream().filter(one -> newEndOffset <= one && one < endOffset).count();
     long records = endOffset - newEndOffset - markers;
     // A repair may truncate into compacted segments, which have fewer records than offsets.
     boolean isRepair = differed && model.committed.isCompacted();
