@@ -12,6 +12,7 @@ import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class LogOpener {
   private static final int CHUNK_SIZE = 64;
 
   private final Shard shard;
+  private final Function<PartitionLog, ShardCheckpoint> checkpoints;
   private final Listener listener;
   private final List<PendingOpen> inBackground = new ArrayList<>();
 
@@ -45,8 +47,10 @@ public final class LogOpener {
   private record Opened(
       AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {}
 
-  public LogOpener(Shard shard, Listener listener) {
+  public LogOpener(
+      Shard shard, Function<PartitionLog, ShardCheckpoint> checkpoints, Listener listener) {
     this.shard = shard;
+    this.checkpoints = checkpoints;
     this.listener = listener;
   }
 
@@ -113,6 +117,26 @@ public final class LogOpener {
     listener.onOpened(opened.assigned(), opened.log(), opened.failure());
   }
 
+  private void lowerAndNotify(Opened opened, Join join) {
+    PartitionLog log = opened.log();
+    if (log == null) {
+      notifyListener(opened);
+      return;
+    }
+    join.expectAnother();
+    checkpoints
+        .apply(log)
+        .lowerToEndOf(
+            log,
+            failure -> {
+              if (failure != null) {
+                LogCloser.closeQuietly(log);
+              }
+              listener.onOpened(opened.assigned(), failure == null ? log : null, failure);
+              join.arrive();
+            });
+  }
+
   /** Opens the queued logs, and calls {@code done} on the shard after the last one. */
   public void openAll(Runnable done) {
     int chunks = (inBackground.size() + CHUNK_SIZE - 1) / CHUNK_SIZE;
@@ -129,7 +153,7 @@ public final class LogOpener {
               () -> chunkLogs.stream().map(pending -> open(pending, clock)).toList(),
               (opened, failure) -> {
                 if (opened != null) {
-                  opened.forEach(this::notifyListener);
+                  opened.forEach(one -> lowerAndNotify(one, join));
                 } else {
                   chunkLogs.forEach(
                       pending -> listener.onOpened(pending.assigned(), null, failure));

@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -98,6 +99,19 @@ public final class ShardCheckpoint {
   public void lower(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {
     waiting.add(new Lowering(id, endOffset, done));
     lowerNext();
+  }
+
+  /**
+   * Lowers the checkpoint of a log that has opened below its checkpointed high watermark. New
+   * records will take those offsets, and would count as committed after the next crash. Serve the
+   * log within {@code done}, which runs immediately if the log is long enough.
+   */
+  public void lowerToEndOf(PartitionLog opened, Consumer<@Nullable Throwable> done) {
+    if (logDir.checkpointedHighWatermark(opened.id()) > opened.logEndOffset()) {
+      lower(opened.id(), opened.logEndOffset(), done);
+    } else {
+      done.accept(null);
+    }
   }
 
   /**

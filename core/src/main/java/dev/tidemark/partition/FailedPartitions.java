@@ -12,6 +12,7 @@ import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.partition.LogDirHealth.Attempt;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +68,8 @@ public final class FailedPartitions {
   interface Port {
     /** Returns a task that opens the log in the background; null if its topic is gone. */
     @Nullable Opener opener(LogId id, LogOpenOptions opening);
+
+    ShardCheckpoint checkpoint(LogDirectory logDir);
 
     /** Serves an opened log in the role that the metadata assigns. */
     void serve(PartitionLog log);
@@ -424,31 +428,29 @@ public final class FailedPartitions {
    * records.
    */
   private void admitAndServe(Attempt attempt, Failed entry, PartitionLog log, Runnable next) {
+    Consumer<@Nullable Throwable> finish =
+        failure -> {
+          if (failure == null) {
+            serve(attempt, entry, log);
+          } else {
+            onReopenFailed(entry, String.valueOf(failure.getMessage()));
+            LogCloser.closeQuietly(log);
+          }
+          next.run();
+        };
     try {
       withdrawals.admit(log);
     } catch (IOException e) {
-      onReopenFailed(entry, String.valueOf(e.getMessage()));
-      LogCloser.closeQuietly(log);
-      next.run();
+      finish.accept(e);
       return;
     }
 
     if (!entry.served() || !port.isLed(entry.id())) {
-      serve(attempt, entry, log);
-      next.run();
+      port.checkpoint(logDir).lowerToEndOf(log, finish);
       return;
     }
     Reply<Integer> renewed =
-        Reply.of(
-            leaderEpoch -> {
-              serve(attempt, entry, log);
-              next.run();
-            },
-            cause -> {
-              onReopenFailed(entry, String.valueOf(cause.getMessage()));
-              LogCloser.closeQuietly(log);
-              next.run();
-            });
+        Reply.of(leaderEpoch -> port.checkpoint(logDir).lowerToEndOf(log, finish), finish::accept);
     if (withdrawals.mayBeIntact(entry.id())) {
       port.renew(entry.id(), renewed);
     } else {

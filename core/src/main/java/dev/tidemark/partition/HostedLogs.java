@@ -302,7 +302,8 @@ public final class HostedLogs implements MetadataListener {
     List<AssignedLog> assigned =
         AssignedLog.allOf(image, nodeId, partitions.share(), this::logConfig);
     partitions.setLogFactory(newLogs);
-    LogOpener opener = new LogOpener(shard, this::onOpened);
+    LogOpener opener =
+        new LogOpener(shard, log -> checkpointIn(logDirs.containing(log)), this::onOpened);
     for (AssignedLog one : assigned) {
       try {
         LogDirectory logDir = logDirs.locate(one.id(), one.directoryId());

@@ -9,6 +9,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.LogOpener;
+import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.shard.Reply;
@@ -46,6 +47,11 @@ final class HostedRepair implements FailedPartitions.Port {
           .sync(); // or a power loss could undo the rename of a move that has just ended
       return LogOpener.openChecked(assigned, directory, checked, clock);
     };
+  }
+
+  @Override
+  public ShardCheckpoint checkpoint(LogDirectory logDir) {
+    return logs.checkpointIn(logDir);
   }
 
   @Override
