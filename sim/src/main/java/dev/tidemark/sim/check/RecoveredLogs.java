@@ -62,14 +62,20 @@ final class RecoveredLogs {
 
   /** Called for each log that is open when the process ends. */
   void onEnd(ClusterNode node, ReplicaTracker replica, boolean losesPower) {
-    remember(node.id(), replica, losesPower);
+    remember(node.id(), replica, losesPower, false);
   }
 
-  private void remember(int nodeId, ReplicaTracker replica, boolean losesPower) {
+  private void remember(
+      int nodeId, ReplicaTracker replica, boolean losesPower, boolean mayBeMoved) {
     PartitionLog log = replica.log;
     List<BatchCursor.BatchId> batches = batches(log);
     if (batches != null) {
-      boolean mayUndo = mayUndoTruncation(replica, losesPower);
+      // A truncation shortens the file in the background, and a move copies only up to the LEO.
+      boolean isShortening =
+          mayBeMoved
+              && log.failure() == null
+              && batches.removeIf(batch -> batch.baseOffset() >= log.logEndOffset());
+      boolean mayUndo = isShortening || mayUndoTruncation(replica, losesPower);
       // A log that is being emptied briefly has no segment, and its checkpoint marks nothing as
       // synced.
       boolean isBeingEmptied = mayUndo && log.sizeInBytes() == 0;
@@ -120,7 +126,7 @@ final class RecoveredLogs {
    */
   void onClosed(int nodeId, ReplicaTracker replica) {
     if (!replica.isMovedAway) {
-      remember(nodeId, replica, replica.log.failure() != null);
+      remember(nodeId, replica, replica.log.failure() != null, true);
     }
   }
 

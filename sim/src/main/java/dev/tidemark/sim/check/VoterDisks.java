@@ -37,12 +37,11 @@ final class VoterDisks {
     if (newest == null) {
       return;
     }
-    // A batch whose write or sync failed was never acknowledged.
+    // A batch was never acknowledged if its write or sync failed, or an exception came between
+    // them.
+    String path = node.metadataLogDir().directory(METADATA).path();
     boolean hasFailed =
-        node.machine()
-            .disk()
-            .faults()
-            .hasFailedUnder(node.metadataLogDir().directory(METADATA).path());
+        node.machine().disk().faults().hasFailedUnder(path) || node.machine().hasThrown();
     if (!hasFailed || newest.lastOffset() <= requireNonNull(node.insight()).committed().offset()) {
       last.put(node.id(), newest);
     }

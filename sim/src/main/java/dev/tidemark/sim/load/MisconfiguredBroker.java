@@ -159,13 +159,20 @@ public final class MisconfiguredBroker {
                 () ->
                     partition.setNewIsrWithEpochs(
                         members(Replicas.copyWithout(state.replicas, leader.id()))),
-                () -> partition.setLeaderRecoveryState(LeaderRecoveryState.RECOVERING.value()),
+                () -> partition.setLeaderRecoveryState(wrongRecoveryState(state)),
                 () ->
                     partition
-                        .setLeaderRecoveryState(LeaderRecoveryState.RECOVERING.value())
+                        .setLeaderRecoveryState(wrongRecoveryState(state))
                         .setNewIsrWithEpochs(members(state.replicas))))
         .run();
     return request;
+  }
+
+  /** After an unclean election, RECOVERING is the right state; an unknown value never is. */
+  private static byte wrongRecoveryState(PartitionRegistration state) {
+    return state.leaderRecoveryState == LeaderRecoveryState.RECOVERED
+        ? LeaderRecoveryState.RECOVERING.value()
+        : Byte.MAX_VALUE;
   }
 
   private static List<BrokerState> members(int... brokerIds) {
