@@ -214,20 +214,30 @@ public final class Prefetch {
   public void start(Background background, Runnable done) {
     Probe.COLD_READ.reached();
     running = byLogDir.size();
-    byLogDir.forEach(
-        (logDir, slices) ->
-            background.runOrRelease(
-                "read " + queue + " in " + logDir,
-                () -> loadAndRelease(slices),
-                () -> slices.forEach(FileSlice::release),
-                (unused, failure) -> {
-                  if (failure != null) {
-                    LOG.warn("Prefetching in {} failed", logDir, failure);
-                  }
-                  if (--running == 0) {
-                    done.run();
-                  }
-                }));
+    var remaining = byLogDir.entrySet().iterator();
+    try {
+      while (remaining.hasNext()) {
+        var next = remaining.next();
+        submit(background, next.getKey(), next.getValue(), done);
+      }
+    } finally {
+      remaining.forEachRemaining(one -> one.getValue().forEach(FileSlice::release));
+    }
+  }
+
+  private void submit(Background background, String logDir, List<FileSlice> slices, Runnable done) {
+    background.runOrRelease(
+        "read " + queue + " in " + logDir,
+        () -> loadAndRelease(slices),
+        () -> slices.forEach(FileSlice::release),
+        (unused, failure) -> {
+          if (failure != null) {
+            LOG.warn("Prefetching in {} failed", logDir, failure);
+          }
+          if (--running == 0) {
+            done.run();
+          }
+        });
   }
 
   private static boolean loadAndRelease(List<FileSlice> slices) {

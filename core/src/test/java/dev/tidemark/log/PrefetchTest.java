@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.virtual.FakeShard;
@@ -83,6 +84,24 @@ class PrefetchTest {
           }
         },
         () -> {});
+
+    assertThat(disk.slicesInUse()).isZero();
+  }
+
+  @Test
+  void aTaskThatCannotBeSubmittedReleasesItsSlices() throws IOException {
+    cache.evictAll();
+    Prefetch prefetch = new Prefetch(1_000);
+    assertThat(prefetch.add(log, 5, 1_000, Long.MAX_VALUE)).isEqualTo(Prefetch.Ready.WHEN_LOADED);
+    Background rejecting =
+        new Background() {
+          @Override
+          public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+            throw new IllegalStateException("injected");
+          }
+        };
+
+    assertThatThrownBy(() -> prefetch.start(rejecting, () -> {})).hasMessage("injected");
 
     assertThat(disk.slicesInUse()).isZero();
   }

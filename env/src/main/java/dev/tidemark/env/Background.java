@@ -21,24 +21,31 @@ public interface Background {
   <T> void run(String queue, Work<T> work, Completion<T> completion);
 
   /**
-   * Runs work that releases a resource. If the task fails before {@code work} starts, {@code
-   * release} does so instead, on the shard.
+   * Runs work that releases a resource. If the task cannot be submitted, or fails before {@code
+   * work} starts, {@code release} does so instead, on the shard.
    */
   default <T> void runOrRelease(
       String queue, Work<T> work, Runnable release, Completion<T> completion) {
     AtomicBoolean hasStarted = new AtomicBoolean();
-    run(
-        queue,
-        () -> {
-          hasStarted.set(true);
-          return work.run();
-        },
-        (result, failure) -> {
-          if (!hasStarted.get()) {
-            release.run();
-          }
-          completion.onDone(result, failure);
-        });
+    try {
+      run(
+          queue,
+          () -> {
+            hasStarted.set(true);
+            return work.run();
+          },
+          (result, failure) -> {
+            if (!hasStarted.get()) {
+              release.run();
+            }
+            completion.onDone(result, failure);
+          });
+    } catch (RuntimeException e) {
+      if (!hasStarted.get()) {
+        release.run();
+      }
+      throw e;
+    }
   }
 
   /** The part that runs off the shard. It must not touch state that the shard owns. */
