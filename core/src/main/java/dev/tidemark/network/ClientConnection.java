@@ -340,6 +340,15 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public void onCompleted(Request request) {
     shard.requireCurrent();
+    try {
+      sendCompleted(request);
+    } catch (RuntimeException e) {
+      closeAfterInternalError();
+      throw e;
+    }
+  }
+
+  private void sendCompleted(Request request) {
     metrics.onResponse(request.body(), request.startedNs());
     if (closed || request.isAbandoned()) {
       request.abandon();
@@ -366,9 +375,18 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     draining = true;
     try {
       drain(startQueued);
+    } catch (RuntimeException e) {
+      draining = false; // so that closing abandons the started requests
+      closeAfterInternalError();
+      throw e;
     } finally {
       draining = false;
     }
+  }
+
+  /** A response may be missing, and nothing would send the others or start the queued requests. */
+  private void closeAfterInternalError() {
+    closeFor("an internal error interrupted its responses");
   }
 
   private void drain(boolean startQueued) {

@@ -1,6 +1,7 @@
 package dev.tidemark.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.metrics.RequestMetrics;
@@ -299,5 +300,18 @@ class ClientConnectionTest {
 
     assertThat(peer.framesInUse).isZero();
     assertThat(peer.closed).isTrue();
+  }
+
+  @Test
+  void anExceptionWhileSendingClosesTheConnectionAndReleasesItsRequests() {
+    receive(metadata(), 1);
+    receive(metadata(), 2);
+    peer.failsNextSend = true;
+
+    assertThatThrownBy(() -> metadatas.remove().respond(new MetadataResponseData()))
+        .hasMessage("a bug");
+
+    assertThat(peer.closed).isTrue();
+    assertThat(peer.framesInUse).isZero();
   }
 }

@@ -15,6 +15,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 public final class FakeConnection implements Connection {
   public final List<OutboundFrame> sent = new ArrayList<>();
   boolean paused;
+  boolean failsNextSend;
   long writeTimeNs;
   public boolean closed;
   public int framesInUse;
@@ -96,6 +97,10 @@ public final class FakeConnection implements Connection {
 
   @Override
   public void send(OutboundFrame frame) {
+    if (failsNextSend) {
+      failsNextSend = false;
+      throw new IllegalStateException("a bug");
+    }
     sent.add(frame);
   }
 
