@@ -12,6 +12,8 @@ import dev.tidemark.sim.ClusterNode;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,9 +166,21 @@ final class SegmentRot {
     return insight == null ? null : insight.replica(id.topic(), id.partition());
   }
 
-  /** Whether the damaged batch is below the log start offset, where it is never repaired. */
+  /**
+   * Whether the damaged batch is no longer part of a replica, and so is never repaired. The files
+   * of a replica that was reassigned away stay if their topic id cannot be read.
+   */
   private boolean isDeleted() {
+    NodeInsight insight = node.insight();
+    if (insight == null || !node.isReady()) {
+      return false;
+    }
     PartitionReplica replica = replica();
-    return replica != null && batch.lastOffset() < replica.log().logStartOffset();
+    if (replica != null) {
+      return batch.lastOffset() < replica.log().logStartOffset();
+    }
+    PartitionRegistration state =
+        insight.applied(id).topics().getPartition(id.topicId(), id.partition());
+    return state != null && !Replicas.contains(state.replicas, node.id());
   }
 }
