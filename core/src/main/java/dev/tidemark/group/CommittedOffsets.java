@@ -57,18 +57,17 @@ public final class CommittedOffsets {
   }
 
   private void start() {
-    var unused =
-        coordinator
-            .listGroups(context(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
-            .whenComplete(
-                (response, failure) -> {
-                  List<ListedGroup> listed = failure == null ? response.groups() : List.of();
-                  fetchNext(
-                      listed.stream()
-                          .sorted(Comparator.comparing(ListedGroup::groupId))
-                          .limit(MAX_GROUPS)
-                          .iterator());
-                });
+    Detour.whenComplete(
+        shard,
+        coordinator.listGroups(context(ApiKeys.LIST_GROUPS), new ListGroupsRequestData()),
+        (response, failure) -> {
+          List<ListedGroup> listed = failure == null ? response.groups() : List.of();
+          fetchNext(
+              listed.stream()
+                  .sorted(Comparator.comparing(ListedGroup::groupId))
+                  .limit(MAX_GROUPS)
+                  .iterator());
+        });
   }
 
   private void fetchNext(Iterator<ListedGroup> remaining) {
@@ -79,16 +78,15 @@ public final class CommittedOffsets {
     ListedGroup group = remaining.next();
     OffsetFetchRequestGroup all =
         new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
-    var unused =
-        coordinator
-            .fetchOffsets(context(ApiKeys.OFFSET_FETCH), all, false)
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    add(group, response);
-                  }
-                  shard.execute(() -> fetchNext(remaining));
-                });
+    Detour.whenComplete(
+        shard,
+        coordinator.fetchOffsets(context(ApiKeys.OFFSET_FETCH), all, false),
+        (response, failure) -> {
+          if (failure == null) {
+            add(group, response);
+          }
+          shard.execute(() -> fetchNext(remaining));
+        });
   }
 
   private void add(ListedGroup group, OffsetFetchResponseGroup response) {

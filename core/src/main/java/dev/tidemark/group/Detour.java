@@ -1,7 +1,11 @@
 package dev.tidemark.group;
 
+import dev.tidemark.env.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a coordinator event run on a background thread (a "detour"), although the ports that it
@@ -27,6 +31,29 @@ public final class Detour {
       effect.run();
     } else {
       effects.add(effect);
+    }
+  }
+
+  /**
+   * Runs {@code callback} on the shard once {@code future} completes. A future swallows what its
+   * callbacks throw, so an exception is thrown again from an event, where the node reports it.
+   */
+  static <T> void whenComplete(
+      Shard shard, CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
+    var unused =
+        future.whenComplete(
+            (result, failure) ->
+                onShard(() -> runOrReport(shard, () -> callback.accept(result, failure))));
+  }
+
+  private static void runOrReport(Shard shard, Runnable callback) {
+    try {
+      callback.run();
+    } catch (RuntimeException e) {
+      shard.execute(
+          () -> {
+            throw e;
+          });
     }
   }
 

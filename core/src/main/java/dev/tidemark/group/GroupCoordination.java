@@ -303,18 +303,18 @@ public final class GroupCoordination implements MetadataListener {
       boolean isVersion2,
       Consumer<@Nullable Throwable> done) {
     Runnable call =
-        () -> {
-          var unused =
-              coordinator()
-                  .completeTransaction(
-                      partition,
-                      producerId,
-                      producerEpoch,
-                      coordinatorEpoch,
-                      result,
-                      (short) (isVersion2 ? 2 : 0))
-                  .whenComplete((none, failure) -> Detour.onShard(() -> done.accept(failure)));
-        };
+        () ->
+            Detour.whenComplete(
+                shard,
+                coordinator()
+                    .completeTransaction(
+                        partition,
+                        producerId,
+                        producerEpoch,
+                        coordinatorEpoch,
+                        result,
+                        (short) (isVersion2 ? 2 : 0)),
+                (none, failure) -> done.accept(failure));
     // A marker that the log would reject stays on the shard, where its error reaches the sender.
     if (partitions.offsetsEndedByMarker(
             partition, producerId, producerEpoch, coordinatorEpoch, isVersion2)

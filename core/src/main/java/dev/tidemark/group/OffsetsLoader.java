@@ -91,9 +91,10 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     Load load = new Load(partition, playback);
     progress.onStarted();
     // The loads of one election may start in several turns, and should still get one summary.
-    var unused =
-        load.future.whenComplete(
-            (done, failure) -> events.afterQueued(partition, () -> progress.onEnded(load.records)));
+    Detour.whenComplete(
+        shard,
+        load.future,
+        (done, failure) -> events.afterQueued(partition, () -> progress.onEnded(load.records)));
     shard.execute(load::step);
     return load.future;
   }

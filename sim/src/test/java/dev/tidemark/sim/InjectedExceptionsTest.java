@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -124,6 +125,43 @@ class InjectedExceptionsTest {
             (short) 4,
             new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1_000),
             response -> Errors.forCode(((InitProducerIdResponseData) response).errorCode())));
+  }
+
+  @Test
+  void anExceptionAfterAMarkerOfTheOffsetsTopicIsNotSwallowed() throws IOException {
+    ClusterDriver cluster =
+        new ClusterDriver(
+            1,
+            1,
+            Map.of(
+                "offsets.topic.replication.factor", "1",
+                "transaction.state.log.replication.factor", "1",
+                "transaction.state.log.min.isr", "1",
+                "transaction.state.log.num.partitions", "1"));
+    for (byte type = 0; type <= 1; type++) {
+      var find = new FindCoordinatorRequestData().setKey("id").setKeyType(type);
+      cluster.awaitResult(cluster.send(1, ApiKeys.FIND_COORDINATOR, (short) 3, find, any -> ""));
+    }
+    cluster.runForMs(2_000);
+    var init =
+        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(9_000);
+    var producer =
+        (InitProducerIdResponseData)
+            cluster.awaitResult(
+                cluster.send(1, ApiKeys.INIT_PRODUCER_ID, (short) 4, init, any -> any));
+    var add =
+        new AddOffsetsToTxnRequestData()
+            .setTransactionalId("id")
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setGroupId("id");
+    cluster.awaitResult(cluster.send(1, ApiKeys.ADD_OFFSETS_TO_TXN, (short) 3, add, any -> ""));
+    ExceptionTrap trap = setTrap(cluster.broker(1), "Detour", PortCall.EXECUTE);
+
+    cluster.runForMs(30_000); // the transaction times out
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(uncaught).contains(trap.thrown());
   }
 
   @Test
