@@ -2,6 +2,7 @@ package dev.tidemark.cli;
 
 import dev.tidemark.cli.acl.AclCommand;
 import dev.tidemark.cli.broker.BrokerCommand;
+import dev.tidemark.cli.broker.ClusterIdCommand;
 import dev.tidemark.cli.broker.LogDirsCommand;
 import dev.tidemark.cli.config.ConfigCommand;
 import dev.tidemark.cli.dev.DevCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
       QuotaCommand.class,
       LogDirsCommand.class,
       BrokerCommand.class,
+      ClusterIdCommand.class,
       QuorumCommand.class,
       FeatureCommand.class,
       LostTailCommand.class,

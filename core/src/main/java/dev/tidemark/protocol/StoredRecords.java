@@ -28,6 +28,7 @@ public final class StoredRecords {
       @Nullable ByteBuffer value,
       List<StoredHeader> headers,
       boolean control,
+      boolean transactional,
       @Nullable ProducerSequence sequence) {}
 
   /** Identifies a record of an idempotent producer within a partition, across retries. */
@@ -64,6 +65,7 @@ public final class StoredRecords {
         copy(record.value()),
         headers,
         batch.isControlBatch(),
+        batch.isTransactional(),
         record.sequence() < 0
             ? null
             : new ProducerSequence(batch.producerId(), batch.producerEpoch(), record.sequence()));

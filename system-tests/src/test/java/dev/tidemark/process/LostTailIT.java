@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Records that only a killed leader had acknowledged, with acks=1, are listed, shown and dropped.
+ * Records that only a killed leader had acknowledged, with acks=1, are listed, shown, replayed and
+ * dropped.
  */
 @Tag("slow")
 class LostTailIT {
@@ -116,7 +117,7 @@ class LostTailIT {
   }
 
   @Test
-  void aLostTailIsListedFromTheElectionOnThenShownExactlyAndDropped() throws Exception {
+  void aLostTailIsListedFromTheElectionOnThenShownReplayedAndDropped() throws Exception {
     // The frozen follower must stay in the ISR while the tail is written.
     try (NodeCluster cluster = NodeCluster.start(3, "broker.session.timeout.ms=9000")) {
       loseATail(cluster);
@@ -161,6 +162,14 @@ class LostTailIT {
           .filteredOn(record -> record.hasNonNull("resentAt"))
           .extracting(record -> record.get("offset") + " at " + record.get("resentAt"))
           .containsExactly((all - 1) + " at " + kept);
+
+      String replay = "lost-tail replay " + id + " --all";
+      cluster.command(replay + " --dry-run").requireSuccess();
+      assertThat(end(cluster)).isEqualTo(kept + 1);
+      assertThat(cluster.command(replay).requireSuccess().out()).contains("resent at " + kept);
+      assertThat(cluster.command("consume " + TOPIC + " --from-beginning -e").out().lines())
+          .containsExactlyInAnyOrderElementsOf(
+              IntStream.range(0, all).mapToObj(i -> "v" + i).toList());
 
       assertThat(cluster.run("lost-tail", "drop", id).requireSuccess().out())
           .isEqualTo("Dropped " + id + ".\n");

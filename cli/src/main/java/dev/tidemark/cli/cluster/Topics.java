@@ -6,10 +6,13 @@ import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.cli.survey.HiddenTopics;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -106,6 +109,18 @@ public final class Topics {
           "topic %s has no partition %d; it has 0 to %d".formatted(name, partition, count - 1));
     }
     return new TopicPartition(name, partition);
+  }
+
+  /** The chosen partitions of a topic in ascending order, or all if none is chosen. */
+  public static List<TopicPartition> partitions(Admin admin, String name, List<Integer> chosen)
+      throws CommandException, InterruptedException {
+    int count = describe(admin, name).partitions().size();
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (int partition :
+        chosen.isEmpty() ? IntStream.range(0, count).boxed().toList() : new TreeSet<>(chosen)) {
+      partitions.add(requirePartition(name, partition, count));
+    }
+    return partitions;
   }
 
   public static CommandException unknown(String name) {

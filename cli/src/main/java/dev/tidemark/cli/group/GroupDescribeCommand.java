@@ -1,5 +1,6 @@
 package dev.tidemark.cli.group;
 
+import dev.tidemark.cli.cluster.Offsets;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
@@ -133,7 +134,8 @@ final class GroupDescribeCommand extends AdminCommand {
   private static @Nullable Long endOffset(Admin admin, TopicPartition partition)
       throws CommandException, InterruptedException {
     try {
-      return Offsets.of(admin, partition, OffsetSpec.latest());
+      return new Offsets(admin, List.of(partition), OffsetSpec.latest(), Offsets.TIMEOUT_MS)
+          .of(partition);
     } catch (CommandException e) {
       if (Offsets.isWithoutLeader(e)) {
         System.err.println(

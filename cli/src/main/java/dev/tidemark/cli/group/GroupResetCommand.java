@@ -1,159 +1,159 @@
 package dev.tidemark.cli.group;
 
+import dev.tidemark.cli.cluster.ClusterState;
+import dev.tidemark.cli.cluster.Position;
+import dev.tidemark.cli.cluster.Position.Resolved;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
-import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import dev.tidemark.cli.survey.HiddenTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code tidemark group reset-offsets}. */
-@Command(
-    name = "reset-offsets",
-    description = "Resets the offsets of a group without members in one topic.")
+@Command(name = "reset-offsets", description = "Resets the offsets of a group without members.")
 final class GroupResetCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "NAME", description = "The group's name; it need not exist yet.")
   String name = "";
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
-  String topic = "";
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "The topic.")
+  @Nullable String topic;
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      split = ",",
+      description = "Only these partitions of the topic.")
+  List<Integer> partitions = new ArrayList<>();
+
+  @Option(
+      names = "--all-topics",
+      description = "Every partition for which the group has committed an offset.")
+  boolean allTopics;
 
   @Option(
       names = "--to",
-      required = true,
       paramLabel = "POSITION",
       description =
-          "earliest, latest, an offset, or a time such as 2026-01-31T09:00Z or '2h ago'. A position outside a partition's log is replaced by the nearest offset.")
-  String to = "";
+          Position.FORMS
+              + " A position outside a partition's log is replaced by the nearest offset.")
+  @Nullable String to;
+
+  @Option(
+      names = "--shift-by",
+      paramLabel = "N",
+      description = "Add this to each committed offset; a negative number goes back.")
+  @Nullable Integer shift;
 
   @Option(names = "--dry-run", description = "Print the new offsets, and change nothing.")
   boolean dryRun;
 
+  private final List<String> notes = new ArrayList<>();
+  private Position position = Position.LATEST;
+
   @Override
   protected void validateArguments() throws CommandException {
-    Topics.requireName(topic);
-    Long unused = requestedOffset(requestedTimeMs());
+    if ((topic == null) != allTopics) {
+      throw CommandException.usage("give either --topic or --all-topics");
+    }
+    if (topic != null) {
+      Topics.requireName(topic);
+    } else if (!partitions.isEmpty()) {
+      throw CommandException.usage("--partition needs --topic instead of --all-topics");
+    }
+    if ((to == null) == (shift == null)) {
+      throw CommandException.usage("give either --to or --shift-by");
+    }
+    if (to != null) {
+      position = Position.parse("--to", to);
+    }
   }
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
-    Long timeMs = requestedTimeMs();
-    Long requested = requestedOffset(timeMs);
-    List<String> notes = new ArrayList<>();
-    Map<Integer, Long> offsets = new TreeMap<>();
-    Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-    for (TopicPartition partition : partitions(admin)) {
-      long earliest = offset(admin, partition, OffsetSpec.earliest());
-      long latest = offset(admin, partition, OffsetSpec.latest());
-      long offset = to.equals("earliest") ? earliest : latest;
-      if (timeMs != null) {
-        long first = offset(admin, partition, OffsetSpec.forTimestamp(timeMs));
-        offset = first < 0 ? latest : first;
-      } else if (requested != null) {
-        offset = Math.max(earliest, Math.min(requested, latest));
-      }
-      if (requested != null && offset != requested) {
+    List<Resolved> targets = targets(admin);
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (Resolved one : targets) {
+      offsets.put(one.partition(), new OffsetAndMetadata(one.nearest()));
+      if (one.nearest() != one.offset()) {
         notes.add(
             "%s has offsets %d to %d; %d is out of range, so the group is set to %d."
-                .formatted(partition, earliest, latest, requested, offset));
+                .formatted(
+                    one.partition(), one.earliest(), one.latest(), one.offset(), one.nearest()));
       }
-      offsets.put(partition.partition(), offset);
-      committed.put(partition, new OffsetAndMetadata(offset));
     }
     if (dryRun) {
       notes.add("Nothing was changed.");
     } else {
-      commit(admin, committed);
+      commit(admin, offsets);
     }
     notes.forEach(System.err::println);
     output.print(
-        offsets.entrySet().stream().map(this::document).toList(),
-        () -> {
-          TextTable table = new TextTable("GROUP", "TOPIC", "PARTITION", "NEW-OFFSET");
-          offsets.forEach((partition, offset) -> table.add(name, topic, partition, offset));
-          table.print();
-        });
+        targets.stream().map(GroupResetCommand::document).toList(), () -> printText(targets));
   }
 
-  private Map<String, Object> document(Map.Entry<Integer, Long> offset) {
+  private List<Resolved> targets(Admin admin) throws CommandException, InterruptedException {
+    if (topic != null && shift == null) {
+      return position.resolve(admin, Topics.partitions(admin, topic, partitions));
+    }
+    Map<TopicPartition, OffsetAndMetadata> committed =
+        await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
+    List<TopicPartition> selected = new ArrayList<>();
+    for (TopicPartition one :
+        topic == null ? committed.keySet() : Topics.partitions(admin, topic, partitions)) {
+      if (committed.get(one) != null) {
+        selected.add(one);
+      } else {
+        notes.add("The group has no offset for " + one + ", which is left out.");
+      }
+    }
+    if (selected.isEmpty()) {
+      throw CommandException.failed(
+          "group %s has no committed offset %s; set one with --topic and --to"
+              .formatted(name, topic == null ? "in any topic" : "in these partitions"));
+    }
+    if (topic == null && Topics.areSomeHidden(bootstrap.calls())) {
+      notes.add(HiddenTopics.CAUSE + "; the group's offsets in those stay as they are.");
+    }
+    selected.sort(ClusterState.ORDER);
+    List<Resolved> targets = new ArrayList<>();
+    for (Resolved one : position.resolve(admin, selected)) {
+      OffsetAndMetadata before = committed.get(one.partition());
+      targets.add(shift == null || before == null ? one : one.at(before.offset() + shift));
+    }
+    return targets;
+  }
+
+  private void printText(List<Resolved> targets) {
+    TextTable table = new TextTable("GROUP", "TOPIC", "PARTITION", "NEW-OFFSET");
+    for (Resolved one : targets) {
+      table.add(name, one.partition().topic(), one.partition().partition(), one.nearest());
+    }
+    table.print();
+  }
+
+  private static Map<String, Object> document(Resolved target) {
     Map<String, Object> document = new LinkedHashMap<>();
-    document.put("topic", topic);
-    document.put("partition", offset.getKey());
-    document.put("newOffset", offset.getValue());
+    document.put("topic", target.partition().topic());
+    document.put("partition", target.partition().partition());
+    document.put("newOffset", target.nearest());
     return document;
-  }
-
-  /**
-   * Returns the time that {@code --to} names, or null if it is not a time. The result is never
-   * negative, because negative timestamps have special meanings in ListOffsets.
-   */
-  private @Nullable Long requestedTimeMs() throws CommandException {
-    try {
-      if (to.endsWith("ago")) {
-        Duration age = new DurationConverter().convert(to.replaceFirst("[ -]?ago$", ""));
-        return Math.max(0, System.currentTimeMillis() - age.toMillis());
-      }
-      return to.matches("\\d{4}-.*")
-          ? Math.max(0, OffsetDateTime.parse(to.replaceFirst(" ", "T")).toInstant().toEpochMilli())
-          : null;
-    } catch (DateTimeParseException | TypeConversionException e) {
-      throw CommandException.usage(
-          "--to is '%s'; give a time with its zone, such as 2026-01-31T09:00Z or 2026-01-31T10:00:00+01:00, or an age such as '2h ago'"
-              .formatted(to));
-    }
-  }
-
-  /** Returns the offset that {@code --to} names; null if it is earliest, latest or a time. */
-  private @Nullable Long requestedOffset(@Nullable Long timeMs) throws CommandException {
-    if (timeMs != null || to.equals("earliest") || to.equals("latest")) {
-      return null;
-    }
-    try {
-      long offset = Long.parseLong(to);
-      if (offset >= 0) {
-        return offset;
-      }
-    } catch (NumberFormatException e) {
-      // reported below
-    }
-    throw CommandException.usage(
-        "--to is '" + to + "'; give earliest, latest or an offset, or a time such as '2h ago'");
-  }
-
-  private List<TopicPartition> partitions(Admin admin)
-      throws CommandException, InterruptedException {
-    return Topics.describe(admin, topic).partitions().stream()
-        .map(TopicPartitionInfo::partition)
-        .map(partition -> new TopicPartition(topic, partition))
-        .toList();
-  }
-
-  private static long offset(Admin admin, TopicPartition partition, OffsetSpec spec)
-      throws CommandException, InterruptedException {
-    return Offsets.of(admin, partition, spec);
   }
 
   private void commit(Admin admin, Map<TopicPartition, OffsetAndMetadata> offsets)

@@ -33,6 +33,7 @@ final class ResentRecords {
 
   private final Set<ProducerSequence> wanted = new HashSet<>();
   private final Map<ProducerSequence, Long> found = new HashMap<>();
+  private boolean isComplete;
 
   private ResentRecords() {}
 
@@ -52,6 +53,7 @@ final class ResentRecords {
       if (!resent.wanted.isEmpty()) {
         resent.search(caller, leader(admin, partition), partition, lost.get(0).offset());
       }
+      resent.isComplete = true;
     } catch (IOException | CommandException e) {
       System.err.println("Unmarked records may have been resent too: " + e.getMessage());
     }
@@ -61,6 +63,11 @@ final class ResentRecords {
   /** The offset at which the log holds this record now; null if it was not found. */
   @Nullable Long offsetOf(Stored record) {
     return found.get(record.sequence());
+  }
+
+  /** Whether a record that was not found is known not to have been resent. */
+  boolean isComplete() {
+    return isComplete;
   }
 
   int count() {

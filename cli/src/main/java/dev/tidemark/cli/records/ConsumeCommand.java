@@ -7,9 +7,6 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.client.TidemarkClient;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -17,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -43,15 +42,16 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin ConsistentRead consistent = new ConsistentRead();
+  @Mixin StartOptions start = new StartOptions();
   @Mixin RecordLines lines = new RecordLines();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic.")
   String topic = "";
 
   @Option(
-      names = "--from-beginning",
-      description = "Start at the earliest offset instead of the latest.")
-  boolean fromBeginning;
+      names = {"-e", "--exit-at-end"},
+      description = "Stop at the end that the partitions had when the command started.")
+  boolean exitAtEnd;
 
   @Option(names = "--max-messages", paramLabel = "N", description = "Stop after this many records.")
   long maxMessages = Long.MAX_VALUE;
@@ -75,12 +75,6 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Nullable Integer partition;
 
   @Option(
-      names = {"-o", "--offset"},
-      paramLabel = "N",
-      description = "Start at this offset. Needs --partition if the topic has several.")
-  @Nullable Long offset;
-
-  @Option(
       names = "--isolation-level",
       paramLabel = "LEVEL",
       description =
@@ -100,19 +94,20 @@ public final class ConsumeCommand implements Callable<Integer> {
       return readConsistently();
     }
     Properties configs = consumerConfigs();
+    CountDownLatch closed = new CountDownLatch(1);
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(configs, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      closeOnExit(consumer);
+      closeOnExit(consumer, closed);
       subscribeOrAssign(consumer);
-      try (OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out))) {
-        printAll(consumer, out);
-      }
+      printAll(consumer, new BufferedOutputStream(System.out));
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
     } catch (KafkaException e) {
       throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e));
     } catch (IOException e) {
       return ExitCodes.OK; // standard output was closed, as by '| head'
+    } finally {
+      closed.countDown();
     }
     return ExitCodes.OK;
   }
@@ -132,18 +127,14 @@ public final class ConsumeCommand implements Callable<Integer> {
       configs.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
     }
     try (TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(configs))) {
-      ByteArrayOutputStream line = new ByteArrayOutputStream();
+      OutputStream out = new BufferedOutputStream(System.out);
       consistent.run(
           client,
           topic,
           maxMessages,
           record -> {
-            line.reset();
-            lines.print(record, line);
-            line.writeTo(System.out);
-            if (System.out.checkError()) {
-              throw new IOException("standard output is closed");
-            }
+            lines.print(record, out);
+            flush(out);
           });
     } catch (IOException e) {
       // Standard output was closed, as by '| head'.
@@ -154,7 +145,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   private Properties consumerConfigs() throws CommandException {
     Properties configs = bootstrap.clientProperties(properties);
     configs.putIfAbsent(
-        "auto.offset.reset", fromBeginning || offset != null ? "earliest" : "latest");
+        "auto.offset.reset", start.fromBeginning || start.seeks() ? "earliest" : "latest");
     if (isolation != null) {
       configs.put("isolation.level", isolation.toString());
     }
@@ -170,12 +161,15 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private void validateArguments() throws CommandException {
     Topics.requireName(topic);
-    if ((partition != null || offset != null) && (group != null || consistent.isRequested())) {
+    start.validate();
+    lines.validate();
+    if ((partition != null || start.seeks()) && (group != null || consistent.isRequested())) {
       throw CommandException.usage(
-          "--partition and --offset cannot be combined with --group or a consistency level");
+          "--partition, --offset, --last and --from-time cannot be combined with --group or a consistency level");
     }
-    if (offset != null && (offset < 0 || fromBeginning)) {
-      throw CommandException.usage("--offset must be at least 0, and excludes --from-beginning");
+    if (exitAtEnd && group != null) {
+      throw CommandException.usage(
+          "--exit-at-end cannot be combined with --group; use --timeout-ms");
     }
     if (maxMessages < 1) {
       throw CommandException.usage("--max-messages must be at least 1, not " + maxMessages);
@@ -183,24 +177,20 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (timeoutMs < 1) {
       throw CommandException.usage("--timeout-ms must be at least 1, not " + timeoutMs);
     }
-    if ("".equals(lines.keySeparator)) {
-      throw CommandException.usage("--key-separator is empty; leave it out to print values only");
-    }
   }
 
   /**
    * Leaves the group on exit. Otherwise the member would keep its partitions until its session
    * expires.
    */
-  private static void closeOnExit(KafkaConsumer<byte[], byte[]> consumer) {
-    Thread reader = Thread.currentThread();
+  private static void closeOnExit(KafkaConsumer<byte[], byte[]> consumer, CountDownLatch closed) {
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
                 () -> {
                   consumer.wakeup();
                   try {
-                    reader.join(LEAVE_TIMEOUT_MS);
+                    boolean unused = closed.await(LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
                   } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                   }
@@ -223,55 +213,43 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (partition != null) {
       partitions = List.of(Topics.requirePartition(topic, partition, partitions.size()));
     }
-    consumer.assign(partitions);
-    if (offset != null) {
-      seek(consumer, partitions, offset);
-    }
-  }
-
-  /**
-   * Seeks to the offset after checking its range, because the consumer would silently reset an
-   * offset that is out of range.
-   */
-  private void seek(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> assigned, long to)
-      throws CommandException {
-    if (assigned.size() > 1) {
-      throw CommandException.usage(
-          "--offset needs --partition, since %s has %d partitions"
-              .formatted(topic, assigned.size()));
-    }
-    TopicPartition one = assigned.get(0);
-    long start = consumer.beginningOffsets(assigned).getOrDefault(one, 0L);
-    long end = consumer.endOffsets(assigned).getOrDefault(one, 0L);
-    if (to < start || to > end) {
-      throw CommandException.failed(
-          "--offset %d is out of range for %s; give one from %d to %d"
-              .formatted(to, one, start, end));
-    }
-    consumer.seek(one, to);
+    start.assign(consumer, partitions);
   }
 
   private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out)
-      throws IOException {
+      throws IOException, CommandException {
+    EndOffsets ends =
+        exitAtEnd ? new EndOffsets(consumer, consumer.endOffsets(consumer.assignment())) : null;
     long printed = 0;
     long idleSinceNs = System.nanoTime();
-    while (printed < maxMessages) {
+    while (printed < maxMessages && (ends == null || !ends.areReached())) {
+      if (ends != null) {
+        ends.requireProgress();
+      }
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
       for (ConsumerRecord<byte[], byte[]> record : records) {
-        if (printed < maxMessages) {
+        if (printed == maxMessages) {
+          rewindTo(consumer, record);
+        } else if (ends == null || ends.includes(record)) {
           lines.print(record, out);
           printed++;
-        } else {
-          rewindTo(consumer, record);
         }
       }
-      out.flush();
+      flush(out);
       long nowNs = System.nanoTime();
       if (!records.isEmpty()) {
         idleSinceNs = nowNs;
       } else if ((nowNs - idleSinceNs) / 1_000_000 >= timeoutMs) {
         return;
       }
+    }
+  }
+
+  /** {@code out} writes to {@code System.out}, which does not throw by itself. */
+  private static void flush(OutputStream out) throws IOException {
+    out.flush();
+    if (System.out.checkError()) {
+      throw new IOException("standard output is closed");
     }
   }
 

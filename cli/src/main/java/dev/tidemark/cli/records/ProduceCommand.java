@@ -1,7 +1,5 @@
 package dev.tidemark.cli.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.tidemark.cli.cluster.Brokers;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.BootstrapOptions;
@@ -11,22 +9,15 @@ import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.env.SuggestedCommand;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,19 +32,11 @@ public final class ProduceCommand implements Callable<Integer> {
   private static final Set<String> ACKS = Set.of("all", "-1", "1", "0");
   private static final Set<String> COMPRESSIONS = Set.of("none", "gzip", "snappy", "lz4", "zstd");
 
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
+  @Mixin InputLines input = new InputLines();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic; created if the broker allows it.")
   String topic = "";
-
-  @Option(
-      names = "--key-separator",
-      paramLabel = "TEXT",
-      description =
-          "The text between key and value in a line; without it, records have no key. With it, blank lines are skipped.")
-  @Nullable String keySeparator;
 
   @Option(
       names = "--acks",
@@ -86,35 +69,41 @@ public final class ProduceCommand implements Callable<Integer> {
       description = "Write to this partition of an existing topic.")
   @Nullable Integer partition;
 
-  @Option(
-      names = {"-H", "--header"},
-      paramLabel = "KEY=VALUE",
-      description = "A header for every record; may be repeated.")
-  List<String> headerTexts = new ArrayList<>();
-
-  private final List<Header> headers = new ArrayList<>();
-  private final AtomicLong acknowledged = new AtomicLong();
-  private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+  /** The topic's number of partitions, once a line has named one. */
+  private int partitionCount;
 
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
     validateArguments();
     Properties configs = producerConfigs();
-    requireTopic(configs);
+    Admin admin = Admin.create(adminConfigs(configs));
+    boolean waitsForIsr = configs.getProperty("acks", "").matches("all|-1");
+    try (WriteProgress progress =
+        new WriteProgress(new WriteStall(admin, topic, partition, waitsForIsr))) {
+      requireTopic(admin);
+      progress.startWatching();
+      write(configs, admin, progress);
+      System.err.println(records(progress) + " written to " + topic + ".");
+    } finally {
+      admin.close(Duration.ZERO);
+    }
+    return ExitCodes.OK;
+  }
+
+  private void write(Properties configs, Admin admin, WriteProgress progress)
+      throws CommandException, IOException, InterruptedException {
     try (RecordSink sink =
         printToken
-            ? new RecordSink.WithTokens(configs, this::count)
-            : new RecordSink.Plain(configs, this::count)) {
-      sendAll(sink);
+            ? new RecordSink.WithTokens(configs, progress::onOutcome)
+            : new RecordSink.Plain(configs, progress::onOutcome)) {
+      sendAll(sink, admin, progress);
     } catch (KafkaException e) {
-      throw failed(e);
+      throw failed(e, progress);
     }
-    Exception failed = failure.get();
-    if (failed != null) {
-      throw failed(failed);
+    Exception failure = progress.failure();
+    if (failure != null) {
+      throw failed(failure, progress);
     }
-    System.err.println(records() + " written to " + topic + ".");
-    return ExitCodes.OK;
   }
 
   private Properties producerConfigs() throws CommandException {
@@ -127,11 +116,7 @@ public final class ProduceCommand implements Callable<Integer> {
     return configs;
   }
 
-  /**
-   * Fails early if the topic is missing and will not be auto-created. Otherwise the producer would
-   * wait until its timeout.
-   */
-  private void requireTopic(Properties configs) throws CommandException, InterruptedException {
+  private static Properties adminConfigs(Properties configs) {
     Properties connection = new Properties();
     configs.forEach(
         (key, value) -> {
@@ -139,26 +124,28 @@ public final class ProduceCommand implements Callable<Integer> {
             connection.put(key, value);
           }
         });
-    Admin admin = Admin.create(connection);
-    try {
-      if (partition != null) {
-        Topics.requirePartition(
-            topic, partition, Topics.describe(admin, topic).partitions().size());
-        return;
-      }
-      if (Topics.exists(admin, topic)) {
-        return;
-      }
-      if (!Brokers.autoCreatesTopics(admin)) {
-        throw CommandException.failed(
-            "there is no topic %s, and the broker does not create topics automatically (auto.create.topics.enable=false); create it with '%s'"
-                .formatted(topic, SuggestedCommand.of("topic create", topic, "")));
-      }
-      if (printToken) {
-        Topics.createIfAbsent(admin, new NewTopic(topic, Optional.empty(), Optional.empty()));
-      }
-    } finally {
-      admin.close(CLOSE_TIMEOUT);
+    return connection;
+  }
+
+  /**
+   * Fails early if the topic is missing and will not be auto-created. Otherwise the producer would
+   * wait until its timeout.
+   */
+  private void requireTopic(Admin admin) throws CommandException, InterruptedException {
+    if (partition != null) {
+      Topics.requirePartition(topic, partition, Topics.describe(admin, topic).partitions().size());
+      return;
+    }
+    if (Topics.exists(admin, topic)) {
+      return;
+    }
+    if (!Brokers.autoCreatesTopics(admin)) {
+      throw CommandException.failed(
+          "there is no topic %s, and the broker does not create topics automatically (auto.create.topics.enable=false); create it with '%s'"
+              .formatted(topic, SuggestedCommand.of("topic create", topic, "")));
+    }
+    if (printToken) {
+      Topics.createIfAbsent(admin, new NewTopic(topic, Optional.empty(), Optional.empty()));
     }
   }
 
@@ -168,13 +155,7 @@ public final class ProduceCommand implements Callable<Integer> {
       throw CommandException.failed(
           "transactional.id is not supported, because this command does not use transactions; remove it");
     }
-    for (String text : headerTexts) {
-      int at = text.indexOf('=');
-      if (at < 1) {
-        throw CommandException.usage("--header '" + text + "' is not of the form KEY=VALUE");
-      }
-      headers.add(new RecordHeader(text.substring(0, at), text.substring(at + 1).getBytes(UTF_8)));
-    }
+    input.validate();
     if (!ACKS.contains(acks)) {
       throw CommandException.usage("--acks " + acks + " is not one of all, 1, 0");
     }
@@ -185,93 +166,67 @@ public final class ProduceCommand implements Callable<Integer> {
       throw CommandException.usage(
           "--compression " + compression + " is not one of none, gzip, snappy, lz4, zstd");
     }
-    if (keySeparator != null && keySeparator.isEmpty()) {
-      throw CommandException.usage(
-          "--key-separator is empty; leave it out for records without keys");
-    }
   }
 
-  private String records() {
-    long count = acknowledged.get();
+  private static String records(WriteProgress progress) {
+    long count = progress.acknowledged();
     return count + (count == 1 ? " record" : " records");
   }
 
-  private CommandException failed(Exception cause) {
+  private CommandException failed(Exception failure, WriteProgress progress) {
+    String cause = progress.cause();
     return CommandException.failed(
-        "writing to " + topic + " failed after " + records() + ": " + FailureText.of(cause));
+        "writing to %s failed after %s: %s"
+            .formatted(
+                topic,
+                records(progress),
+                cause == null
+                    ? FailureText.of(failure)
+                    : cause + " (" + FailureText.of(failure) + ")"));
   }
 
-  private void count(@Nullable Exception outcome) {
-    if (outcome == null) {
-      acknowledged.incrementAndGet();
-    } else {
-      failure.compareAndSet(null, outcome);
-    }
-  }
-
-  private void sendAll(RecordSink producer) throws CommandException, IOException {
+  private void sendAll(RecordSink sink, Admin admin, WriteProgress progress)
+      throws CommandException, IOException, InterruptedException {
     LineReader lines = new LineReader(System.in);
-    byte[] separator = keySeparator == null ? null : keySeparator.getBytes(UTF_8);
-
     long number = 0;
     for (byte[] line = lines.next(); line != null; line = lines.next()) {
       number++;
-      ProducerRecord<byte[], byte[]> record = record(line, separator);
-      if (record == null && new String(line, UTF_8).isBlank()) {
-        continue;
+      try {
+        ProducerRecord<byte[], byte[]> record = input.parse(line, topic, partition);
+        if (record != null) {
+          requireNamedPartition(admin, record);
+          progress.onSending();
+          sink.send(record);
+        }
+      } catch (InvalidLineException e) {
+        sink.flush();
+        throw CommandException.failed(
+            "line %d %s; %s written before it; %s"
+                .formatted(number, e.getMessage(), records(progress), e.remedy()));
       }
-      if (record == null) {
-        producer.flush();
-        throw withoutSeparator(line, number);
-      }
-      producer.send(record);
-      if (failure.get() != null) {
+      if (progress.failure() != null) {
         return;
       }
       if (lines.wouldBlock()) {
-        producer.flush(); // interactive input: deliver each line immediately
+        sink.flush(); // interactive input: deliver each line immediately
       }
     }
-    producer.flush();
+    sink.flush();
   }
 
-  private CommandException withoutSeparator(byte[] line, long number) {
-    return CommandException.failed(
-        "line "
-            + number
-            + " ('"
-            + new String(line, UTF_8)
-            + "') has no '"
-            + keySeparator
-            + "'; "
-            + records()
-            + " written before it; leave --key-separator out for records without a key");
-  }
-
-  /** Returns null if the line lacks the required key separator. */
-  private @Nullable ProducerRecord<byte[], byte[]> record(
-      byte[] line, byte @Nullable [] separator) {
-    if (separator == null) {
-      return new ProducerRecord<>(topic, partition, (byte[]) null, line, headers);
+  /** The producer would wait until its timeout for a partition that does not exist. */
+  private void requireNamedPartition(Admin admin, ProducerRecord<?, ?> record)
+      throws CommandException, InterruptedException, InvalidLineException {
+    Integer named = record.partition();
+    if (partition != null || named == null || named == 0 || named < partitionCount) {
+      return;
     }
-    int at = indexOf(line, separator);
-    if (at < 0) {
-      return null;
+    partitionCount =
+        Topics.exists(admin, topic) ? Topics.describe(admin, topic).partitions().size() : 0;
+    if (named >= partitionCount) {
+      throw new InvalidLineException(
+          "names partition %d, which %s does not have".formatted(named, topic),
+          "create the topic with more partitions, give --partition, or remove the field to partition by key");
     }
-    return new ProducerRecord<>(
-        topic,
-        partition,
-        Arrays.copyOf(line, at),
-        Arrays.copyOfRange(line, at + separator.length, line.length),
-        headers);
-  }
-
-  private static int indexOf(byte[] line, byte[] separator) {
-    for (int i = 0; i + separator.length <= line.length; i++) {
-      if (Arrays.equals(line, i, i + separator.length, separator, 0, separator.length)) {
-        return i;
-      }
-    }
-    return -1;
   }
 }

@@ -2,8 +2,14 @@ package dev.tidemark.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.OutputOptions.Format;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +17,18 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code consume} that format a record as a line. */
 final class RecordLines {
+  /** Always has three decimals, so that the column keeps its width and sorts as text. */
+  private static final DateTimeFormatter TIMESTAMP =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      defaultValue = "text",
+      description =
+          "text, or json for one object per record and line, with all its fields. Default: text.")
+  Format format = Format.TEXT;
+
   @Option(
       names = "--key-separator",
       paramLabel = "TEXT",
@@ -27,9 +45,41 @@ final class RecordLines {
       description = "Print the headers as KEY=VALUE,... and a tab before the key or value.")
   boolean printHeaders;
 
+  @Option(
+      names = "--print-timestamp",
+      description = "Print the timestamp in UTC and a tab, after the offset.")
+  boolean printTimestamp;
+
+  void validate() throws CommandException {
+    if ("".equals(keySeparator)) {
+      throw CommandException.usage("--key-separator is empty; leave it out to print values only");
+    }
+    if (format == Format.JSON
+        && (keySeparator != null || printOffset || printHeaders || printTimestamp)) {
+      throw CommandException.usage(
+          "--format json prints all fields; leave out --key-separator and the --print options");
+    }
+  }
+
   void print(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
+    if (format == Format.JSON) {
+      out.write(JsonLine.format(record));
+    } else {
+      printText(record, out);
+    }
+    out.write('\n');
+  }
+
+  private void printText(ConsumerRecord<byte[], byte[]> record, OutputStream out)
+      throws IOException {
     if (printOffset) {
       out.write((record.partition() + ":" + record.offset() + "\t").getBytes(UTF_8));
+    }
+    if (printTimestamp) {
+      long timeMs = record.timestamp();
+      out.write(
+          ((timeMs < 0 ? "null" : TIMESTAMP.format(Instant.ofEpochMilli(timeMs))) + "\t")
+              .getBytes(UTF_8));
     }
     if (printHeaders) {
       String separator = "";
@@ -45,7 +95,6 @@ final class RecordLines {
       out.write(keySeparator.getBytes(UTF_8));
     }
     out.write(orNull(record.value()));
-    out.write('\n');
   }
 
   private static byte[] orNull(byte @Nullable [] bytes) {

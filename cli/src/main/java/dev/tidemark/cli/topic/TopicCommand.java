@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
       TopicDescribeCommand.class,
       TopicAlterCommand.class,
       TopicDeleteCommand.class,
+      TopicDeleteRecordsCommand.class,
       TopicElectCommand.class,
       TopicReassignCommand.class,
       TopicMovesCommand.class,
@@ -28,6 +29,6 @@ public final class TopicCommand implements Runnable {
   public void run() {
     throw new CommandLine.ParameterException(
         spec.commandLine(),
-        "a subcommand is missing: create, list, describe, alter, delete, elect, reassign, moves or cancel-moves");
+        "a subcommand is missing: create, list, describe, alter, delete, delete-records, elect, reassign, moves or cancel-moves");
   }
 }

@@ -6,15 +6,20 @@ import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.survey.HiddenTopics;
+import dev.tidemark.cli.topic.LeaderLogs.Figures;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,7 +28,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic describe}. */
-@Command(name = "describe", description = "Prints a topic's partitions and config overrides.")
+@Command(
+    name = "describe",
+    description =
+        "Prints a topic's config overrides, and its partitions with their replicas, offsets and sizes.")
 final class TopicDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -37,6 +45,8 @@ final class TopicDescribeCommand extends AdminCommand {
       names = "--under-replicated",
       description = "Only partitions that have a replica outside the ISR, or no leader.")
   boolean underReplicated;
+
+  private final Map<TopicPartition, Figures> figures = new HashMap<>();
 
   @Override
   protected void validateArguments() throws CommandException {
@@ -54,6 +64,7 @@ final class TopicDescribeCommand extends AdminCommand {
         topics.put(topic, Topics.ownConfigs(admin, topic.name()));
       }
     }
+    queryLeaders(admin, topics.keySet());
     boolean isPartial = name == null && Topics.areSomeHidden(bootstrap.calls());
     List<Object> documents = new ArrayList<>();
     topics.forEach((topic, configs) -> documents.add(document(topic, configs)));
@@ -75,6 +86,26 @@ final class TopicDescribeCommand extends AdminCommand {
     }
   }
 
+  private void queryLeaders(Admin admin, Set<TopicDescription> topics) throws InterruptedException {
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    for (TopicDescription topic : topics) {
+      for (TopicPartitionInfo one : selected(topic)) {
+        if (one.leader() != null) {
+          leaders.put(new TopicPartition(topic.name(), one.partition()), one.leader().id());
+        }
+      }
+    }
+    LeaderLogs logs = new LeaderLogs(admin, leaders);
+    for (TopicPartition partition : leaders.keySet()) {
+      figures.put(partition, logs.of(partition));
+    }
+  }
+
+  private Figures figuresOf(TopicDescription topic, TopicPartitionInfo partition) {
+    return figures.getOrDefault(
+        new TopicPartition(topic.name(), partition.partition()), new Figures(null, null, null));
+  }
+
   private List<TopicPartitionInfo> selected(TopicDescription topic) {
     return topic.partitions().stream()
         .filter(
@@ -91,16 +122,22 @@ final class TopicDescribeCommand extends AdminCommand {
     document.put("id", topic.topicId().toString());
     document.put("configs", configs);
     document.put("commit", commitRule(topic, configs).name());
-    document.put("partitions", selected(topic).stream().map(this::document).toList());
+    document.put(
+        "partitions",
+        selected(topic).stream().map(one -> document(one, figuresOf(topic, one))).toList());
     return document;
   }
 
-  private Map<String, @Nullable Object> document(TopicPartitionInfo partition) {
+  private static Map<String, @Nullable Object> document(TopicPartitionInfo partition, Figures log) {
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     document.put("partition", partition.partition());
     document.put("leader", partition.leader() == null ? null : partition.leader().id());
     document.put("replicas", partition.replicas().stream().map(Node::id).toList());
     document.put("isr", partition.isr().stream().map(Node::id).toList());
+    document.put("elr", elr(partition).stream().map(Node::id).toList());
+    document.put("startOffset", log.startOffset());
+    document.put("endOffset", log.endOffset());
+    document.put("sizeBytes", log.sizeBytes());
     return document;
   }
 
@@ -119,13 +156,24 @@ final class TopicDescribeCommand extends AdminCommand {
               + (CommitConfig.of(configs).draining() ? ", switching to isr" : ""));
     }
     for (TopicPartitionInfo partition : selected(topic)) {
+      Figures log = figuresOf(topic, partition);
       System.out.printf(
-          "  %d  leader %s  replicas %s  in sync %s%n",
+          "  %d  leader %s  replicas %s  in sync %s%s  offsets %s  bytes %s%n",
           partition.partition(),
           partition.leader() == null ? "none" : partition.leader().idString(),
           ids(partition.replicas()),
-          ids(partition.isr()));
+          ids(partition.isr()),
+          elr(partition).isEmpty() ? "" : "  eligible " + ids(elr(partition)),
+          log.startOffset() == null || log.endOffset() == null
+              ? "unknown"
+              : log.startOffset() + " to " + log.endOffset(),
+          log.sizeBytes() == null ? "unknown" : log.sizeBytes());
     }
+  }
+
+  /** The admin client has null for a broker without DescribeTopicPartitions. */
+  private static List<Node> elr(TopicPartitionInfo partition) {
+    return Objects.requireNonNullElse(partition.elr(), List.of());
   }
 
   private static CommitRule commitRule(TopicDescription topic, Map<String, String> configs) {

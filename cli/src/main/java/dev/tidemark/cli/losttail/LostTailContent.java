@@ -1,0 +1,55 @@
+package dev.tidemark.cli.losttail;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.LostTailEntry.State;
+import dev.tidemark.server.call.Caller;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+
+/** The stored records of a lost tail, and which of them their producers have sent again. */
+record LostTailContent(LostTailEntry entry, List<Stored> records, ResentRecords resent) {
+  /** Fails if the records are not known. */
+  static LostTailContent read(Admin admin, Caller caller, LostTailId id)
+      throws CommandException, InterruptedException {
+    LostTailCalls calls = new LostTailCalls(caller);
+    Node broker = LostTailCalls.broker(admin, id);
+    LostTailEntry entry = entry(calls, broker, id);
+    if (entry.state() != State.EXACT) {
+      throw CommandException.failed(
+          entry.state() == State.GONE
+              ? "these records are gone: broker " + entry.ofBroker() + " restarted without its log"
+              : "the records of broker "
+                  + entry.ofBroker()
+                  + " are unknown until it rejoins; start it, then list again. If its replica was reassigned, they cannot be determined: drop the entry");
+    }
+    List<Stored> records = StoredRecords.of(calls.read(broker, id));
+    TopicPartition partition = new TopicPartition(id.topic(), id.partition());
+    return new LostTailContent(
+        entry, records, ResentRecords.find(admin, caller, partition, records));
+  }
+
+  private static LostTailEntry entry(LostTailCalls calls, Node broker, LostTailId id)
+      throws CommandException {
+    for (LostTailEntry entry : calls.list(broker, id.topic()).entries()) {
+      if (id.identifies(entry)) {
+        return entry;
+      }
+    }
+    throw CommandException.failed(
+        "broker " + id.broker() + " lists no lost tail " + id + "; see 'tidemark lost-tail list'");
+  }
+
+  void warnIfIncomplete() {
+    long notKept = entry.records() - records.size();
+    if (notKept > 0) {
+      System.err.printf(
+          "Of %d records, the last %d were not stored; see tidemark.lost.tail.max.bytes.%n",
+          entry.records(), notKept);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package dev.tidemark.cli.records;
+
+import static dev.tidemark.cli.common.JsonBytes.BASE64;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.tidemark.cli.common.JsonBytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+
+/** A record as one line of JSON, which {@code consume} prints and {@code produce} reads. */
+final class JsonLine {
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  /** The topic and offset say where a record was read, and have no effect on a write. */
+  private static final Set<String> FIELDS =
+      Set.of(
+          "topic",
+          "partition",
+          "offset",
+          "timestamp",
+          "key",
+          "keyBase64",
+          "value",
+          "valueBase64",
+          "headers");
+
+  private static final Set<String> HEADER_FIELDS = Set.of("key", "value", "valueBase64");
+  private static final String SHAPE =
+      "give one object per line, such as {\"key\":\"k\",\"value\":\"v\"}, or leave --format out to write each line as a value";
+  private static final int MAX_SHOWN_CHARS = 80;
+
+  private JsonLine() {}
+
+  static byte[] format(ConsumerRecord<byte[], byte[]> record) throws IOException {
+    Map<String, @Nullable Object> document = new LinkedHashMap<>();
+    document.put("topic", record.topic());
+    document.put("partition", record.partition());
+    document.put("offset", record.offset());
+    document.put("timestamp", record.timestamp() < 0 ? null : record.timestamp());
+    JsonBytes.put(document, "key", wrap(record.key()));
+    JsonBytes.put(document, "value", wrap(record.value()));
+    List<Object> headers = new ArrayList<>();
+    record.headers().forEach(one -> headers.add(JsonBytes.header(one.key(), wrap(one.value()))));
+    document.put("headers", headers);
+    return MAPPER.writeValueAsBytes(document);
+  }
+
+  private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {
+    return bytes == null ? null : ByteBuffer.wrap(bytes);
+  }
+
+  /** {@code partition} overrides that of the line, and {@code extraHeaders} follow its own. */
+  static ProducerRecord<byte[], byte[]> parse(
+      byte[] line, String topic, @Nullable Integer partition, List<Header> extraHeaders)
+      throws InvalidLineException {
+    JsonNode record = read(line);
+    requireObject(record, FIELDS, SHAPE);
+    // A forgotten value must not delete its key.
+    if (!record.has("value") && !record.has("value" + BASE64)) {
+      throw new InvalidLineException("has no value", "give \"value\": null for a tombstone");
+    }
+    List<Header> headers = headers(record.path("headers"));
+    headers.addAll(extraHeaders);
+    Long named = number(record, "partition", Integer.MAX_VALUE);
+    return new ProducerRecord<>(
+        topic,
+        partition != null || named == null ? partition : Integer.valueOf(named.intValue()),
+        number(record, "timestamp", Long.MAX_VALUE),
+        bytes(record, "key"),
+        bytes(record, "value"),
+        headers);
+  }
+
+  private static JsonNode read(byte[] line) throws InvalidLineException {
+    try {
+      return MAPPER.readTree(line);
+    } catch (IOException e) {
+      String reason =
+          e instanceof JsonProcessingException syntax
+              ? syntax.getOriginalMessage()
+              : e.getMessage();
+      throw new InvalidLineException("is not valid JSON: " + quoted(String.valueOf(reason)), SHAPE);
+    }
+  }
+
+  /** Shortens and escapes text from the input, so that it fits into one line of an error. */
+  private static String quoted(String text) {
+    boolean isLong = text.length() > MAX_SHOWN_CHARS;
+    return new TextNode(isLong ? text.substring(0, MAX_SHOWN_CHARS) + "..." : text).toString();
+  }
+
+  private static void requireObject(JsonNode node, Set<String> fields, String remedy)
+      throws InvalidLineException {
+    if (!node.isObject()) {
+      throw new InvalidLineException("has no JSON object where one is expected", remedy);
+    }
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      if (!fields.contains(field.getKey())) {
+        throw new InvalidLineException("has the unknown field " + quoted(field.getKey()), remedy);
+      }
+    }
+  }
+
+  private static List<Header> headers(JsonNode array) throws InvalidLineException {
+    String remedy = "give headers as [{\"key\":\"k\",\"value\":\"v\"}]";
+    if (!array.isArray() && !array.isMissingNode() && !array.isNull()) {
+      throw new InvalidLineException("has headers that are not an array", remedy);
+    }
+    List<Header> headers = new ArrayList<>();
+    for (JsonNode header : array) {
+      requireObject(header, HEADER_FIELDS, remedy);
+      byte[] key = bytes(header, "key");
+      if (key == null) {
+        throw new InvalidLineException("has a header without a key", remedy);
+      }
+      headers.add(new RecordHeader(new String(key, UTF_8), bytes(header, "value")));
+    }
+    return headers;
+  }
+
+  private static @Nullable Long number(JsonNode object, String name, long max)
+      throws InvalidLineException {
+    if (!object.hasNonNull(name)) {
+      return null;
+    }
+    JsonNode node = object.get(name);
+    if (!node.isIntegralNumber()
+        || !node.canConvertToLong()
+        || node.longValue() < 0
+        || node.longValue() > max) {
+      throw new InvalidLineException(
+          "has an invalid " + name, "give a whole number from 0 to " + max + ", or leave it out");
+    }
+    return node.longValue();
+  }
+
+  private static byte @Nullable [] bytes(JsonNode object, String name) throws InvalidLineException {
+    boolean isBase64 = object.has(name + BASE64);
+    if (isBase64 && object.has(name)) {
+      throw new InvalidLineException(
+          "has both " + name + " and " + name + BASE64, "give one of them");
+    }
+    String field = isBase64 ? name + BASE64 : name;
+    if (!object.hasNonNull(field)) {
+      return null;
+    }
+    String text = object.get(field).textValue();
+    if (text == null) {
+      throw new InvalidLineException(
+          "has a " + field + " that is not a string",
+          "quote it; jq does that with '.%s |= tojson'".formatted(field));
+    }
+    if (isBase64) {
+      try {
+        return Base64.getDecoder().decode(text);
+      } catch (IllegalArgumentException e) {
+        throw new InvalidLineException(
+            "has an invalid " + field, "use standard Base64 without line breaks");
+      }
+    }
+    if (!UTF_8.newEncoder().canEncode(text)) {
+      throw new InvalidLineException(
+          "has a " + field + " that is not valid Unicode", "use " + field + BASE64 + " for bytes");
+    }
+    return text.getBytes(UTF_8);
+  }
+}

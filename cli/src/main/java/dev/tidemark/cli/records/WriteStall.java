@@ -1,0 +1,92 @@
+package dev.tidemark.cli.records;
+
+import dev.tidemark.cli.cluster.ClusterState;
+import dev.tidemark.cli.cluster.Reassignments;
+import dev.tidemark.cli.common.AdminCommand;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Controllers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out why writes are not acknowledged. Kafka's producer retries in silence, and its timeout
+ * does not name the error that it got.
+ *
+ * @param partition null if the writes may go to any partition
+ */
+record WriteStall(Admin admin, String topic, @Nullable Integer partition, boolean waitsForIsr) {
+  private static final int TIMEOUT_MS = 1_500;
+
+  /** Returns the cause with its remedy, or null if the cluster shows none. */
+  @Nullable String cause() throws InterruptedException {
+    try {
+      var options = new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS);
+      Map<String, TopicDescription> topics =
+          AdminCommand.await(admin.describeTopics(List.of(topic), options).allTopicNames());
+      String cause = causeIn(Objects.requireNonNull(topics.get(topic)).partitions());
+      if (cause != null) {
+        return cause;
+      }
+    } catch (CommandException e) {
+      if (e.getCause() instanceof TimeoutException) {
+        return "a broker does not respond; see 'tidemark doctor'";
+      }
+    }
+    return Controllers.hasActive(admin)
+        ? null
+        : "no controller is active, so leaders cannot serve; start the controllers that are down";
+  }
+
+  private @Nullable String causeIn(List<TopicPartitionInfo> partitions)
+      throws InterruptedException {
+    int minIsr = waitsForIsr ? minIsr() : 0;
+    for (TopicPartitionInfo one : partitions) {
+      if (partition != null && partition != one.partition()) {
+        continue;
+      }
+      String name = topic + "-" + one.partition();
+      if (one.leader() == null || one.leader().isEmpty()) {
+        return name + " has no leader; see 'tidemark doctor'";
+      }
+      if (one.isr().size() < Math.min(minIsr, one.replicas().size())) {
+        List<Integer> missing = new ArrayList<>(ClusterState.ids(one.replicas()));
+        missing.removeAll(ClusterState.ids(one.isr()));
+        return "%s has %d of the %d in-sync replicas that min.insync.replicas requires; start broker %s or let it catch up"
+            .formatted(
+                name,
+                one.isr().size(),
+                Math.min(minIsr, one.replicas().size()),
+                Reassignments.text(missing));
+      }
+    }
+    return null;
+  }
+
+  /** Returns 0 if the config cannot be read. */
+  private int minIsr() throws InterruptedException {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    var options = new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS);
+    try {
+      Config config =
+          AdminCommand.await(admin.describeConfigs(List.of(resource), options).all()).get(resource);
+      ConfigEntry entry =
+          config == null ? null : config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+      return entry == null ? 0 : Integer.parseInt(entry.value());
+    } catch (CommandException e) {
+      return 0;
+    }
+  }
+}
