@@ -24,6 +24,7 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
@@ -523,7 +524,22 @@ public final class GroupCoordination implements MetadataListener {
         writer.open(partition, endOffset);
         coordinator.appendTombstones(partition, tombstones);
         coordinator.deleteOffsets(partition, leadership.finishLoading());
+        reloadUnlessActive(coordinator.probe(partition), partition.partition(), leadership);
       }
+    }
+
+    /** Kafka's runtime only logs an exception that occurs while it activates a loaded partition. */
+    private void reloadUnlessActive(
+        CompletableFuture<Boolean> probe, int partition, OffsetsLeadership loaded) {
+      int epoch = loaded.leaderEpoch();
+      Detour.whenComplete(
+          shard,
+          probe,
+          (isActive, failure) -> {
+            if (failure instanceof NotCoordinatorException) {
+              shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> retry(partition, loaded, epoch));
+            }
+          });
     }
 
     @Override

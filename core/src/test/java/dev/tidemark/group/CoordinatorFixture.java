@@ -41,17 +41,11 @@ final class CoordinatorFixture {
   private static final long HEAP_BYTES = 8_000;
 
   final FakeShard shard = new FakeShard();
+  final MemoryOffsetsPartition partition = new MemoryOffsetsPartition(shard);
   private final MetadataView view = new MetadataView();
   final GroupCoordination groups =
       new GroupCoordination(
-          new MemoryOffsetsPartition(shard),
-          view,
-          shard,
-          1,
-          Map.of(),
-          topic -> 1 << 20,
-          HEAP_BYTES,
-          Optional.empty());
+          partition, view, shard, 1, Map.of(), topic -> 1 << 20, HEAP_BYTES, Optional.empty());
 
   /** Creates the topics t0, t1 and so on, with one partition each. */
   CoordinatorFixture(int topics) {

@@ -20,6 +20,7 @@ final class MemoryOffsetsPartition implements OffsetsPartitions {
   private final TreeMap<Long, ByteBuffer> batches = new TreeMap<>();
   private final List<HighWatermarkListener> listeners = new ArrayList<>();
   private long endOffset;
+  boolean rejectsNextListener;
 
   MemoryOffsetsPartition(Shard shard) {
     this.shard = shard;
@@ -90,6 +91,10 @@ final class MemoryOffsetsPartition implements OffsetsPartitions {
 
   @Override
   public void addHighWatermarkListener(TopicPartition partition, HighWatermarkListener listener) {
+    if (rejectsNextListener) {
+      rejectsNextListener = false;
+      throw new IllegalStateException("a bug");
+    }
     listeners.add(listener);
   }
 

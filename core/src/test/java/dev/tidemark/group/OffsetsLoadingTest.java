@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class OffsetsLoadingTest {
@@ -56,5 +57,20 @@ class OffsetsLoadingTest {
     node.shard.runAll();
 
     assertThatCode(() -> node.groups.checkCapacityFor("new")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aPartitionThatFailsToBecomeActiveIsLoadedAgain() {
+    CoordinatorFixture node = new CoordinatorFixture(1);
+    assertThat(node.commit(1)).isEqualTo(Errors.NONE);
+    node.elect(2);
+    node.shard.runAll();
+    node.partition.rejectsNextListener = true;
+
+    node.elect(1);
+    node.shard.advance(60_000);
+
+    assertThat(node.partition.rejectsNextListener).isFalse();
+    assertThat(node.commit(2)).isEqualTo(Errors.NONE);
   }
 }

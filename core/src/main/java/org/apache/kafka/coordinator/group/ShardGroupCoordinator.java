@@ -254,6 +254,11 @@ public final class ShardGroupCoordinator {
     return new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor(groupId));
   }
 
+  /** Completes after the queued events, with an error unless the partition is active. */
+  public CompletableFuture<Boolean> probe(TopicPartition partition) {
+    return runtime.scheduleReadOperation("probe", partition, (shard, offset) -> true);
+  }
+
   /** Schedules the removal of deleted topics' offsets from one loaded partition. */
   public void deleteOffsets(
       TopicPartition partition, List<GroupCoordinatorShard.DeletedTopic> deleted) {
