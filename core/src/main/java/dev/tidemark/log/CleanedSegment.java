@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A segment that the cleaner has written and synced, ready to replace its source segments. */
 public final class CleanedSegment {
@@ -8,12 +9,15 @@ public final class CleanedSegment {
   private final SegmentSummary summary;
   private final int truncations;
   private final TxnIndexChecksum.Sum txnIndexSum;
+  private final @Nullable PurgeMark purgeMark;
 
   CleanedSegment(
       List<CleaningPlan.Source> sources,
       SegmentSummary summary,
       int truncations,
-      TxnIndexChecksum.Sum txnIndexSum) {
+      TxnIndexChecksum.Sum txnIndexSum,
+      @Nullable PurgeMark purgeMark) {
+    this.purgeMark = purgeMark;
     this.txnIndexSum = txnIndexSum;
     this.truncations = truncations;
     this.sources = List.copyOf(sources);
@@ -30,6 +34,11 @@ public final class CleanedSegment {
 
   TxnIndexChecksum.Sum txnIndexSum() {
     return txnIndexSum;
+  }
+
+  /** The log's new purge mark, or null if no tombstone or marker was removed. */
+  public @Nullable PurgeMark purgeMark() {
+    return purgeMark;
   }
 
   int truncations() {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * segment ({@link Compaction#replaceSegments}).
  */
 public final class Cleaner {
+  /** Rewritten batches can grow, and a segment cannot exceed 2 GiB. */
+  private static final int MAX_GROUP_BYTES = 1 << 30;
+
   private final CleaningPlan plan;
   private final CleanerBounds bounds;
   private final Purge purge;
@@ -111,7 +114,7 @@ public final class Cleaner {
     return Progress.SEGMENT_READY;
   }
 
-  /** Groups adjacent segments that are certain to fit into one. */
+  /** Groups adjacent segments that fit into one. */
   private void groupSegments() {
     List<CleaningPlan.Source> group = new ArrayList<>();
     long bytes = 0;
@@ -121,7 +124,7 @@ public final class Cleaner {
       }
       boolean fits =
           group.isEmpty()
-              || (bytes + source.size() <= plan.config().segmentBytes()
+              || (bytes + source.size() <= Math.min(plan.config().segmentBytes(), MAX_GROUP_BYTES)
                   && source.endOffset() - 1 - group.get(0).baseOffset() <= Integer.MAX_VALUE);
       if (!fits) {
         groups.add(group);
@@ -143,11 +146,6 @@ public final class Cleaner {
     }
     ready = null;
     return segment;
-  }
-
-  /** The log's purge mark once the ready segment is swapped in. Call between steps. */
-  public PurgeMark purgeMark() {
-    return purge.mark();
   }
 
   int truncations() {

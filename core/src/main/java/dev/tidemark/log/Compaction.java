@@ -238,6 +238,9 @@ public final class Compaction {
         cleaned.sources().size(),
         Segment.resumed(state.dir, cleaned.summary(), state.clock.wallMs()));
     state.clearPositionCache();
+    if (cleaned.purgeMark() != null) {
+      state.compactionProgress.onPurged();
+    }
     dropSnapshots(end);
     TxnIndexChecksum.update(state.dir, base, cleaned.txnIndexSum());
     return true;

@@ -16,9 +16,7 @@ public final class CopySource {
   private final LogView view;
   private final long startOffset;
   private final int truncations;
-  private final int compactions;
-  private final long compactedSinceMs;
-  private final long deleteRetentionMs;
+  private final int purges;
 
   /** Call on the log's shard. Does no I/O. */
   public CopySource(PartitionLog log) {
@@ -27,9 +25,7 @@ public final class CopySource {
     this.view = log.view();
     this.startOffset = state.logStartOffset;
     this.truncations = state.truncations;
-    this.compactions = state.compactionProgress.passes();
-    this.compactedSinceMs = state.compactionProgress.unfinishedSinceMs();
-    this.deleteRetentionMs = state.config.deleteRetentionMs();
+    this.purges = state.compactionProgress.purges();
   }
 
   /** Empties the copy, and gives it the producer state as of the log start offset. */
@@ -73,22 +69,14 @@ public final class CopySource {
     return Math.max(copyEndOffset, startOffset);
   }
 
-  /** Whether the source has changed so that the copy must start over. Call on the shard. */
+  /**
+   * Whether the source has changed so that the copy must start over. After a purge, the copy may
+   * have a record and never get the tombstone or marker that cancels it. Call on the shard.
+   */
   public boolean isCopyOutdated(long copyEndOffset) {
     return state.truncations != truncations
         || state.logStartOffset > nextOffset(copyEndOffset)
-        || mayHaveLostTombstones();
-  }
-
-  /**
-   * Whether compaction may have removed a tombstone or abort marker that the copy needs. Like any
-   * reader, a copy that takes longer than {@code delete.retention.ms} may get a record and miss the
-   * tombstone or marker that cancels it.
-   */
-  private boolean mayHaveLostTombstones() {
-    long retentionMs = Math.min(deleteRetentionMs, state.config.deleteRetentionMs());
-    return state.compactionProgress.passes() != compactions
-        && state.compactionProgress.lastPassMs() - compactedSinceMs >= retentionMs;
+        || state.compactionProgress.purges() != purges;
   }
 
   /** Reads the batches that follow the copy's end. Call on the thread that owns the source log. */

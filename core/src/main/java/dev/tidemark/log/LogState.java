@@ -56,7 +56,7 @@ final class LogState {
     this.dir = dir;
     this.config = config;
     this.clock = clock;
-    this.compactionProgress = new CompactionProgress(clock);
+    this.compactionProgress = new CompactionProgress();
     this.unsynced = new UnsyncedFiles(dir);
     this.snapshots = new ProducerSnapshots(dir, unsynced);
     this.producers = new ProducerState(id);

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the removal of tombstones and transaction markers in one cleaner pass. Used by one step at
@@ -25,11 +26,6 @@ public final class Purge {
     this.limit = limit;
   }
 
-  /** The log's purge mark once the finished segments have been swapped in. */
-  public PurgeMark mark() {
-    return mark;
-  }
-
   boolean allows(long offset) {
     return offset < limit;
   }
@@ -41,13 +37,17 @@ public final class Purge {
   /**
    * Writes the updated purge mark durably. Must be called before the purged segment is swapped in.
    * Blocks.
+   *
+   * @return the new mark, or null if nothing was removed since the last call
    */
-  void persist(Directory partition, long nowMs) throws IOException {
-    if (removedEndOffset > 0) {
-      long stamp = (mark.stamp() + removedEndOffset) * GOLDEN + nowMs;
-      mark = new PurgeMark(Math.max(mark.endOffset(), removedEndOffset), stamp);
-      mark.write(partition);
-      removedEndOffset = 0;
+  @Nullable PurgeMark persist(Directory partition, long nowMs) throws IOException {
+    if (removedEndOffset == 0) {
+      return null;
     }
+    long stamp = (mark.stamp() + removedEndOffset) * GOLDEN + nowMs;
+    mark = new PurgeMark(Math.max(mark.endOffset(), removedEndOffset), stamp);
+    mark.write(partition);
+    removedEndOffset = 0;
+    return mark;
   }
 }

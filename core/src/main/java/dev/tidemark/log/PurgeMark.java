@@ -37,6 +37,11 @@ public record PurgeMark(long endOffset, long stamp) {
     }
   }
 
+  /** The mark of a copy that has followed this mark's log only up to a lower offset. */
+  public PurgeMark limitedTo(long logEndOffset) {
+    return logEndOffset == 0 ? NONE : new PurgeMark(logEndOffset, stamp + 1);
+  }
+
   /** Replaces the file durably. Blocks. */
   public void write(Directory partition) throws IOException {
     partition.writeAtomically(FILE, (endOffset + " " + stamp + "\n").getBytes(UTF_8));

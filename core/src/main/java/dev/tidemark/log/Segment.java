@@ -171,6 +171,11 @@ final class Segment {
    * #onAppended}.
    */
   void write(ByteBuffer batches) throws IOException {
+    if (batches.remaining() > Integer.MAX_VALUE - size) { // only compaction gets here; appends roll
+      throw new IOException(
+          "segment %d would exceed 2 GiB; keep segment.bytes of compacted topics at 1 GiB or less"
+              .formatted(baseOffset));
+    }
     dirty = true;
     file().write(batches, size);
   }

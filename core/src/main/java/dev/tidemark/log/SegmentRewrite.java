@@ -154,11 +154,11 @@ final class SegmentRewrite implements BatchFilter.Rules {
     target.unpin();
     SegmentSummary summary = target.summary();
     target.closeNow();
-    purge.persist(plan.dir(), plan.nowMs());
+    PurgeMark purged = purge.persist(plan.dir(), plan.nowMs());
     plan.dir().sync();
     var txnIndexSum =
         TxnIndexChecksum.compute(new CleanedDirectory(plan.dir()), summary.baseOffset());
-    return new CleanedSegment(sources, summary, plan.truncations(), txnIndexSum);
+    return new CleanedSegment(sources, summary, plan.truncations(), txnIndexSum, purged);
   }
 
   /** Deletes the new segment's files. */

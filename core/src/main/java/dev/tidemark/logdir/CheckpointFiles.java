@@ -88,8 +88,9 @@ final class CheckpointFiles {
     }
   }
 
-  /** Adds one entry, even if no share has been written in full. */
+  /** Adds the entry of an arriving log, even if no share has been written in full. */
   void add(LogDirCheckpoint.Entry entry) throws IOException {
+    dropCleaned(entry.id());
     lastRead = null;
     LogDirCheckpoint checkpoint = readOrEmpty();
     checkpoint.put(entry);
@@ -135,7 +136,14 @@ final class CheckpointFiles {
       checkpoint.write(directory);
     }
     lastRead = checkpoint;
+    lowerCleanedFile(endOffsets);
+  }
 
+  void dropCleaned(LogId id) throws IOException {
+    lowerCleanedFile(Map.of(id, GONE));
+  }
+
+  private void lowerCleanedFile(Map<LogId, Long> endOffsets) throws IOException {
     Map<LogId, Long> cleaned = readCleaned();
     lastReadCleaned = null;
     if (lowerCleaned(cleaned, endOffsets)) {

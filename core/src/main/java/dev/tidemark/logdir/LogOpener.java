@@ -128,6 +128,7 @@ public final class LogOpener {
         .apply(log)
         .lowerToEndOf(
             log,
+            0,
             failure -> {
               if (failure != null) {
                 LogCloser.closeQuietly(log);

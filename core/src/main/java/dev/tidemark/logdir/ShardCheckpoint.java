@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
@@ -88,6 +89,14 @@ public final class ShardCheckpoint {
     submit(limits -> files.add(entry), done);
   }
 
+  /**
+   * Drops the cleaner offset of a log that moves away. Truncations elsewhere would not lower it, so
+   * it would apply to other records if the log returned.
+   */
+  public void dropCleaned(LogId id, Consumer<@Nullable Throwable> done) {
+    submit(limits -> files.dropCleaned(id), done);
+  }
+
   public void writeCleaned(Map<LogId, Long> offsets, Consumer<@Nullable Throwable> done) {
     submit(limits -> files.writeCleaned(share, offsets, limits), done);
   }
@@ -102,12 +111,19 @@ public final class ShardCheckpoint {
   }
 
   /**
-   * Lowers the checkpoint of a log that has opened below its checkpointed high watermark. New
-   * records will take those offsets, and would count as committed after the next crash. Serve the
-   * log within {@code done}, which runs immediately if the log is long enough.
+   * Lowers the checkpoint of a log that has opened shorter than it was. New records will take the
+   * lost offsets, and the old high watermark and summary would apply to them after the next crash.
+   * Serve the log within {@code done}, which runs immediately if the log is long enough.
+   *
+   * @param formerEndOffset the log end offset when this process closed the log, or 0
    */
-  public void lowerToEndOf(PartitionLog opened, Consumer<@Nullable Throwable> done) {
-    if (logDir.checkpointedHighWatermark(opened.id()) > opened.logEndOffset()) {
+  public void lowerToEndOf(
+      PartitionLog opened, long formerEndOffset, Consumer<@Nullable Throwable> done) {
+    LogDirCheckpoint.Entry entry = entry(opened.id());
+    LogSummary summary = entry == null ? null : entry.summary();
+    long knownEndOffset =
+        summary == null ? logDir.checkpointedHighWatermark(opened.id()) : summary.logEndOffset();
+    if (Math.max(knownEndOffset, formerEndOffset) > opened.logEndOffset()) {
       lower(opened.id(), opened.logEndOffset(), done);
     } else {
       done.accept(null);

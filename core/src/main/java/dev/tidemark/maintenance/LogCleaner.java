@@ -4,11 +4,13 @@ import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.log.CleanedSegment;
 import dev.tidemark.log.Cleaner;
 import dev.tidemark.log.CleanerBounds;
 import dev.tidemark.log.DirtySection;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PurgeMark;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
@@ -351,8 +353,12 @@ public final class LogCleaner {
   private boolean swapIn(Candidate candidate, Cleaner cleaner) {
     PartitionLog log = candidate.replica().log();
     try {
-      if (log.compaction().replaceSegments(cleaner.takeReady())) {
-        candidate.replica().marks().setPurgeMark(cleaner.purgeMark());
+      CleanedSegment cleaned = cleaner.takeReady();
+      if (log.compaction().replaceSegments(cleaned)) {
+        PurgeMark purged = cleaned.purgeMark();
+        if (purged != null) {
+          candidate.replica().marks().setPurgeMark(purged);
+        }
         deleteRemovedFiles(candidate.replica());
         return true;
       }

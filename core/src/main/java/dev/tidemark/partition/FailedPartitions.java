@@ -108,8 +108,9 @@ public final class FailedPartitions {
   /**
    * A failed partition. {@code served} is true if it has been open since the broker started, and so
    * needs a new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}.
+   * While it served, its log ended at or below {@code formerEndOffset}.
    */
-  private record Failed(LogId id, boolean served, long expectedEndOffset) {}
+  private record Failed(LogId id, boolean served, long expectedEndOffset, long formerEndOffset) {}
 
   FailedPartitions(
       Shard shard,
@@ -174,10 +175,10 @@ public final class FailedPartitions {
   private Failed withdraw(LogId id) {
     PartitionReplica role = partitions.role(id.topicId(), id.partition());
     if (role == null) {
-      return new Failed(id, true, 0);
+      return new Failed(id, true, 0, Long.MAX_VALUE);
     }
     withdrawals.onFailed(id, role.leaderEpoch());
-    return new Failed(id, true, role.storedEndOffset());
+    return new Failed(id, true, role.storedEndOffset(), role.log().logEndOffset());
   }
 
   private Failed markExpectedEnd(Failed entry) throws IOException {
@@ -189,14 +190,14 @@ public final class FailedPartitions {
   /** Handles a log that could not be opened. Its partition is offline. */
   void onOpenFailed(LogId id) {
     if (!health.isStopped() && !isKnown(id)) {
-      add(new Failed(id, false, 0));
+      add(new Failed(id, false, 0, 0));
     }
   }
 
   /** Schedules a partition that has just stopped serving to be reopened from this directory. */
   void interrupted(LogId id) {
     if (!health.isStopped() && !isKnown(id)) {
-      add(new Failed(id, true, 0));
+      add(new Failed(id, true, 0, Long.MAX_VALUE));
     }
   }
 
@@ -445,12 +446,13 @@ public final class FailedPartitions {
       return;
     }
 
+    Runnable lowerAndFinish =
+        () -> port.checkpoint(logDir).lowerToEndOf(log, entry.formerEndOffset(), finish);
     if (!entry.served() || !port.isLed(entry.id())) {
-      port.checkpoint(logDir).lowerToEndOf(log, finish);
+      lowerAndFinish.run();
       return;
     }
-    Reply<Integer> renewed =
-        Reply.of(leaderEpoch -> port.checkpoint(logDir).lowerToEndOf(log, finish), finish::accept);
+    Reply<Integer> renewed = Reply.of(leaderEpoch -> lowerAndFinish.run(), finish::accept);
     if (withdrawals.mayBeIntact(entry.id())) {
       port.renew(entry.id(), renewed);
     } else {

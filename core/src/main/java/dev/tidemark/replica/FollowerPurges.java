@@ -44,6 +44,14 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
   }
 
   /**
+   * Gives up a mark that was adopted from another leader. The records that follow are not purged as
+   * that leader's are, so the copy cannot continue there without missing their tombstones.
+   */
+  void limitPurgeMark() throws IOException {
+    adoptPurgeMark(follower.marks().purgeMark().limitedTo(follower.log().logEndOffset()));
+  }
+
+  /**
    * Persists the leader's purge mark as this replica's own. This replica will lack the same
    * tombstones and markers, and needs the mark for its own followers if it becomes leader.
    */

@@ -337,6 +337,10 @@ public final class PartitionFollower extends PartitionReplica {
       new FollowerPurges(this, truncation).adoptPurgeMark(PurgeMark.NONE);
       return step();
     }
+    if (purged == null && hasRecords && log().logEndOffset() < marks().purgeMark().endOffset()) {
+      new FollowerPurges(this, truncation).limitPurgeMark();
+      return step();
+    }
     if ((!isPrefixOfLeader && !response.epochVerified() && truncation.cannotBeCompared(leaderStart))
         || (hasRecords && truncation.isAllBelow(leaderStart, requireNonNull(records)))) {
       truncation.truncateFullyAndStartAt(leaderStart); // the records are fetched again afterwards

@@ -7,20 +7,26 @@ import org.junit.jupiter.api.Test;
 class CopySourceTest {
   private final LogFixture fixture = new LogFixture();
 
+  private void append(PartitionLog log, String key, String value) throws Exception {
+    log.append(
+        Batches.keyed(-1, 0, 0, false, fixture.clock.wallMs(), key, value), 1, AppendOrigin.CLIENT);
+  }
+
   @Test
-  void onlyACompactionThatMayRemoveUncopiedTombstonesOutdatesACopy() throws Exception {
+  void onlyTheRemovalOfATombstoneOutdatesACopyHoweverSoonItComes() throws Exception {
     fixture.settings = fixture.settings.withCompact(true).withDeleteRetentionMs(1_000);
     PartitionLog log = fixture.open();
-    fixture.append(log, 1, "a");
+    append(log, "a", "1");
+    append(log, "a", null);
+    CopySource earlier = new CopySource(log);
+    fixture.compact(log);
+    assertThat(earlier.isCopyOutdated(1)).isFalse();
+
+    fixture.clock.advanceMs(1_000);
+    append(log, "b", "1");
     CopySource source = new CopySource(log);
-
-    fixture.clock.advanceMs(999);
     fixture.compact(log);
-    fixture.clock.advanceMs(1);
-    assertThat(source.isCopyOutdated(1)).isFalse();
 
-    fixture.append(log, 1, "a");
-    fixture.compact(log);
     assertThat(source.isCopyOutdated(1)).isTrue();
     assertThat(new CopySource(log).isCopyOutdated(0)).isFalse();
   }

@@ -136,6 +136,15 @@ class LogCompactionTest {
     assertThat(records()).hasSize(501).isEqualTo(before.subList(1, before.size()));
   }
 
+  @Test
+  void aSegmentDoesNotGrowBeyondItsLargestSize() {
+    Segment full = new Segment(log.dir(), 7, Integer.MAX_VALUE - 99, 0);
+
+    assertThatThrownBy(() -> full.write(ByteBuffer.allocate(100)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("would exceed 2 GiB");
+  }
+
   /** The delete horizon becomes the base timestamp, which lengthens each timestamp delta. */
   @Test
   void nothingIsLostWhenBatchesGrowByTheirDeleteHorizon() throws Exception {

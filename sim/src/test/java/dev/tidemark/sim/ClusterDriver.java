@@ -456,6 +456,10 @@ final class ClusterDriver {
     return awaitResult(produce(broker, topic, -1, 5_000, values));
   }
 
+  @Nullable Object produceAll(int broker, String topic, MemoryRecords records) {
+    return awaitResult(produce(broker, produceRequest(topic, -1, 20_000, records)));
+  }
+
   /** Writes an idempotent producer's next value with acks=all and waits for the response. */
   @Nullable Object produceNext(int broker, String topic, int sequence, String value) {
     SimpleRecord record = new SimpleRecord(WALL_MS, value.getBytes(StandardCharsets.UTF_8));

@@ -5,23 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A log that opens below its checkpointed high watermark gets other records at those offsets. They
- * must not count as committed after the next crash.
+ * A log that opens shorter than its checkpoint gets other records at the lost offsets. The old
+ * checkpoint must not apply to them after the next crash.
  */
 class ShortenedLogTest {
-  private static final long CHECKPOINTED_MS = 11_000;
+  private static final long CHECKPOINTED_MS = 61_000;
 
   private ClusterDriver cluster;
   private ClusterNode node;
 
   @BeforeEach
   void commitAndCheckpoint() throws IOException {
-    cluster = new ClusterDriver(1, 2);
+    cluster =
+        new ClusterDriver(1, 2, Map.of("replica.high.watermark.checkpoint.interval.ms", "60000"));
     node = cluster.broker(1);
     cluster.create(
         "t", List.of(1, 2), "min.insync.replicas", "2", "unclean.leader.election.enable", "true");
@@ -34,7 +36,7 @@ class ShortenedLogTest {
   @Test
   void afterAPowerLoss() throws IOException {
     node.powerLoss();
-    emptySegment();
+    truncateSegment(0);
     node.start();
     cluster.disconnect(1);
 
@@ -43,32 +45,55 @@ class ShortenedLogTest {
 
   @Test
   void afterAFailedAppend() throws IOException {
-    node.machine().denyAccess(path -> path.contains("/t-0"));
-    assertThat(cluster.awaitResult(cluster.produce(1, "t", 1, 1_000, "d")))
-        .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    node.machine().denyAccess(path -> false);
-    emptySegment();
+    failAnAppend();
+    truncateSegment(0);
 
     assertThatANewRecordStaysUncommitted();
   }
 
-  private void assertThatANewRecordStaysUncommitted() throws IOException {
-    cluster.await(() -> cluster.leads(1, "t") && cluster.endOffset(1, "t") == 0);
+  @Test
+  void theOldSummaryDoesNotApplyToANewBatchOfTheSameSize() throws IOException {
+    long committedBytes = cluster.role(1, "t").log().sizeInBytes();
+    assertThat(cluster.awaitResult(cluster.produce(1, "t", 1, 1_000, "old")))
+        .isEqualTo(Errors.NONE);
+    cluster.runForMs(CHECKPOINTED_MS);
+    failAnAppend();
+    truncateSegment(committedBytes);
+    cluster.await(() -> cluster.leads(1, "t") && cluster.endOffset(1, "t") == 3);
+
+    appendAndRestart();
+
+    assertThat(cluster.role(1, "t").log().epochForOffset(3)).isPositive();
+  }
+
+  private void failAnAppend() {
+    node.machine().denyAccess(path -> path.contains("/t-0"));
+    assertThat(cluster.awaitResult(cluster.produce(1, "t", 1, 1_000, "d")))
+        .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    node.machine().denyAccess(path -> false);
+  }
+
+  private void appendAndRestart() {
     assertThat(cluster.awaitResult(cluster.produce(1, "t", 1, 1_000, "new")))
         .isEqualTo(Errors.NONE);
-
     node.kill();
     node.start();
     cluster.await(() -> cluster.leads(1, "t"));
+  }
+
+  private void assertThatANewRecordStaysUncommitted() throws IOException {
+    cluster.await(() -> cluster.leads(1, "t") && cluster.endOffset(1, "t") == 0);
+
+    appendAndRestart();
 
     assertThat(cluster.endOffset(1, "t")).isOne();
     assertThat(cluster.highWatermark(1, "t")).isZero();
   }
 
-  private void emptySegment() throws IOException {
+  private void truncateSegment(long bytes) throws IOException {
     Directory partition = node.metadataLogDir().directory("t-0");
     try (var segment = partition.open("00000000000000000000.log", Directory.OpenMode.READ_WRITE)) {
-      segment.truncate(0);
+      segment.truncate(bytes);
     }
   }
 }

@@ -1,0 +1,159 @@
+package dev.tidemark.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.replica.FetchHold;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+/** A deleted key stays deleted on every replica, wherever its log has been. */
+class DeletedKeysTest {
+  private ClusterDriver cluster;
+  private long timestampMs = 1_700_000_000_000L;
+
+  @Test
+  void afterAMoveBackToADirectoryThatHadACleanerOffset() throws Exception {
+    cluster = new ClusterDriver(1, 2);
+    cluster.addLogDirectory(1, new SeededRandomness(1));
+    cluster.runForMs(20_000);
+    create(List.of(1, 2));
+    stop(2);
+    List.of("a", "b", "c", "d", "e").forEach(key -> put(1, key, "old"));
+    rollAndCompact(1);
+    assertThat(log(1).compaction().cleanEndOffset()).isEqualTo(5);
+    moveToOtherDirectory();
+
+    stop(1);
+    cluster.broker(2).start(); // an unclean election
+    cluster.await(() -> cluster.leads(2, "t") && cluster.isUnfenced(2));
+    put(2, "deleted", "v");
+    put(2, "deleted", null);
+    List.of("a", "b", "c", "d", "e").forEach(key -> put(2, key, "new"));
+    startFirstBroker();
+    moveToOtherDirectory();
+    stop(1);
+    startFirstBroker();
+    rollAndCompact(2);
+    rollAndCompact(2);
+
+    assertThat(liveKeys(1)).containsExactly("a", "b", "c", "d", "e", "roll");
+  }
+
+  @Test
+  void afterACopyFromTwoLeadersOfWhichOneHasRemovedTheTombstone() throws Exception {
+    cluster = new ClusterDriver(1, 3, Map.of("replica.fetch.max.bytes", "1"));
+    assertThat(
+            cluster.configure(
+                ConfigResource.Type.BROKER, "2", "log.cleaner.backoff.ms", "86400000"))
+        .isEqualTo(Errors.NONE);
+    create(List.of(1, 2, 3));
+    follower().hold(FetchHold.HELD);
+    put(1, "deleted", "v");
+    put(1, "deleted", null);
+    put(1, "kept", "v");
+    rollAndCompact(1);
+    rollAndCompact(1);
+
+    fetchOnce();
+    assertThat(follower().marks().purgeMark().endOffset()).isEqualTo(2);
+    elect(List.of(2, 1, 3));
+    for (int fetch = 0; fetch < 5 && cluster.endOffset(3, "t") == 0; fetch++) {
+      fetchOnce();
+    }
+    assertThat(liveKeys(3)).containsExactly("deleted");
+    elect(List.of(1, 2, 3));
+    follower().hold(FetchHold.NONE);
+    cluster.await(() -> cluster.endOffset(3, "t") == cluster.endOffset(1, "t"));
+
+    assertThat(liveKeys(3)).containsExactly("kept", "roll");
+  }
+
+  private void create(List<Integer> replicas) {
+    cluster.create(
+        "t",
+        replicas,
+        ("min.insync.replicas 1 unclean.leader.election.enable true cleanup.policy compact"
+                + " segment.ms 60000 delete.retention.ms 10000 min.cleanable.dirty.ratio 0.01")
+            .split(" "));
+  }
+
+  private void put(int broker, String key, String value) {
+    var record =
+        new SimpleRecord(
+            timestampMs, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
+    assertThat(cluster.produceAll(broker, "t", MemoryRecords.withRecords(Compression.NONE, record)))
+        .isEqualTo(Errors.NONE);
+  }
+
+  private void rollAndCompact(int leader) {
+    timestampMs += 100_000;
+    put(leader, "roll", "v");
+    cluster.runForMs(25_000);
+  }
+
+  private void moveToOtherDirectory() {
+    boolean wasInData = cluster.hasDirectory(1, "t");
+    cluster.move(1, "t", wasInData ? "/other" : "/data");
+    cluster.await(() -> cluster.hasDirectory(1, "t") != wasInData && cluster.role(1, "t") != null);
+    cluster.runForMs(11_000);
+  }
+
+  private void stop(int broker) {
+    cluster.broker(broker).stop();
+    cluster.await(cluster.broker(broker)::isStopped);
+  }
+
+  private void startFirstBroker() {
+    cluster.broker(1).start();
+    cluster.await(() -> cluster.isr("t").size() == 2);
+  }
+
+  private void elect(List<Integer> replicas) {
+    cluster.reassign("t", replicas);
+    cluster.runForMs(1_000);
+    cluster.elect("t");
+    int leader = replicas.get(0);
+    cluster.await(() -> cluster.leads(leader, "t") && cluster.follows(3, "t", leader));
+  }
+
+  private PartitionFollower follower() {
+    return (PartitionFollower) cluster.role(3, "t");
+  }
+
+  private void fetchOnce() {
+    follower().hold(FetchHold.ONE_FETCH);
+    cluster.runForMs(2_000);
+  }
+
+  private PartitionLog log(int broker) {
+    return cluster.role(broker, "t").log();
+  }
+
+  private Set<String> liveKeys(int broker) throws Exception {
+    PartitionLog log = log(broker);
+    Set<String> keys = new TreeSet<>();
+    for (long next = log.logStartOffset(); next < log.logEndOffset(); ) {
+      LogRead read = log.read(next, 1 << 20, true, log.logEndOffset());
+      for (Record record : MemoryRecords.readableRecords(read.copyAndRelease(1 << 20)).records()) {
+        String key = UTF_8.decode(record.key()).toString();
+        boolean unused = record.hasValue() ? keys.add(key) : keys.remove(key);
+      }
+      next = read.nextOffset();
+    }
+    return keys;
+  }
+}
