@@ -5,6 +5,7 @@ import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +141,7 @@ final class CheckpointFiles {
   }
 
   void dropCleaned(LogId id) throws IOException {
-    lowerCleanedFile(Map.of(id, GONE));
+    lowerCleanedFile(Collections.singletonMap(id, GONE));
   }
 
   private void lowerCleanedFile(Map<LogId, Long> endOffsets) throws IOException {

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.metadata.BrokerControlConfig;
+import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
 import dev.tidemark.protocol.AdminRequests;
@@ -46,7 +47,11 @@ final class ControlledCluster {
   final FakeShard control = new FakeShard();
   final FakeShard data = new FakeShard();
   final FakeMetadataLog log = new FakeMetadataLog();
-  final MetadataView view = new MetadataView();
+  private final List<MetadataListener> listeners = new ArrayList<>();
+
+  /** The view of the current controller's process. */
+  MetadataView view;
+
   final Map<Integer, Long> epochs = new TreeMap<>();
   final List<PendingProbe> probes = new ArrayList<>();
   final Map<Integer, String> racks = new TreeMap<>();
@@ -83,7 +88,15 @@ final class ControlledCluster {
     start();
   }
 
+  /** Adds a listener to the views of this controller and all later ones. */
+  void addListener(MetadataListener listener) {
+    listeners.add(listener);
+    view.addListener(listener);
+  }
+
   private Controller newController(BrokerControlConfig settings) {
+    view = new MetadataView();
+    listeners.forEach(view::addListener);
     return new Controller(
         log,
         view,

@@ -57,10 +57,10 @@ class ControllerPropertiesTest {
       this.seed = seed;
       this.random = new Random(seed);
       images.add(cluster.view.image());
-      cluster.view.addListener(new MetadataInvariants());
-      cluster.view.addListener((delta, image) -> images.add(image));
+      cluster.addListener(new MetadataInvariants());
+      cluster.addListener((delta, image) -> images.add(image));
       this.records = new ModelData(cluster, brokers, random);
-      cluster.view.addListener(records);
+      cluster.addListener(records);
       for (int id = 1; id <= BROKERS; id++) {
         brokers.add(new ModelBroker(id, cluster, images, records::reports));
       }
