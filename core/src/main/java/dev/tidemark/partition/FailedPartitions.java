@@ -452,7 +452,7 @@ public final class FailedPartitions {
       lowerAndFinish.run();
       return;
     }
-    Reply<Integer> renewed = Reply.of(leaderEpoch -> lowerAndFinish.run(), finish::accept);
+    Reply<Integer> renewed = Reply.of(leaderEpoch -> lowerAndFinish.run(), finish);
     if (withdrawals.mayBeIntact(entry.id())) {
       port.renew(entry.id(), renewed);
     } else {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -245,6 +246,26 @@ class InjectedExceptionsTest {
                           .setPartitions(List.of(partition))));
       cluster.awaitResult(cluster.send(1, ApiKeys.FETCH, (short) 12, fetch, response -> ""));
     }
+    cluster.runForMs(20_000);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(cluster.heldFrames()).noneMatch(holder -> holder.contains(".log"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+  void aFollowersFetchThatFailsReleasesItsSlices(int sitesToPass) throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 2);
+    cluster.create("t", List.of(1, 2), "leader.replication.throttled.replicas", "*");
+    assertThat(
+            cluster.configure(
+                ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate", "1000000"))
+        .isEqualTo(Errors.NONE);
+    cluster.runForMs(1_000);
+    ExceptionTrap trap = ExceptionTrap.inPackage("fetch", PortCall.CLOCK, sitesToPass);
+    cluster.broker(1).machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
+
+    cluster.produceAll(1, "t", "x".repeat(100_000));
     cluster.runForMs(20_000);
 
     assertThat(trap.thrown()).isNotNull();

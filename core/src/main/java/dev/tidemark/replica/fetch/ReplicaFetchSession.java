@@ -338,6 +338,15 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
 
   private void continueReading(FetchRequestData request, Reading current) {
     reading = null;
+    try {
+      readAndRespond(request, current);
+    } catch (RuntimeException e) {
+      release(current.parts);
+      throw e;
+    }
+  }
+
+  private void readAndRespond(FetchRequestData request, Reading current) {
     readChanged(request, current);
     if (current.left > 0) {
       current.nextStep = timers.schedule(0, () -> continueReading(request, current));
@@ -360,10 +369,16 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     boolean minor = false;
     for (Part part : parts) {
       minor |= part.partition().hasMinorChange(part.data());
-      SessionPartition.release(part.data());
       enqueue(part.partition());
     }
+    release(parts);
     return minor;
+  }
+
+  /** Empties the list, which holds only parts whose file slices this session still owns. */
+  private static void release(List<Part> parts) {
+    parts.forEach(part -> SessionPartition.release(part.data()));
+    parts.clear();
   }
 
   private void keepWaiting(FetchRequestData request, List<Part> parts) {
@@ -466,6 +481,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
       }
     }
     response.responses().addAll(topics.values());
+    parts.clear(); // the response owns the slices now
     if (callback != null) {
       callback.send(response);
     }
