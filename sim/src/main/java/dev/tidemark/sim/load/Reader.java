@@ -6,6 +6,7 @@ import dev.tidemark.sim.check.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reader {
   private static final int PERCENT_REREADS = 2;
   private static final int PERCENT_ANY_NODE = 5;
+  private static final int FINAL_FETCH_BYTES = 20_000;
 
   /** The errors after which the consumer retries; an unexpected error is a violation. */
   private static final Set<Errors> RETRIABLE =
@@ -83,12 +85,13 @@ public final class Reader {
         position = client.randomness().nextInt((int) furthest);
       }
       int nodeId = client.randomness().chance(PERCENT_ANY_NODE) ? client.anyNode() : leader;
-      client.call(
-          nodeId,
-          ApiKeys.FETCH,
-          PartitionFetch.VERSION,
-          PartitionFetch.request(client.topic(), partition, position),
-          this::onResponse);
+      FetchRequestData request = PartitionFetch.request(client.topic(), partition, position);
+      if (!rereads) {
+        // Each Fetch queues behind the long polls of the partitions that are read to their end.
+        request.setMaxBytes(FINAL_FETCH_BYTES);
+        request.topics().get(0).partitions().get(0).setPartitionMaxBytes(FINAL_FETCH_BYTES);
+      }
+      client.call(nodeId, ApiKeys.FETCH, PartitionFetch.VERSION, request, this::onResponse);
     }
 
     private void retry() {
