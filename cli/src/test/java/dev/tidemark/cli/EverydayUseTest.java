@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -100,7 +102,7 @@ class EverydayUseTest {
           ["a"]                               | no JSON object
           {"key":"a"}                         | has no value
           {"vaule":"a"}                       | unknown field "vaule"
-          {"value":{"a":1}}                   | tojson
+          {"value":{"a":1}}                   | else tojson end
           {"value":"a","valueBase64":"YQ=="}  | has both
           {"valueBase64":"*"}                 | standard Base64
           {"value":"\\ud800"}                 | not valid Unicode
@@ -198,12 +200,48 @@ class EverydayUseTest {
   }
 
   @Test
-  void aDeletionThatTheBrokerRejectsFails() {
+  void aCompactedTopicRejectsADeletionEvenInADryRun() {
     output("topic create table -p 1 --config cleanup.policy=compact");
     run("k:v\n", "produce table --key-separator :").requireSuccess();
 
-    run("", "topic delete-records table --before latest")
-        .requireRejected(1, "1 of 1 partitions", "table-0");
+    run("", "topic delete-records table --before latest --dry-run")
+        .requireRejected(1, "cleanup.policy=compact", "tombstones");
+  }
+
+  @Test
+  void aRejectedWriteNamesItsLineAndExactlyThoseThatAreMissing() {
+    output("topic create keyed -p 1 --config cleanup.policy=compact");
+    String lines =
+        IntStream.rangeClosed(1, 5_000)
+            .mapToObj(
+                i ->
+                    "{\"key\":%s,\"value\":\"%d\"}\n"
+                        .formatted(i == 2_000 ? null : "\"" + i + "\"", i))
+            .collect(Collectors.joining());
+
+    CommandUnderTest failed = run(lines, "produce keyed --format json");
+
+    failed.requireRejected(1, "line 2000: ", "without a key");
+    Matcher report =
+        Pattern.compile("not acknowledged: lines (\\d+)-?(\\d*); not sent: any after line (\\d+)")
+            .matcher(failed.err());
+    assertThat(report.find()).as(failed.err()).isTrue();
+    int first = Integer.parseInt(report.group(1));
+    int last = report.group(2).isEmpty() ? first : Integer.parseInt(report.group(2));
+    assertThat(output("consume keyed" + READ_ALL).lines().map(Integer::valueOf))
+        .containsExactlyElementsOf(
+            IntStream.rangeClosed(1, Integer.parseInt(report.group(3)))
+                .filter(line -> line < first || line > last)
+                .boxed()
+                .toList());
+  }
+
+  @Test
+  void aTimestampInSecondsGetsAWarning() {
+    String line = "{\"value\":\"v\",\"timestamp\":1798503229}\n";
+
+    assertThat(run(line + line, "produce seconds --format json").requireSuccess().err())
+        .containsOnlyOnce("1970-01-21");
   }
 
   @Test
@@ -254,6 +292,7 @@ class EverydayUseTest {
           produce empty --tombstones                              | needs --key-separator
           produce empty --format json --key-separator :           | apply to text
           topic delete-records empty --before now                 | earliest, latest or an offset
+          topic delete-records empty --before 2999-01-01T00:00Z   | in the future
           group reset-offsets g --to latest                       | --topic or --all-topics
           group reset-offsets g --all-topics -p 0 --to latest     | --partition needs --topic
           group reset-offsets g --topic empty                     | --to or --shift-by

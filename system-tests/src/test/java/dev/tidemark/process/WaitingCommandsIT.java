@@ -48,6 +48,9 @@ class WaitingCommandsIT {
       assertThat(produce(cluster, "strict").err())
           .contains("Waiting: " + cause, "start broker 3", "failed after 0 records: " + cause);
       assertThat(produce(cluster, "single").err()).contains("Waiting: single-0 has no leader");
+      String consume = "consume single --timeout-ms 1";
+      assertThat(CommandUnderTest.against(cluster.node(1).bootstrap(), "", consume).err())
+          .contains("Waiting: single-0 has no leader");
     }
   }
 }

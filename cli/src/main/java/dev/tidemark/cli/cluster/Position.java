@@ -64,6 +64,10 @@ public final class Position {
             .formatted(option, text));
   }
 
+  public boolean isInFuture() {
+    return timeMs != null && timeMs > System.currentTimeMillis();
+  }
+
   public boolean isOffset() {
     return offset != null;
   }

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -161,6 +162,21 @@ public final class Topics {
       }
     }
     return own;
+  }
+
+  /** The value that applies to the topic; null if it cannot be read in time, or is denied. */
+  public static @Nullable String effectiveConfig(
+      Admin admin, String name, String key, int timeoutMs) throws InterruptedException {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    var options = new DescribeConfigsOptions().timeoutMs(timeoutMs);
+    try {
+      Config config =
+          AdminCommand.await(admin.describeConfigs(List.of(resource), options).all()).get(resource);
+      ConfigEntry entry = config == null ? null : config.get(key);
+      return entry == null ? null : entry.value();
+    } catch (CommandException e) {
+      return null;
+    }
   }
 
   /** Returns the smallest number of replicas of any partition. */

@@ -23,4 +23,9 @@ public final class FailureText {
     }
     return message.strip().replaceAll("\\s*\\R\\s*", " ");
   }
+
+  /** Like {@link #of}, without a final period, for the middle of a sentence. */
+  public static String clause(Throwable failure) {
+    return of(failure).replaceFirst("\\.$", "");
+  }
 }

@@ -161,8 +161,8 @@ final class LostTailReplayCommand extends AdminCommand {
       written.put(record.offset(), producer.send(copy).get());
     } catch (ExecutionException | KafkaException e) {
       throw CommandException.failed(
-          "writing offset %d failed, and later ones were not tried: %s; check whether %s has it, then continue with --offsets"
-              .formatted(record.offset(), FailureText.of(e), copy.topic()),
+          "writing offset %d failed, and later ones were not tried: %s; after a timeout, %s may have it anyway; continue with --offsets"
+              .formatted(record.offset(), FailureText.clause(e), copy.topic()),
           e);
     }
   }

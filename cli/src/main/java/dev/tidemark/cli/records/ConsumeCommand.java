@@ -23,6 +23,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
@@ -87,6 +88,9 @@ public final class ConsumeCommand implements Callable<Integer> {
       description = "A Kafka consumer config; may be repeated.")
   Properties properties = new Properties();
 
+  /** Whether {@link SkippedOffsets} replaces the consumer's {@code auto.offset.reset}. */
+  private boolean resetsItself;
+
   @Override
   public Integer call() throws CommandException {
     validateArguments();
@@ -102,6 +106,10 @@ public final class ConsumeCommand implements Callable<Integer> {
       printAll(consumer, new BufferedOutputStream(System.out));
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
+    } catch (TimeoutException e) {
+      throw CommandException.failed(
+          "reading %s failed: a partition has no leader, or its leader does not respond (%s); see 'tidemark doctor'"
+              .formatted(topic, FailureText.clause(e)));
     } catch (KafkaException e) {
       throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e));
     } catch (IOException e) {
@@ -144,8 +152,12 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private Properties consumerConfigs() throws CommandException {
     Properties configs = bootstrap.clientProperties(properties);
-    configs.putIfAbsent(
-        "auto.offset.reset", start.fromBeginning || start.seeks() ? "earliest" : "latest");
+    String reset = start.fromBeginning || start.seeks() ? "earliest" : "latest";
+    resetsItself =
+        group == null
+            && !configs.containsKey("group.id")
+            && !configs.containsKey("auto.offset.reset");
+    configs.putIfAbsent("auto.offset.reset", resetsItself ? "none" : reset);
     if (isolation != null) {
       configs.put("isolation.level", isolation.toString());
     }
@@ -202,6 +214,11 @@ public final class ConsumeCommand implements Callable<Integer> {
     List<TopicPartition> partitions = new ArrayList<>();
     for (PartitionInfo one : consumer.partitionsFor(topic)) {
       partitions.add(new TopicPartition(topic, one.partition()));
+      boolean isRead = partition == null || partition == one.partition();
+      if (isRead && (one.leader() == null || one.leader().isEmpty())) {
+        System.err.printf(
+            "Waiting: %s-%d has no leader; see 'tidemark doctor'.%n", topic, one.partition());
+      }
     }
     if (partitions.isEmpty()) {
       throw Topics.unknown(topic);
@@ -213,20 +230,21 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (partition != null) {
       partitions = List.of(Topics.requirePartition(topic, partition, partitions.size()));
     }
-    start.assign(consumer, partitions);
+    start.assign(consumer, partitions, resetsItself);
   }
 
   private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out)
       throws IOException, CommandException {
     EndOffsets ends =
         exitAtEnd ? new EndOffsets(consumer, consumer.endOffsets(consumer.assignment())) : null;
+    SkippedOffsets skipped = new SkippedOffsets(consumer);
     long printed = 0;
     long idleSinceNs = System.nanoTime();
     while (printed < maxMessages && (ends == null || !ends.areReached())) {
       if (ends != null) {
         ends.requireProgress();
       }
-      ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+      ConsumerRecords<byte[], byte[]> records = skipped.poll(POLL);
       for (ConsumerRecord<byte[], byte[]> record : records) {
         if (printed == maxMessages) {
           rewindTo(consumer, record);
@@ -240,8 +258,15 @@ public final class ConsumeCommand implements Callable<Integer> {
       if (!records.isEmpty()) {
         idleSinceNs = nowNs;
       } else if ((nowNs - idleSinceNs) / 1_000_000 >= timeoutMs) {
-        return;
+        break;
       }
+    }
+    if (exitAtEnd && skipped.hasSkipped()) {
+      throw CommandException.failed(
+          "the output is incomplete, because records were deleted during the read; read faster, or raise retention.ms");
+    }
+    if (exitAtEnd && resetsItself && !start.fromBeginning && !start.seeks()) {
+      System.err.println("The read started at the end; add --from-beginning or --last N.");
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions.Format;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,8 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code produce} that turn a line into a record. */
 final class InputLines {
+  private static final long YEAR_2001_SECONDS = 1_000_000_000;
+
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
@@ -43,6 +46,7 @@ final class InputLines {
   List<String> headerTexts = new ArrayList<>();
 
   private final List<Header> headers = new ArrayList<>();
+  private boolean hasWarned;
 
   void validate() throws CommandException {
     for (String text : headerTexts) {
@@ -74,7 +78,7 @@ final class InputLines {
   @Nullable ProducerRecord<byte[], byte[]> parse(
       byte[] line, String topic, @Nullable Integer partition) throws InvalidLineException {
     if (format == Format.JSON) {
-      return isBlank(line) ? null : JsonLine.parse(line, topic, partition, headers);
+      return isBlank(line) ? null : warnOfSeconds(JsonLine.parse(line, topic, partition, headers));
     }
     if (keySeparator == null) {
       return new ProducerRecord<>(topic, partition, (byte[]) null, line, headers);
@@ -96,6 +100,18 @@ final class InputLines {
         Arrays.copyOf(line, at),
         tombstones && value.length == 0 ? null : value,
         headers);
+  }
+
+  /** Such a time is valid, but lies in early 1970, so retention deletes the record at once. */
+  private ProducerRecord<byte[], byte[]> warnOfSeconds(ProducerRecord<byte[], byte[]> record) {
+    Long time = record.timestamp();
+    if (!hasWarned && time != null && time >= YEAR_2001_SECONDS && time < 10 * YEAR_2001_SECONDS) {
+      hasWarned = true;
+      System.err.printf(
+          "Warning: the timestamp %d is taken as milliseconds, which is %s; retention may delete the record at once.%n",
+          time, Instant.ofEpochMilli(time));
+    }
+    return record;
   }
 
   private static boolean isBlank(byte[] line) {

@@ -47,7 +47,7 @@ final class JsonLine {
 
   private static final Set<String> HEADER_FIELDS = Set.of("key", "value", "valueBase64");
   private static final String SHAPE =
-      "give one object per line, such as {\"key\":\"k\",\"value\":\"v\"}, or leave --format out to write each line as a value";
+      "give one object per line, in UTF-8 and with LF or CR LF line ends, such as {\"key\":\"k\",\"value\":\"v\"}, or leave --format out to write each line as a value";
   private static final int MAX_SHOWN_CHARS = 80;
 
   private JsonLine() {}
@@ -82,11 +82,11 @@ final class JsonLine {
     }
     List<Header> headers = headers(record.path("headers"));
     headers.addAll(extraHeaders);
-    Long named = number(record, "partition", Integer.MAX_VALUE);
+    Long named = number(record, "partition", Integer.MAX_VALUE, "a whole number from 0");
     return new ProducerRecord<>(
         topic,
         partition != null || named == null ? partition : Integer.valueOf(named.intValue()),
-        number(record, "timestamp", Long.MAX_VALUE),
+        number(record, "timestamp", Long.MAX_VALUE, "whole milliseconds since 1970"),
         bytes(record, "key"),
         bytes(record, "value"),
         headers);
@@ -139,7 +139,7 @@ final class JsonLine {
     return headers;
   }
 
-  private static @Nullable Long number(JsonNode object, String name, long max)
+  private static @Nullable Long number(JsonNode object, String name, long max, String expected)
       throws InvalidLineException {
     if (!object.hasNonNull(name)) {
       return null;
@@ -150,7 +150,7 @@ final class JsonLine {
         || node.longValue() < 0
         || node.longValue() > max) {
       throw new InvalidLineException(
-          "has an invalid " + name, "give a whole number from 0 to " + max + ", or leave it out");
+          "has an invalid " + name, "give " + expected + ", or leave it out");
     }
     return node.longValue();
   }
@@ -169,7 +169,8 @@ final class JsonLine {
     if (text == null) {
       throw new InvalidLineException(
           "has a " + field + " that is not a string",
-          "quote it; jq does that with '.%s |= tojson'".formatted(field));
+          "quote it; jq does that with '.%s |= if type == \"string\" or . == null then . else tojson end'"
+              .formatted(field));
     }
     if (isBase64) {
       try {

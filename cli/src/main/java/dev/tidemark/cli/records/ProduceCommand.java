@@ -93,14 +93,15 @@ public final class ProduceCommand implements Callable<Integer> {
   private void write(Properties configs, Admin admin, WriteProgress progress)
       throws CommandException, IOException, InterruptedException {
     try (RecordSink sink =
-        printToken
-            ? new RecordSink.WithTokens(configs, progress::onOutcome)
-            : new RecordSink.Plain(configs, progress::onOutcome)) {
+        printToken ? new RecordSink.WithTokens(configs) : new RecordSink.Plain(configs)) {
       sendAll(sink, admin, progress);
     } catch (KafkaException e) {
-      throw failed(e, progress);
+      if (progress.lastLine() == 0) {
+        throw CommandException.failed(failurePrefix(progress) + FailureText.of(e));
+      }
+      progress.failed().add(progress.lastLine(), e);
     }
-    Exception failure = progress.failure();
+    FailedLines.Cause failure = progress.failed().cause();
     if (failure != null) {
       throw failed(failure, progress);
     }
@@ -173,16 +174,20 @@ public final class ProduceCommand implements Callable<Integer> {
     return count + (count == 1 ? " record" : " records");
   }
 
-  private CommandException failed(Exception failure, WriteProgress progress) {
-    String cause = progress.cause();
+  private String failurePrefix(WriteProgress progress) {
+    return "writing to " + topic + " failed after " + records(progress) + ": ";
+  }
+
+  private CommandException failed(FailedLines.Cause failure, WriteProgress progress) {
+    String stall = progress.cause();
+    String reason = "line " + failure.line() + ": " + FailureText.clause(failure.exception());
     return CommandException.failed(
-        "writing to %s failed after %s: %s"
+        "%s%s; not acknowledged: lines %s; not sent: any after line %d; all other lines were written"
             .formatted(
-                topic,
-                records(progress),
-                cause == null
-                    ? FailureText.of(failure)
-                    : cause + " (" + FailureText.of(failure) + ")"));
+                failurePrefix(progress),
+                stall == null ? reason : stall + " (" + reason + ")",
+                progress.failed().ranges(),
+                progress.lastLine()));
   }
 
   private void sendAll(RecordSink sink, Admin admin, WriteProgress progress)
@@ -195,17 +200,19 @@ public final class ProduceCommand implements Callable<Integer> {
         ProducerRecord<byte[], byte[]> record = input.parse(line, topic, partition);
         if (record != null) {
           requireNamedPartition(admin, record);
-          progress.onSending();
-          sink.send(record);
+          sink.send(record, progress.onSending(number));
         }
       } catch (InvalidLineException e) {
         sink.flush();
+        if (progress.failed().cause() != null) {
+          return;
+        }
         throw CommandException.failed(
             "line %d %s; %s written before it; %s"
                 .formatted(number, e.getMessage(), records(progress), e.remedy()));
       }
-      if (progress.failure() != null) {
-        return;
+      if (progress.failed().cause() != null) {
+        break;
       }
       if (lines.wouldBlock()) {
         sink.flush(); // interactive input: deliver each line immediately

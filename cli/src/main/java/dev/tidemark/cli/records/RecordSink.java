@@ -9,7 +9,6 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * or as the exception.
  */
 interface RecordSink extends AutoCloseable {
-  void send(ProducerRecord<byte[], byte[]> record);
+  void send(ProducerRecord<byte[], byte[]> record, Consumer<@Nullable Exception> outcome);
 
   /** Waits for the outcomes of all records sent. */
   void flush();
@@ -36,16 +35,14 @@ interface RecordSink extends AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Producer<byte[], byte[]> producer;
-    private final Callback callback;
 
-    Plain(Properties configs, Consumer<@Nullable Exception> outcomes) {
+    Plain(Properties configs) {
       producer = new KafkaProducer<>(configs, new ByteArraySerializer(), new ByteArraySerializer());
-      callback = (metadata, error) -> outcomes.accept(error);
     }
 
     @Override
-    public void send(ProducerRecord<byte[], byte[]> record) {
-      var unused = producer.send(record, callback);
+    public void send(ProducerRecord<byte[], byte[]> record, Consumer<@Nullable Exception> outcome) {
+      var unused = producer.send(record, (metadata, error) -> outcome.accept(error));
     }
 
     @Override
@@ -64,19 +61,19 @@ interface RecordSink extends AutoCloseable {
     private static final int MAX_PENDING = 10_000;
 
     private final TidemarkClient client;
-    private final Consumer<@Nullable Exception> outcomes;
-    private final Deque<CompletableFuture<Token>> pending = new ArrayDeque<>();
+    private final Deque<Write> pending = new ArrayDeque<>();
     private boolean failed;
 
-    WithTokens(Properties configs, Consumer<@Nullable Exception> outcomes) {
+    private record Write(CompletableFuture<Token> token, Consumer<@Nullable Exception> outcome) {}
+
+    WithTokens(Properties configs) {
       this.client = TidemarkClient.connect(Utils.propsToMap(configs));
-      this.outcomes = outcomes;
     }
 
     @Override
-    public void send(ProducerRecord<byte[], byte[]> record) {
-      pending.add(client.send(record));
-      if (pending.size() == MAX_PENDING || pending.getLast().isCompletedExceptionally()) {
+    public void send(ProducerRecord<byte[], byte[]> record, Consumer<@Nullable Exception> outcome) {
+      pending.add(new Write(client.send(record), outcome));
+      if (pending.size() == MAX_PENDING || pending.getLast().token().isCompletedExceptionally()) {
         flush();
       }
     }
@@ -84,15 +81,16 @@ interface RecordSink extends AutoCloseable {
     @Override
     public void flush() {
       while (!pending.isEmpty()) {
+        Write write = pending.remove();
         try {
-          Token token = pending.remove().join();
+          Token token = write.token().join();
           if (!failed) {
             System.out.println(token);
           }
-          outcomes.accept(null);
+          write.outcome().accept(null);
         } catch (CompletionException e) {
           failed = true;
-          outcomes.accept(e);
+          write.outcome().accept(e.getCause() instanceof Exception cause ? cause : e);
         }
       }
     }

@@ -68,8 +68,13 @@ final class StartOptions {
     }
   }
 
-  /** Assigns the partitions, and seeks to the start. */
-  void assign(Consumer<byte[], byte[]> consumer, List<TopicPartition> partitions)
+  /**
+   * Assigns the partitions, and seeks to the start.
+   *
+   * @param needsPosition whether the consumer has no reset policy to find its own start
+   */
+  void assign(
+      Consumer<byte[], byte[]> consumer, List<TopicPartition> partitions, boolean needsPosition)
       throws CommandException {
     Map<TopicPartition, Long> starts = new HashMap<>();
     if (offset != null) {
@@ -81,6 +86,11 @@ final class StartOptions {
     }
     consumer.assign(partitions);
     starts.forEach(consumer::seek);
+    if (needsPosition && fromBeginning) {
+      consumer.seekToBeginning(partitions);
+    } else if (needsPosition && !seeks()) {
+      consumer.seekToEnd(partitions);
+    }
   }
 
   /** The consumer would silently reset an offset that is out of range. */

@@ -4,7 +4,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the outcomes of writes, and says on standard error why they wait. Thread-safe. */
@@ -21,9 +21,10 @@ final class WriteProgress implements AutoCloseable {
   private final WriteStall stall;
   private final AtomicLong sent = new AtomicLong();
   private final AtomicLong acknowledged = new AtomicLong();
-  private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+  private final FailedLines failed = new FailedLines();
   private final ScheduledExecutorService watcher = Executors.newSingleThreadScheduledExecutor();
   private volatile long progressNs;
+  private volatile long lastLine;
   private volatile @Nullable String cause;
 
   WriteProgress(WriteStall stall) {
@@ -36,22 +37,26 @@ final class WriteProgress implements AutoCloseable {
             this::check, CHECK_INTERVAL_MS, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Call before the record is handed to the producer, which may block. */
-  void onSending() {
+  /**
+   * Call before the line's record is handed to the producer, which may block. Returns the receiver
+   * of its outcome, which is null for success.
+   */
+  Consumer<@Nullable Exception> onSending(long line) {
+    lastLine = line;
     if (sent.get() == acknowledged.get()) {
       progressNs = System.nanoTime();
     }
     sent.incrementAndGet();
+    return outcome -> onOutcome(line, outcome);
   }
 
-  /** {@code outcome} is null for success. */
-  void onOutcome(@Nullable Exception outcome) {
+  private void onOutcome(long line, @Nullable Exception outcome) {
     if (outcome == null) {
       progressNs = System.nanoTime();
       acknowledged.incrementAndGet();
       cause = null;
     } else {
-      failure.compareAndSet(null, outcome);
+      failed.add(line, outcome);
     }
   }
 
@@ -59,9 +64,13 @@ final class WriteProgress implements AutoCloseable {
     return acknowledged.get();
   }
 
-  /** The first failure. */
-  @Nullable Exception failure() {
-    return failure.get();
+  FailedLines failed() {
+    return failed;
+  }
+
+  /** The last line that was handed to the producer. */
+  long lastLine() {
+    return lastLine;
   }
 
   /** Why the writes were last found to wait; null if one has succeeded since. */
@@ -70,7 +79,7 @@ final class WriteProgress implements AutoCloseable {
   }
 
   private long stalledMs() {
-    boolean waits = sent.get() > acknowledged.get() && failure.get() == null;
+    boolean waits = sent.get() > acknowledged.get() && failed.cause() == null;
     return waits ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - progressNs) : 0;
   }
 
@@ -83,7 +92,8 @@ final class WriteProgress implements AutoCloseable {
       if (found == null && cause == null && stalledMs() >= UNEXPLAINED_AFTER_MS) {
         found = UNEXPLAINED;
       }
-      if (found != null && !found.equals(cause) && stalledMs() >= DIAGNOSE_AFTER_MS) {
+      boolean isVaguer = cause != null && WriteStall.NO_RESPONSE.equals(found);
+      if (found != null && !found.equals(cause) && !isVaguer && stalledMs() >= DIAGNOSE_AFTER_MS) {
         cause = found;
         System.err.println("Waiting: " + found + ".");
       }

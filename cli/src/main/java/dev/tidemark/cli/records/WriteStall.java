@@ -2,6 +2,7 @@ package dev.tidemark.cli.records;
 
 import dev.tidemark.cli.cluster.ClusterState;
 import dev.tidemark.cli.cluster.Reassignments;
+import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.Controllers;
@@ -10,13 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param partition null if the writes may go to any partition
  */
 record WriteStall(Admin admin, String topic, @Nullable Integer partition, boolean waitsForIsr) {
+  static final String NO_RESPONSE = "a broker does not respond; see 'tidemark doctor'";
+
   private static final int TIMEOUT_MS = 1_500;
 
   /** Returns the cause with its remedy, or null if the cluster shows none. */
@@ -42,7 +41,7 @@ record WriteStall(Admin admin, String topic, @Nullable Integer partition, boolea
       }
     } catch (CommandException e) {
       if (e.getCause() instanceof TimeoutException) {
-        return "a broker does not respond; see 'tidemark doctor'";
+        return NO_RESPONSE;
       }
     }
     return Controllers.hasActive(admin)
@@ -77,16 +76,8 @@ record WriteStall(Admin admin, String topic, @Nullable Integer partition, boolea
 
   /** Returns 0 if the config cannot be read. */
   private int minIsr() throws InterruptedException {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    var options = new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS);
-    try {
-      Config config =
-          AdminCommand.await(admin.describeConfigs(List.of(resource), options).all()).get(resource);
-      ConfigEntry entry =
-          config == null ? null : config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-      return entry == null ? 0 : Integer.parseInt(entry.value());
-    } catch (CommandException e) {
-      return 0;
-    }
+    String value =
+        Topics.effectiveConfig(admin, topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, TIMEOUT_MS);
+    return value == null ? 0 : Integer.parseInt(value);
   }
 }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,6 +27,8 @@ import picocli.CommandLine.Parameters;
     name = "delete-records",
     description = "Deletes the records before a position, by raising the log start offset.")
 final class TopicDeleteRecordsCommand extends AdminCommand {
+  private static final int TIMEOUT_MS = 5_000;
+
   @Mixin OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "NAME", description = "The topic's name.")
@@ -56,6 +59,10 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
   protected void validateArguments() throws CommandException {
     Topics.requireName(name);
     position = Position.parse("--before", before);
+    if (position.isInFuture()) {
+      throw CommandException.usage(
+          "--before " + before + " is in the future; to delete all records, give --before latest");
+    }
   }
 
   @Override
@@ -65,6 +72,13 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
       throw CommandException.usage(
           "an offset needs --partition, since %s has %d partitions"
               .formatted(name, selected.size()));
+    }
+    String policy =
+        Topics.effectiveConfig(admin, name, TopicConfig.CLEANUP_POLICY_CONFIG, TIMEOUT_MS);
+    if (TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)) {
+      throw CommandException.failed(
+          "%s has cleanup.policy=compact, which forbids this; write tombstones, or set cleanup.policy=compact,delete, which also enables retention"
+              .formatted(name));
     }
     List<Resolved> targets = position.resolve(admin, selected);
     for (Resolved one : targets) {

@@ -77,6 +77,10 @@ final class TopicDescribeCommand extends AdminCommand {
                 underReplicated ? "No partition is under-replicated." : "No topics.");
           }
         });
+    if (figures.values().stream().anyMatch(log -> log.endOffset() == null)) {
+      System.err.println(
+          "A leader did not report its offsets, so the leaders and ISRs shown may be stale; see 'tidemark doctor'.");
+    }
     if (isPartial && underReplicated) {
       throw CommandException.failed(
           HiddenTopics.CAUSE + ", which may be under-replicated; " + HiddenTopics.REMEDY);
