@@ -58,6 +58,8 @@
 
     <junit.version>5.14.4</junit.version>
     <junit6.version>6.0.3</junit6.version>
+    <byte-buddy-agent.version>1.18.14</byte-buddy-agent.version>
+    <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
     <junit4.version>4.13.2</junit4.version>
     <spring-boot.version>4.1.0</spring-boot.version>
     <spring-kafka.version>4.1.0</spring-kafka.version>

@@ -27,6 +27,9 @@
       <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><version>${byte-buddy-agent.version}</version><scope>test</scope></dependency>
+    <!-- Without the annotations that byte-buddy-agent uses, the compiler warns. -->
+    <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><version>${spotbugs-annotations.version}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>

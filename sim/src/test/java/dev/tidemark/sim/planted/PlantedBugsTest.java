@@ -92,11 +92,12 @@ class PlantedBugsTest {
         (ONLY == null ? all() : allWithReleased())
             .stream().filter(PlantedBugsTest::isSelected).toList();
     assertThat(bugs).isNotEmpty();
+    ReusedClasses reused = new ReusedClasses(Files.createDirectory(folder.resolve("none")));
     for (int i = 0; i < bugs.size(); i++) {
       PlantedBug bug = bugs.get(i);
       Path classes = Files.createDirectory(folder.resolve(String.valueOf(i)));
       bug.compileInto(classes);
-      for (String told : outcomes(bug, new PlantedClasses(classes))) {
+      for (String told : reused.withBug(classes, planted -> outcomes(bug, planted))) {
         System.out.println(bug.name() + ": " + told);
         // A bug that merely throws proves nothing about the checkers.
         if (!told.startsWith(PlantedRun.CAUGHT) || told.contains("an event failed")) {
@@ -144,5 +145,17 @@ class PlantedBugsTest {
     return outcomes.isEmpty()
         ? List.of(classes.run(SEEDS, bug.needsTransactions(), !IS_UNAIDED))
         : outcomes;
+  }
+
+  @Test
+  void aBugDoesNotOutliveItsTrial(@TempDir Path none, @TempDir Path classes) throws Exception {
+    named("the high watermark is the leader's log end").compileInto(classes);
+    ReusedClasses reused = new ReusedClasses(none);
+
+    String with = reused.withBug(classes, planted -> planted.play("failover"));
+    String without = reused.withoutBug(restored -> restored.play("failover"));
+
+    assertThat(with).startsWith(PlantedRun.CAUGHT);
+    assertThat(without).isEqualTo("not caught by failover");
   }
 }

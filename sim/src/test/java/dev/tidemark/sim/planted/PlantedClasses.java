@@ -51,6 +51,11 @@ final class PlantedClasses extends ClassLoader {
 
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
+    byte[] bytes = bytesOf(name);
+    return defineClass(name, bytes, 0, bytes.length);
+  }
+
+  byte[] bytesOf(String name) throws ClassNotFoundException {
     String file = name.replace('.', '/') + ".class";
     Path planted = changed.resolve(file);
     try (InputStream in =
@@ -58,8 +63,7 @@ final class PlantedClasses extends ClassLoader {
       if (in == null) {
         throw new ClassNotFoundException(name);
       }
-      byte[] bytes = in.readAllBytes();
-      return defineClass(name, bytes, 0, bytes.length);
+      return in.readAllBytes();
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
     }
