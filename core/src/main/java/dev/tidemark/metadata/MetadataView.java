@@ -84,6 +84,7 @@ public final class MetadataView {
       // Listeners act on deltas, so a heartbeat would acknowledge role changes that never happened.
       throw new MetadataApplyException(image.offset(), delta.image().offset());
     }
+    MetadataImage applied = image;
     image = newImage;
     if (keepsDeletions && delta.topicsDelta() != null) {
       deletedBefore.addAll(delta.topicsDelta().deletedTopicIds());
@@ -92,6 +93,8 @@ public final class MetadataView {
       try {
         listener.onMetadataUpdate(delta, newImage);
       } catch (RuntimeException e) {
+        image = applied; // heartbeats go on while the node stops, and must not acknowledge this
+
         throw new MetadataApplyException(listener, newImage.provenance().lastContainedOffset(), e);
       }
     }

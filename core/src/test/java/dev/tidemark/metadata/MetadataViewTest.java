@@ -66,4 +66,20 @@ class MetadataViewTest {
     delta.replay(record);
     view.publish(delta, delta.apply(new MetadataProvenance(view.image().offset() + 1, 1, 0, true)));
   }
+
+  /** Heartbeats report the view's offset until the node has stopped, and elections rely on it. */
+  @Test
+  void aChangeThatFailedDoesNotCountAsApplied() {
+    MetadataView view = new MetadataView();
+    change(view, new TopicRecord().setName("t").setTopicId(new Uuid(1, 1)));
+    view.addListener(
+        (delta, image) -> {
+          throw new IllegalStateException("for this test");
+        });
+
+    assertThatThrownBy(() -> change(view, new RemoveTopicRecord().setTopicId(new Uuid(1, 1))))
+        .isInstanceOf(MetadataApplyException.class);
+
+    assertThat(view.image().offset()).isZero();
+  }
 }
