@@ -115,14 +115,16 @@ final class ProducerReplay {
   }
 
   /**
-   * Checks the batch's offset order and CRC. The CRC check is skipped while the log is being
-   * opened, since the scrubber can repair such a batch in place later.
+   * Checks the batch's offset order and CRC. While the log is being opened, a batch without a
+   * producer may be damaged: it does not affect the replay, and the scrubber can repair it in
+   * place. Both producer fields must show this, since one of them may be the damaged one.
    */
   private void check(Segment segment, BatchScanner scanner) throws IOException {
     if (scanner.header().baseOffset() < Math.max(nextOffset, segment.baseOffset())) {
       throw OffsetSearch.outOfOrder(segment, (int) scanner.position());
     }
-    if (!fillsTxnIndexes && !scanner.crcMatches()) {
+    boolean hasProducer = scanner.header().hasProducerId() || scanner.header().producerEpoch() >= 0;
+    if ((hasProducer || !fillsTxnIndexes) && !scanner.crcMatches()) {
       throw OffsetSearch.wrongCrc(segment, (int) scanner.position());
     }
     nextOffset = scanner.header().lastOffset() + 1;

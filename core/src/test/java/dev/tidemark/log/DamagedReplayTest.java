@@ -39,8 +39,9 @@ class DamagedReplayTest {
         .isInstanceOf(CorruptLogException.class);
   }
 
+  /** The further fields are producer id, producer epoch and sequence. */
   @ParameterizedTest
-  @CsvSource({"7, 64", "7, 2", "8, 1", "16, 0"})
+  @CsvSource({"7, 64", "7, 2", "8, 1", "16, 0", "22, 0", "43, -1", "50, 8", "52, 1", "56, 1"})
   void aReplicaDoesNotOpenWithoutItsOpenTransaction(int field, byte value) throws Exception {
     writeWithDamage(field, value).close(true);
 
