@@ -1,19 +1,18 @@
 package dev.tidemark.protocol;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetention;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetentionResult;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchFilter {
   private final Rules rules;
-  private ByteBuffer target;
+  private final ByteBufferOutputStream target;
   private int lastLeaderEpoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
 
   /** Decides what to retain. Called first for a batch, then for each of its records. */
@@ -50,7 +49,15 @@ public final class BatchFilter {
     /** Retains the marker of an empty transaction, and sets its delete horizon. */
     RETAIN_MARKER,
     /** Like {@code RETAIN_MARKER}, and also retains the header once the marker is deleted. */
-    RETAIN_MARKER_AND_HEADER
+    RETAIN_MARKER_AND_HEADER;
+
+    boolean retainsHeader() {
+      return this == RETAIN_HEADER || this == RETAIN_MARKER_AND_HEADER;
+    }
+
+    boolean retainsMarker() {
+      return this == RETAIN_MARKER || this == RETAIN_MARKER_AND_HEADER;
+    }
   }
 
   /**
@@ -72,7 +79,7 @@ public final class BatchFilter {
   /** {@code bufferBytes} is the initial size of the output buffer. */
   public BatchFilter(Rules rules, int bufferBytes) {
     this.rules = rules;
-    this.target = ByteBuffer.allocate(bufferBytes);
+    this.target = new ByteBufferOutputStream(bufferBytes);
   }
 
   /**
@@ -82,51 +89,77 @@ public final class BatchFilter {
    * @return the retained batches, valid until the next call
    */
   public ByteBuffer filter(ByteBuffer batches, long nowMs, long deleteRetentionMs) {
-    target.clear();
-    Adapter adapter = new Adapter(nowMs, deleteRetentionMs);
-    // filterTo returns early, with input left over, whenever it has had to enlarge the output.
-    for (ByteBuffer rest = batches.slice(); rest.hasRemaining(); ) {
-      MemoryRecords.FilterResult result =
-          MemoryRecords.readableRecords(rest)
-              .filterTo(adapter, target, Codecs.buffers(), Integer.MAX_VALUE);
-      if (result.bytesRead() == 0) {
-        throw new IllegalArgumentException("The last batch is incomplete");
-      }
-      target = result.outputBuffer();
-      rest.position(rest.position() + result.bytesRead());
-    }
-    target.flip();
-    dropProducers(target, adapter.keptForEpoch);
-    return target;
-  }
-
-  /**
-   * Clears the producer fields of the headers that are retained only to mark the start of an epoch,
-   * so that they do not keep a producer or transaction alive.
-   */
-  private static void dropProducers(ByteBuffer batches, Set<Long> baseOffsets) {
-    if (baseOffsets.isEmpty()) {
-      return;
-    }
-    int position = 0;
-    for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
-      if (baseOffsets.contains(batch.baseOffset()) && Objects.equals(batch.countOrNull(), 0)) {
-        DefaultRecordBatch.writeEmptyHeader(
-            batches.duplicate().position(position),
-            batch.magic(),
-            RecordBatch.NO_PRODUCER_ID,
-            RecordBatch.NO_PRODUCER_EPOCH,
-            RecordBatch.NO_SEQUENCE,
-            batch.baseOffset(),
-            batch.lastOffset(),
-            batch.partitionLeaderEpoch(),
-            batch.timestampType(),
-            batch.maxTimestamp(),
-            false,
-            false);
+    target.buffer().clear();
+    long horizonMs = nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - nowMs);
+    int position = batches.position();
+    for (RecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {
+      try {
+        filterBatch(batch, batches.slice(position, batch.sizeInBytes()), horizonMs);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
       position += batch.sizeInBytes();
     }
+    if (position != batches.limit()) {
+      throw new IllegalArgumentException("The last batch is incomplete");
+    }
+    return target.buffer().flip();
+  }
+
+  private void filterBatch(RecordBatch batch, ByteBuffer bytes, long horizonMs) throws IOException {
+    Batch info = describe(batch);
+    Disposition disposition = rules.dispositionOf(info);
+    boolean startsEpoch = batch.partitionLeaderEpoch() > lastLeaderEpoch;
+    lastLeaderEpoch = batch.partitionLeaderEpoch();
+    RetainedRecords retained =
+        disposition == Disposition.DELETE ? new RetainedRecords(batch) : select(batch, info);
+    if (retained.count() == 0) {
+      if (disposition.retainsHeader() || startsEpoch) {
+        writeEmptyBatch(batch, disposition.retainsHeader());
+      }
+    } else if (info.deleteHorizonMs().isEmpty()
+        && (retained.hasTombstone() || disposition.retainsMarker())) {
+      retained.write(bytes, OptionalLong.of(horizonMs), target);
+    } else if (Objects.equals(batch.countOrNull(), retained.count())) {
+      target.write(bytes);
+    } else {
+      retained.write(bytes, info.deleteHorizonMs(), target);
+    }
+  }
+
+  private RetainedRecords select(RecordBatch batch, Batch info) {
+    RetainedRecords retained = new RetainedRecords(batch);
+    try (CloseableIterator<Record> records = batch.streamingIterator(Codecs.buffers())) {
+      for (int i = 0; records.hasNext(); i++) {
+        Record record = records.next();
+        if (rules.shouldRetain(info, record.offset(), record.key(), !record.hasValue())) {
+          retained.add(i, record);
+        }
+      }
+    }
+    return retained;
+  }
+
+  /**
+   * A header that only marks the start of an epoch loses its producer fields, so that it does not
+   * keep a producer or transaction alive.
+   */
+  private void writeEmptyBatch(RecordBatch batch, boolean keepsProducer) {
+    ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+    DefaultRecordBatch.writeEmptyHeader(
+        header,
+        batch.magic(),
+        keepsProducer ? batch.producerId() : RecordBatch.NO_PRODUCER_ID,
+        keepsProducer ? batch.producerEpoch() : RecordBatch.NO_PRODUCER_EPOCH,
+        keepsProducer ? batch.baseSequence() : RecordBatch.NO_SEQUENCE,
+        batch.baseOffset(),
+        batch.lastOffset(),
+        batch.partitionLeaderEpoch(),
+        batch.timestampType(),
+        batch.maxTimestamp(),
+        keepsProducer && batch.isTransactional(),
+        keepsProducer && batch.isControlBatch());
+    target.write(header.flip());
   }
 
   private static Batch describe(RecordBatch batch) {
@@ -150,54 +183,5 @@ public final class BatchFilter {
         batch.isControlBatch(),
         commit,
         batch.deleteHorizonMs());
-  }
-
-  private final class Adapter extends RecordFilter {
-    /**
-     * Base offsets of the batches whose headers are retained only because they start a leader
-     * epoch.
-     */
-    final Set<Long> keptForEpoch = new HashSet<>();
-
-    /** The batch whose records are being filtered; null if all of them are deleted. */
-    private @Nullable Batch current;
-
-    Adapter(long nowMs, long deleteRetentionMs) {
-      super(nowMs, deleteRetentionMs);
-    }
-
-    @Override
-    protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
-      Batch info = describe(batch);
-      Disposition disposition = rules.dispositionOf(info);
-      current = disposition == Disposition.DELETE ? null : info;
-      boolean startsEpoch = batch.partitionLeaderEpoch() > lastLeaderEpoch;
-      lastLeaderEpoch = batch.partitionLeaderEpoch();
-      BatchRetentionResult result = retentionOf(disposition);
-      if (startsEpoch && result.batchRetention != BatchRetention.RETAIN_EMPTY) {
-        keptForEpoch.add(batch.baseOffset());
-        return new BatchRetentionResult(
-            BatchRetention.RETAIN_EMPTY, result.containsMarkerForEmptyTxn);
-      }
-      return result;
-    }
-
-    private static BatchRetentionResult retentionOf(Disposition disposition) {
-      return switch (disposition) {
-        case DELETE -> new BatchRetentionResult(BatchRetention.DELETE, false);
-        case DELETE_IF_EMPTY -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, false);
-        case RETAIN_HEADER -> new BatchRetentionResult(BatchRetention.RETAIN_EMPTY, false);
-        case RETAIN_MARKER -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, true);
-        case RETAIN_MARKER_AND_HEADER ->
-            new BatchRetentionResult(BatchRetention.RETAIN_EMPTY, true);
-      };
-    }
-
-    @Override
-    protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-      Batch info = current;
-      return info != null
-          && rules.shouldRetain(info, record.offset(), record.key(), !record.hasValue());
-    }
   }
 }

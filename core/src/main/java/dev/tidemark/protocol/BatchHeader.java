@@ -167,6 +167,26 @@ public final class BatchHeader {
     buffer.putInt(at + CRC_AT, computeCrc());
   }
 
+  /** Removes the delete horizon flag, which only compaction may set. */
+  void clearDeleteHorizon() {
+    if (hasDeleteHorizon()) {
+      buffer.putShort(at + ATTRIBUTES_AT, (short) (attributes() & ~DELETE_HORIZON_FLAG));
+      buffer.putInt(at + CRC_AT, computeCrc());
+    }
+  }
+
+  /** Updates a copied header, and its CRC, for the records that now follow it. */
+  void setContents(
+      int size, int recordCount, long baseTimestampMs, long maxTimestampMs, boolean hasHorizon) {
+    buffer.putInt(at + LENGTH_AT, size - LENGTH_OVERHEAD);
+    buffer.putShort(
+        at + ATTRIBUTES_AT, (short) (attributes() | (hasHorizon ? DELETE_HORIZON_FLAG : 0)));
+    buffer.putLong(at + BASE_TIMESTAMP_AT, baseTimestampMs);
+    buffer.putLong(at + MAX_TIMESTAMP_AT, maxTimestampMs);
+    buffer.putInt(at + RECORD_COUNT_AT, recordCount);
+    buffer.putInt(at + CRC_AT, computeCrc());
+  }
+
   /** The stored CRC-32C. */
   public int crc() {
     return buffer.getInt(at + CRC_AT);

@@ -51,6 +51,7 @@ public final class BatchValidator {
       violation = checkRecords(records, rules, nowMs, budget);
     }
     if (violation == null) {
+      header.clearDeleteHorizon();
       header.setMaxTimestamp(rules.logAppendTime(), rules.logAppendTime() ? nowMs : maxTimestampMs);
     }
     return violation;

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -156,6 +157,29 @@ class LogCompactionTest {
     compact();
 
     assertThat(records()).hasSize(1_500).isEqualTo(before);
+  }
+
+  @Test
+  void theLongestDeleteRetentionKeepsTombstones() throws Exception {
+    log.updateConfig(fixture.settings.withDeleteRetentionMs(Long.MAX_VALUE));
+    append("a", null, "x", "1");
+    compact();
+    append("y", "1");
+    compact();
+
+    assertThat(records()).containsExactly("0 a=null", "1 x=1", "2 y=1");
+  }
+
+  @Test
+  void aProducerCannotSetTheDeleteHorizon() throws Exception {
+    ByteBuffer batch = Batches.keyed(-1, 0, 0, false, fixture.clock.wallMs(), "a", null, "x", "1");
+    batch.putShort(BatchHeader.CRC_COVERS_FROM, (short) 0x40);
+    new BatchHeader().wrap(batch, 0).setMaxTimestamp(false, 0); // updates the CRC
+    log.append(batch, 1, AppendOrigin.CLIENT);
+
+    compact();
+
+    assertThat(records()).containsExactly("0 a=null", "1 x=1");
   }
 
   @Test
