@@ -258,3 +258,29 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: b1 }
             exp_annotations: { summary: "b1 has a transaction that outlasted its timeout. Run: tidemark doctor" }
+
+  - name: Finding, once for all brokers that report it
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_finding_rank{instance="b1", check="disk-full", severity="critical", subject="broker 3"}', values: _x10 1x10 }
+      - { series: 'tidemark_finding_rank{instance="b2", check="disk-full", severity="critical", subject="broker 3"}', values: _x10 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkFinding, eval_time: 8m }
+      - alertname: TidemarkFinding
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, check: disk-full, subject: broker 3 }
+            exp_annotations: { summary: "disk-full: broker 3. For its consequences and remedy, run: tidemark doctor" }
+
+  - name: NoDiagnosis
+    interval: 1m
+    input_series:
+      - { series: 'up{job="tidemark-findings", instance="b1"}', values: 0x20 }
+      - { series: 'up{job="tidemark-findings", instance="b2"}', values: 1x9 0x10 }
+    alert_rule_test:
+      - { alertname: TidemarkNoDiagnosis, eval_time: 8m }
+      - alertname: TidemarkNoDiagnosis
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: tidemark-findings }
+            exp_annotations: { summary: "No broker reports findings, so the cluster may be down. Run: tidemark doctor" }

@@ -1,5 +1,22 @@
 # Recording and alerting rules. They expect one Prometheus job per cluster.
 groups:
+  # One alert per cause, as `tidemark doctor` and the dashboard show them. The value 1 marks the worst.
+  - name: tidemark-findings
+    rules:
+      - alert: TidemarkFinding
+        expr: min by (job, check, severity, subject) (tidemark_finding_rank)
+        for: 1m
+        annotations:
+          summary: "{{ $labels.check }}: {{ $labels.subject }}. For its consequences and remedy, run: tidemark doctor"
+
+      - alert: TidemarkNoDiagnosis
+        expr: max by (job) (up{job=~"tidemark.*-findings"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No broker reports findings, so the cluster may be down. Run: tidemark doctor"
+
+  # Symptoms, from each node's own metrics.
   - name: tidemark
     rules:
       # A group's coordinator and a partition's replicas can be on different brokers.

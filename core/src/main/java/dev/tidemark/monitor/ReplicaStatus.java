@@ -27,7 +27,22 @@ public record ReplicaStatus(
     boolean held,
     @Nullable LeaderStatus leader,
     @Nullable LeaderlessLog leaderless) {
+  /** This many recent elections show an unstable leader. */
+  public static final int FLAPPING_ELECTIONS = 4;
+
+  /** A high watermark or follower that is behind for this long is a problem. */
+  public static final long BEHIND_MS = 5_000;
+
   public TopicPartition topicPartition() {
     return new TopicPartition(topic, partition);
+  }
+
+  /** See {@link SnapshotQuery#troubledOnly}. */
+  boolean needsDiagnosis() {
+    return leader != null
+        && (recentElections >= FLAPPING_ELECTIONS
+            || lastStableOffset < highWatermark
+            || leader.stalledMs() >= BEHIND_MS
+            || leader.followers().stream().anyMatch(one -> one.lagMs() >= BEHIND_MS));
   }
 }

@@ -121,6 +121,10 @@ public final class ShardMonitor {
             return ORDER.compare(new TopicPartition(id.topic(), id.partition()), after) <= 0;
           });
     }
+    if (query.troubledOnly()) {
+      selected.removeIf(
+          replica -> !(replica instanceof PartitionLeader && status(replica).needsDiagnosis()));
+    }
     return selected;
   }
 

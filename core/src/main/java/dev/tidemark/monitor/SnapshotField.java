@@ -22,15 +22,18 @@ import org.jspecify.annotations.Nullable;
  * and clients skip.
  *
  * <p>The request's topic list selects the partitions. The request's tagged field holds the rest of
- * the query: the time of the oldest event to include (int64), the groups flag (int8), the last
- * partition of the previous page (int32, -1 on the first page) and that partition's topic (UTF-8).
- * The response's tagged field is JSON, so that later releases can add to it.
+ * the query: the time of the oldest event to include (int64), flags (int8: 1 for groups, 2 for
+ * troubled replicas only), the last partition of the previous page (int32, -1 on the first page)
+ * and that partition's topic (UTF-8). The response's tagged field is JSON, so that later releases
+ * can add to it.
  */
 public final class SnapshotField {
   /** The request version to send. */
   public static final short VERSION = 4;
 
   private static final int FIXED_BYTES = Long.BYTES + 1 + Integer.BYTES;
+  private static final int GROUPS = 1;
+  private static final int TROUBLED_ONLY = 2;
 
   private SnapshotField() {}
 
@@ -58,7 +61,8 @@ public final class SnapshotField {
     ByteBuffer field =
         ByteBuffer.allocate(FIXED_BYTES + topic.length)
             .putLong(query.eventsSinceMs())
-            .put((byte) (query.groups() ? 1 : 0))
+            .put(
+                (byte) ((query.groups() ? GROUPS : 0) | (query.troubledOnly() ? TROUBLED_ONLY : 0)))
             .putInt(after.partition())
             .put(topic);
     PrivateField.SNAPSHOT.put(request, field.array());
@@ -71,7 +75,7 @@ public final class SnapshotField {
       return null;
     }
     long eventsSinceMs = field.getLong();
-    boolean groups = field.get() != 0;
+    byte flags = field.get();
     int after = field.getInt();
     List<TopicPartition> partitions =
         request.topics() == null
@@ -86,7 +90,8 @@ public final class SnapshotField {
         partitions,
         after < 0 ? null : new TopicPartition(UTF_8.decode(field).toString(), after),
         eventsSinceMs,
-        groups);
+        (flags & GROUPS) != 0,
+        (flags & TROUBLED_ONLY) != 0);
   }
 
   static ApiMessage response(ReplicationSnapshot page) throws IOException {

@@ -140,6 +140,11 @@ public final class Broker {
     return connection -> dataShards.all().get(shard).accept(connection, sasl(connection, shard));
   }
 
+  /** Accepts a connection from this process, which needs no SASL exchange; on data shard 0. */
+  public Connection.Listener acceptInProcess(Connection connection) {
+    return dataShards.all().get(0).accept(connection, null);
+  }
+
   private @Nullable SaslListener sasl(Connection connection, int shard) {
     List<SaslListener> byShard = saslListeners.get(connection.listenerName());
     return byShard == null ? null : byShard.get(shard);

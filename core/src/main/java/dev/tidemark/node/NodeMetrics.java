@@ -27,6 +27,9 @@ public final class NodeMetrics {
   /** Kafka's BrokerState value for a running broker. */
   private static final int RUNNING = 3;
 
+  /** The state in which a Kafka broker waits to be unfenced. */
+  private static final int RECOVERY = 2;
+
   private static final List<String> NO_LABELS = List.of();
 
   private final Partitions partitions;
@@ -63,7 +66,10 @@ public final class NodeMetrics {
   /** Reports the shard's totals. Shard 0 adds the node-wide metrics. */
   public void visitNode(MetricVisitor visitor) {
     if (controller != null) {
-      visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
+      gauge(
+          visitor,
+          "kafka_server_kafkaserver_brokerstate",
+          partitions.mayServe() ? RUNNING : RECOVERY);
       int offlineDirs = logs.logDirs().size() - logs.onlineLogDirs().size();
       gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
       controller.visit(visitor);

@@ -51,6 +51,8 @@ class HttpAuthorizationTest {
           new Expected("GET /readyz", "", 200),
           new Expected("GET /v1/openapi.json", "", 200),
           new Expected("GET /metrics", CLUSTER_VIEW, 200),
+          new Expected("GET /metrics/findings", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/findings", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard", CLUSTER_VIEW, 302),
           new Expected("GET /dashboard/index.html", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/state", CLUSTER_VIEW, 200),

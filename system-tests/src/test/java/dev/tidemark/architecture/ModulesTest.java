@@ -38,33 +38,34 @@ class ModulesTest {
       net:       . fs metrics tls
       call:      sasl tls
       http:      call sasl tls
+      survey:    call contract
+      diagnosis: call contract http metrics survey
       records:   http
       dashboard: call contract http
-      node:      . call config dashboard fs http metrics net records sasl tls
+      node:      . call config dashboard diagnosis fs http metrics net records sasl tls
       """;
 
   private static final String CLI =
       """
-      survey:
-      common:      survey
-      cluster:     common survey
+      common:
+      cluster:     common
       acl:         common
-      broker:      common cluster survey
+      broker:      common cluster
       config:      common cluster
       feature:     common
-      group:       common cluster survey
-      losttail:    common cluster survey
+      group:       common cluster
+      losttail:    common cluster
       node:        common
       quota:       common
       records:     common cluster
-      topic:       common cluster survey
-      transaction: common survey
+      topic:       common cluster
+      transaction: common
       user:        common
       dev:         common node
-      quorum:      common cluster survey node
-      failover:    common survey losttail
-      health:      common cluster survey losttail
-      verify:      common cluster survey health
+      quorum:      common cluster node
+      failover:    common losttail
+      health:      common cluster losttail
+      verify:      common cluster health
       .:           common acl broker config dev failover feature group health losttail node \
                    quorum quota records topic transaction user verify
       """;

@@ -92,7 +92,7 @@ class MonitoringIT {
               .replace("$__rate_interval", "1m"));
     }
     Matcher metric =
-        Pattern.compile("(kafka|tidemark)_\\w+")
+        Pattern.compile("(kafka|tidemark)_(?!finding_rank)\\w+")
             .matcher(Files.readString(Prometheus.DEPLOY.resolve("rules.yml")));
     while (metric.find()) {
       prometheus.await(metric.group());

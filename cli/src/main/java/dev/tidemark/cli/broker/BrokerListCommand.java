@@ -8,7 +8,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.Controllers;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
-import dev.tidemark.cli.survey.HiddenTopics;
+import dev.tidemark.server.survey.HiddenTopics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

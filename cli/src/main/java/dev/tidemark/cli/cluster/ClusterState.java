@@ -2,8 +2,8 @@ package dev.tidemark.cli.cluster;
 
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.survey.ClusterCalls;
-import dev.tidemark.cli.survey.HiddenTopics;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.HiddenTopics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

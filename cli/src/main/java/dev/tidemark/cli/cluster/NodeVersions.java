@@ -1,8 +1,8 @@
 package dev.tidemark.cli.cluster;
 
-import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.protocol.SoftwareVersionField;
 import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

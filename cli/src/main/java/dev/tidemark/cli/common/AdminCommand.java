@@ -1,5 +1,6 @@
 package dev.tidemark.cli.common;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -18,7 +19,7 @@ public abstract class AdminCommand implements Callable<Integer> {
   @Mixin public BootstrapOptions bootstrap = new BootstrapOptions();
 
   @Override
-  public final Integer call() throws CommandException, InterruptedException {
+  public final Integer call() throws CommandException, IOException, InterruptedException {
     validateArguments();
     Properties properties = bootstrap.clientProperties();
     properties.setProperty("default.api.timeout.ms", "" + TIMEOUT_SECONDS * 1000);
@@ -42,7 +43,8 @@ public abstract class AdminCommand implements Callable<Integer> {
     return false;
   }
 
-  protected abstract void run(Admin admin) throws CommandException, InterruptedException;
+  protected abstract void run(Admin admin)
+      throws CommandException, IOException, InterruptedException;
 
   public static <T> T await(KafkaFuture<T> future) throws CommandException, InterruptedException {
     try {

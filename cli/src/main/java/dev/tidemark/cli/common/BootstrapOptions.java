@@ -1,11 +1,11 @@
 package dev.tidemark.cli.common;
 
-import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.Placeholders;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.config.ConfigFile;
 import dev.tidemark.server.config.ConfigProviders;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.tls.CheckedEngineFactory;
 import java.io.IOException;
 import java.nio.file.Path;

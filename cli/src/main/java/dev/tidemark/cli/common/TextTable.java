@@ -28,7 +28,7 @@ public final class TextTable {
   /**
    * Escapes control characters, so that client data cannot break the table or control the terminal.
    */
-  private static String escape(String text) {
+  public static String escape(String text) {
     if (text.chars().noneMatch(Character::isISOControl)) {
       return text;
     }

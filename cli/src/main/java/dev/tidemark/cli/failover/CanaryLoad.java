@@ -1,6 +1,6 @@
 package dev.tidemark.cli.failover;
 
-import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.server.survey.ClusterCalls;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

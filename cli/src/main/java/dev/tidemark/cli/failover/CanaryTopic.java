@@ -1,8 +1,8 @@
 package dev.tidemark.cli.failover;
 
-import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.tidemark.cli.failover;
 
 import dev.tidemark.cli.failover.FailoverPlan.Move;
-import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminErrors.Failure;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.ElectionTargetField;
+import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

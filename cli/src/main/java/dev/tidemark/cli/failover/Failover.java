@@ -3,13 +3,13 @@ package dev.tidemark.cli.failover;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.failover.FailoverPlan.Move;
-import dev.tidemark.cli.survey.ClusterCalls;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.server.call.SnapshotCall;
 import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.tidemark.cli.failover;
 
-import dev.tidemark.cli.survey.ControllerReport;
-import dev.tidemark.cli.survey.HiddenTopics;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.survey.ControllerReport;
+import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.Survey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package dev.tidemark.cli.failover;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.cli.survey.ClusterCalls;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.tidemark.cli.health;
 
-import dev.tidemark.cli.survey.BatchFetch;
-import dev.tidemark.cli.survey.BrokerReport;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.protocol.StoredRecords;
 import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.survey.BatchFetch;
+import dev.tidemark.server.survey.BrokerReport;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

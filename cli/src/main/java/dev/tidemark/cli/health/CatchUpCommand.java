@@ -9,9 +9,10 @@ import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
-import dev.tidemark.cli.survey.ClusterCalls;
-import dev.tidemark.cli.survey.HiddenTopics;
-import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,21 +38,21 @@ public final class CatchUpCommand implements Callable<Integer> {
   @Option(
       names = "--write-rate",
       paramLabel = "MB/s",
-      converter = Units.Converter.class,
+      converter = SizeConverter.class,
       description = "Calculate without a cluster; needs --apply-rate, and --outage or --backlog.")
   @Nullable Double writeRate;
 
   @Option(
       names = "--apply-rate",
       paramLabel = "MB/s",
-      converter = Units.Converter.class,
+      converter = SizeConverter.class,
       description = "How fast a follower replicates. Default: measured.")
   @Nullable Double applyRate;
 
   @Option(
       names = "--backlog",
       paramLabel = "MB",
-      converter = Units.Converter.class,
+      converter = SizeConverter.class,
       description = "The follower's backlog; needs --write-rate.")
   @Nullable Double backlog;
 
@@ -111,7 +112,7 @@ public final class CatchUpCommand implements Callable<Integer> {
     if (topic != null && !first.topicConfigs().containsKey(topic)) {
       throw Topics.unknown(topic);
     }
-    System.err.println("Measuring for " + Units.number(sample.toMillis() / 1e3) + " s...");
+    System.err.println("Measuring for " + Phrases.number(sample.toMillis() / 1e3) + " s...");
     Thread.sleep(sample.toMillis());
     Survey last = Survey.take(calls);
     Predicate<String> selected = name -> topic == null || topic.equals(name);
@@ -145,10 +146,10 @@ public final class CatchUpCommand implements Callable<Integer> {
     for (CatchUp one : report.followers()) {
       table.add(
           one.broker(),
-          Units.megabytes(one.backlogBytes()),
-          Units.megabytes(one.writeBytesPerSecond()) + "/s",
-          Units.megabytes(one.applyBytesPerSecond()) + "/s",
-          one.seconds() == null ? "never" : Units.number(one.seconds()) + " s",
+          Phrases.megabytes(one.backlogBytes()),
+          Phrases.megabytes(one.writeBytesPerSecond()) + "/s",
+          Phrases.megabytes(one.applyBytesPerSecond()) + "/s",
+          one.seconds() == null ? "never" : Phrases.number(one.seconds()) + " s",
           one.basis());
     }
     if (report.followers().isEmpty()) {

@@ -7,9 +7,10 @@ import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
-import dev.tidemark.cli.survey.HiddenTopics;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.server.contract.Contract;
+import dev.tidemark.server.contract.Finding;
+import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,7 +95,15 @@ public final class ContractCommand implements Callable<Integer> {
           if (contracts.isEmpty() && !survey.hidesTopics()) {
             System.out.println("There are no topics.");
           }
-          contracts.forEach(this::print);
+          for (Contract contract : contracts) {
+            if (!requirements.isEmpty()
+                && requirements.values().stream().allMatch(isMet -> isMet.test(contract))) {
+              System.out.println(
+                  contract.topic() + " promises " + String.join(", ", required) + ".");
+            } else {
+              print(contract);
+            }
+          }
           unknown.forEach(line -> System.out.println("Not known: " + line));
         });
     if (!unmet.isEmpty()) {
@@ -125,7 +134,7 @@ public final class ContractCommand implements Callable<Integer> {
   }
 
   private static List<String> unknown(Survey survey) {
-    List<String> unknown = new ArrayList<>(List.of("Each producer chooses its own acks."));
+    List<String> unknown = new ArrayList<>();
     if (!survey.tidemark()) {
       unknown.add(
           "Apache Kafka does not report how stale a replica is, or whether a deposed leader still serves.");
@@ -165,8 +174,13 @@ public final class ContractCommand implements Callable<Integer> {
     links.print();
     System.out.println();
     if (topic != null && !contract.warnings().isEmpty()) {
-      FindingsTable.print(
-          contract.warnings().stream().map(one -> one.withOptions(bootstrap.asOption())).toList());
+      TextTable fixes = new TextTable("SEVERITY", "CHECK", "PROBLEM AND FIX");
+      for (Finding one : contract.warnings()) {
+        fixes.add(one.severity(), one.check(), one.problem());
+        fixes.add(" ", " ", one.remedy());
+        fixes.add(" ", " ", "$ " + one.withOptions(bootstrap.asOption()).command());
+      }
+      fixes.print();
       System.out.println();
     }
   }

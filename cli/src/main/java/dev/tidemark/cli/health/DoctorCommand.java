@@ -3,18 +3,13 @@ package dev.tidemark.cli.health;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
-import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.OutputOptions;
-import dev.tidemark.cli.losttail.LostTailCalls;
-import dev.tidemark.cli.survey.ClusterCalls;
-import dev.tidemark.cli.survey.HangingTransaction;
-import dev.tidemark.cli.survey.Survey;
-import dev.tidemark.server.contract.Finding;
+import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.server.contract.Finding.Severity;
+import dev.tidemark.server.diagnosis.Cause;
+import dev.tidemark.server.diagnosis.Diagnosis;
+import dev.tidemark.server.diagnosis.Doctor;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +21,6 @@ import picocli.CommandLine.Option;
     description =
         "Checks brokers, disks, replication and contracts, and says how to fix each problem.")
 public final class DoctorCommand implements Callable<Integer> {
-  record Report(int brokers, int partitions, List<Finding> findings, List<String> unknown) {}
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin OutputOptions output = new OutputOptions();
@@ -43,50 +37,28 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException {
-    ClusterCalls calls = bootstrap.calls();
-    Survey survey = Survey.take(calls);
-    List<String> unknown = new ArrayList<>(Doctor.blindSpots(survey));
-    List<Finding> everything =
-        Doctor.examine(
-            survey,
-            survey.tidemark()
-                ? new LostTailCalls(calls.caller()).listAll(survey, unknown::add)
-                : Map.of(),
-            hanging(calls, survey, unknown));
-    List<Finding> findings =
-        everything.stream()
-            .filter(one -> all || failOn == Severity.INFO || one.severity() != Severity.INFO)
-            .map(one -> one.withOptions(bootstrap.asOption()))
-            .toList();
-    Report report =
-        new Report(survey.brokers().size(), survey.partitions().size(), findings, unknown);
-    output.print(
-        report,
-        () -> {
-          if (!findings.isEmpty()) {
-            FindingsTable.print(findings);
-          }
-          unknown.forEach(line -> System.out.println("Not checked: " + line));
-          int hidden = everything.size() - findings.size();
-          System.out.printf(
-              "Brokers: %d. Partitions: %d. Findings: %d%s.%n",
-              report.brokers(),
-              report.partitions(),
-              findings.size(),
-              hidden == 0 ? "" : "; --all adds " + hidden + " of severity INFO");
-        });
-    return findings.stream().anyMatch(one -> one.severity().compareTo(failOn) <= 0)
+    Diagnosis everything = Doctor.diagnose(bootstrap.calls()).withOptions(bootstrap.asOption());
+    Diagnosis shown = all || failOn == Severity.INFO ? everything : everything.withoutInfo();
+    output.print(shown, () -> printText(shown, everything.causes().size() - shown.causes().size()));
+    return shown.causes().stream().anyMatch(one -> one.severity().compareTo(failOn) <= 0)
         ? ExitCodes.FAILURE
         : ExitCodes.OK;
   }
 
-  private static List<HangingTransaction> hanging(
-      ClusterCalls calls, Survey survey, List<String> unknown) {
-    try {
-      return HangingTransaction.findAll(calls, survey);
-    } catch (IOException e) {
-      unknown.add("Hanging transactions: " + FailureText.of(e) + ".");
-      return List.of();
+  private static void printText(Diagnosis diagnosis, int hidden) {
+    for (Cause cause : diagnosis.causes()) {
+      System.out.printf(
+          "%s %s %s: %s%n",
+          cause.severity(), cause.check(), cause.subject(), TextTable.escape(cause.message()));
+      cause.consequences().forEach(line -> System.out.println("  - " + TextTable.escape(line)));
+      System.out.printf("  %s%n  $ %s%n%n", cause.remedy(), cause.command());
     }
+    diagnosis.unknown().forEach(line -> System.out.println("Not checked: " + line));
+    System.out.printf(
+        "Brokers: %d. Partitions: %d. Findings: %d%s.%n",
+        diagnosis.brokers(),
+        diagnosis.partitions(),
+        diagnosis.causes().size(),
+        hidden == 0 ? "" : "; --all adds " + hidden + " of severity INFO");
   }
 }

@@ -2,12 +2,12 @@ package dev.tidemark.cli.health;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.replica.FollowerStatus;
 import dev.tidemark.replica.LeaderStatus;
 import dev.tidemark.replica.Throughput;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

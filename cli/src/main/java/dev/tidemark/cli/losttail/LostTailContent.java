@@ -6,6 +6,9 @@ import dev.tidemark.protocol.StoredRecords.Stored;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTailEntry.State;
 import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.survey.LostTailCalls;
+import dev.tidemark.server.survey.LostTailId;
+import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -15,9 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 record LostTailContent(LostTailEntry entry, List<Stored> records, ResentRecords resent) {
   /** Fails if the records are not known. */
   static LostTailContent read(Admin admin, Caller caller, LostTailId id)
-      throws CommandException, InterruptedException {
+      throws CommandException, IOException, InterruptedException {
     LostTailCalls calls = new LostTailCalls(caller);
-    Node broker = LostTailCalls.broker(admin, id);
+    Node broker = LostTailLookup.broker(admin, id);
     LostTailEntry entry = entry(calls, broker, id);
     if (entry.state() != State.EXACT) {
       throw CommandException.failed(
@@ -34,7 +37,7 @@ record LostTailContent(LostTailEntry entry, List<Stored> records, ResentRecords 
   }
 
   private static LostTailEntry entry(LostTailCalls calls, Node broker, LostTailId id)
-      throws CommandException {
+      throws CommandException, IOException {
     for (LostTailEntry entry : calls.list(broker, id.topic()).entries()) {
       if (id.identifies(entry)) {
         return entry;

@@ -2,6 +2,9 @@ package dev.tidemark.cli.losttail;
 
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.server.survey.LostTailCalls;
+import dev.tidemark.server.survey.LostTailId;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -22,15 +25,15 @@ final class LostTailDropCommand extends AdminCommand {
   @Override
   protected void validateArguments() throws CommandException {
     for (String name : names) {
-      LostTailId unused = LostTailId.parse(name);
+      LostTailId unused = LostTailLookup.parse(name);
     }
   }
 
   @Override
-  protected void run(Admin admin) throws CommandException, InterruptedException {
+  protected void run(Admin admin) throws CommandException, IOException, InterruptedException {
     for (String name : names) {
-      LostTailId id = LostTailId.parse(name);
-      new LostTailCalls(bootstrap.caller()).drop(LostTailCalls.broker(admin, id), id);
+      LostTailId id = LostTailLookup.parse(name);
+      new LostTailCalls(bootstrap.caller()).drop(LostTailLookup.broker(admin, id), id);
       System.out.println("Dropped " + id + ".");
     }
   }

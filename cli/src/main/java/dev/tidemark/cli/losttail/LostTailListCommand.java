@@ -7,8 +7,12 @@ import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTailEntry.State;
+import dev.tidemark.server.survey.LostTailCalls;
+import dev.tidemark.server.survey.LostTailId;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +51,7 @@ public final class LostTailListCommand extends AdminCommand {
     if (topic != null) {
       Topics.requireAll(admin, List.of(topic));
     }
-    for (Node broker : LostTailCalls.brokers(admin)) {
+    for (Node broker : LostTailLookup.brokers(admin)) {
       if (broker.isFenced()) {
         String reason = "Broker " + broker.id() + " is fenced and was not asked";
         missing.add(new Missing(broker.id(), reason, true));
@@ -55,6 +59,7 @@ public final class LostTailListCommand extends AdminCommand {
         collect(broker);
       }
     }
+    found.sort(Comparator.comparing(Found::entry, LostTailCalls.worstFirst()));
     for (Missing one : missing) {
       System.err.println((one.isFenced ? "" : "Incomplete list: ") + one.reason + ".");
     }
@@ -91,7 +96,7 @@ public final class LostTailListCommand extends AdminCommand {
       for (String unreadable : listed.unreadable()) {
         missing.add(new Missing(id, "broker " + id + " cannot read " + unreadable, false));
       }
-    } catch (CommandException e) {
+    } catch (CommandException | IOException e) {
       missing.add(new Missing(id, String.valueOf(e.getMessage()), false));
     }
   }

@@ -8,6 +8,8 @@ import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.losttail.ReplaySelection.Choice;
 import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.server.survey.LostTailId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +85,7 @@ final class LostTailReplayCommand extends AdminCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    LostTailId unused = LostTailId.parse(name);
+    LostTailId unused = LostTailLookup.parse(name);
     if ((offsets == null) != all) {
       throw CommandException.usage("give either --offsets or --all");
     }
@@ -96,8 +98,8 @@ final class LostTailReplayCommand extends AdminCommand {
   }
 
   @Override
-  protected void run(Admin admin) throws CommandException, InterruptedException {
-    LostTailId id = LostTailId.parse(name);
+  protected void run(Admin admin) throws CommandException, IOException, InterruptedException {
+    LostTailId id = LostTailLookup.parse(name);
     Topics.requireAll(admin, List.of(toTopic == null ? id.topic() : toTopic));
     LostTailContent content = LostTailContent.read(admin, bootstrap.caller(), id);
     if (all && !content.resent().isComplete()) {

@@ -8,6 +8,8 @@ import dev.tidemark.cli.common.JsonBytes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.server.survey.LostTailId;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -29,13 +31,13 @@ final class LostTailShowCommand extends AdminCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    LostTailId unused = LostTailId.parse(name);
+    LostTailId unused = LostTailLookup.parse(name);
   }
 
   @Override
-  protected void run(Admin admin) throws CommandException, InterruptedException {
+  protected void run(Admin admin) throws CommandException, IOException, InterruptedException {
     LostTailContent content =
-        LostTailContent.read(admin, bootstrap.caller(), LostTailId.parse(name));
+        LostTailContent.read(admin, bootstrap.caller(), LostTailLookup.parse(name));
     List<Stored> records = content.records();
     ResentRecords resent = content.resent();
     output.print(

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.survey.BatchFetch;
 import dev.tidemark.protocol.StoredRecords;
 import dev.tidemark.protocol.StoredRecords.ProducerSequence;
 import dev.tidemark.protocol.StoredRecords.Stored;
 import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.survey.BatchFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

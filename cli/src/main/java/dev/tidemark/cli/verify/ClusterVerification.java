@@ -1,7 +1,5 @@
 package dev.tidemark.cli.verify;
 
-import dev.tidemark.cli.health.Units;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.cli.verify.ReplicaComparison.Bounds;
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.log.RangeCheck;
@@ -9,6 +7,8 @@ import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.scrub.CheckField;
 import dev.tidemark.scrub.CheckQuery;
 import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,8 +120,8 @@ public final class ClusterVerification {
       progress.accept(
           "Read %s of about %s; %d of %d partitions done."
               .formatted(
-                  Units.megabytes((double) bytesRead),
-                  Units.megabytes(totalBytes),
+                  Phrases.megabytes((double) bytesRead),
+                  Phrases.megabytes(totalBytes),
                   verdicts.size(),
                   partitions.size()));
     }

@@ -7,11 +7,12 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
-import dev.tidemark.cli.health.Units;
-import dev.tidemark.cli.survey.HiddenTopics;
-import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.cli.health.SizeConverter;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
 import dev.tidemark.compare.ReplicaDifference;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class VerifyCommand implements Callable<Integer> {
       names = "--max-rate",
       paramLabel = "RATE",
       defaultValue = "100MB/s",
-      converter = Units.Converter.class,
+      converter = SizeConverter.class,
       description = "The maximum read rate of all brokers together. Default: ${DEFAULT-VALUE}.")
   double bytesPerSecond;
 
@@ -153,7 +154,7 @@ public final class VerifyCommand implements Callable<Integer> {
         report.partitions().size(),
         empty,
         report.partitions().stream().filter(one -> one.status() != Status.OK).count(),
-        Units.megabytes((double) report.bytesRead()));
+        Phrases.megabytes((double) report.bytesRead()));
     if (!report.ok()) {
       System.out.println(
           "Brokers repair damage from another replica unless their scrubber is off; run this again. If a problem persists, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");

@@ -52,7 +52,7 @@ public record TopicRules(
   /**
    * Returns how many replicas an {@code acks=all} write reaches with this ISR; 0 if it is rejected.
    */
-  int copiesNow(PartitionFacts partition) {
+  public int copiesNow(PartitionFacts partition) {
     int isr = partition.isr().size();
     return partition.leader() < 0 || isr < requiredIsr(partition)
         ? 0

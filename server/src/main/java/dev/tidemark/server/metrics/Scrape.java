@@ -37,7 +37,18 @@ public final class Scrape implements MetricVisitor {
    * before a shard needs them.
    */
   public Scrape() {
-    ProcessMetrics.addTo(this);
+    this(true);
+  }
+
+  private Scrape(boolean withProcess) {
+    if (withProcess) {
+      ProcessMetrics.addTo(this);
+    }
+  }
+
+  /** Returns a scrape without the process metrics. */
+  public static Scrape empty() {
+    return new Scrape(false);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.server.call.NodeCallers;
 import dev.tidemark.server.dashboard.DashboardRoutes;
 import dev.tidemark.server.dashboard.DevControls;
+import dev.tidemark.server.diagnosis.FindingsRoutes;
 import dev.tidemark.server.http.HttpAddresses;
 import dev.tidemark.server.http.HttpEndpoint;
 import dev.tidemark.server.http.HttpSecurity;
@@ -129,6 +130,7 @@ final class NodeHttp {
                 workers("http-snapshots", SNAPSHOT_THREADS),
                 () -> Optional.ofNullable(controls))
             .routes());
+    routes.addAll(new FindingsRoutes(local, workers("http-findings", 2)).routes());
     return routes;
   }
 

@@ -4,18 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.cli.health.Doctor;
-import dev.tidemark.cli.survey.ClusterCalls;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Shard;
 import dev.tidemark.server.BackgroundPool;
 import dev.tidemark.server.Embedding;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.server.contract.Finding;
+import dev.tidemark.server.diagnosis.Doctor;
 import dev.tidemark.server.net.BindFailedException;
 import dev.tidemark.server.net.NettyIo;
 import dev.tidemark.server.net.NettyShard;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.Survey;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import dev.tidemark.testing.Http;
@@ -399,6 +399,8 @@ class BrokerMetricsTest {
   private static List<String> findings(BrokerProcess broker) throws IOException {
     Survey survey =
         Survey.take(new ClusterCalls(broker.callers().brokers(), "127.0.0.1", broker.port()));
-    return Doctor.examine(survey, Map.of(), List.of()).stream().map(Finding::check).toList();
+    return Doctor.examine(survey, Map.of(), List.of(), List.of()).findings().stream()
+        .map(Finding::check)
+        .toList();
   }
 }

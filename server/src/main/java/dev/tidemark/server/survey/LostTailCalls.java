@@ -1,10 +1,5 @@
-package dev.tidemark.cli.losttail;
+package dev.tidemark.server.survey;
 
-import dev.tidemark.cli.cluster.Brokers;
-import dev.tidemark.cli.common.AdminCommand;
-import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.LostTailField.Call;
@@ -16,15 +11,15 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the lost tail requests, which Kafka's admin client does not support. */
@@ -46,29 +41,10 @@ public final class LostTailCalls {
    * @param count the total number, which may exceed the entries returned
    * @param unreadable the lost tails that the broker could not read, with the reasons
    */
-  record Listed(List<LostTailEntry> entries, int count, List<String> unreadable) {}
-
-  /** Returns all registered brokers, including fenced ones, sorted by id. */
-  static List<Node> brokers(Admin admin) throws CommandException, InterruptedException {
-    Collection<Node> nodes =
-        AdminCommand.await(
-            admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes());
-    return nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList();
-  }
-
-  /** Returns the broker that stores this lost tail. */
-  static Node broker(Admin admin, LostTailId id) throws CommandException, InterruptedException {
-    Brokers.requireAll(admin, List.of(id.broker()));
-    for (Node node : brokers(admin)) {
-      if (node.id() == id.broker() && !node.isFenced()) {
-        return node;
-      }
-    }
-    throw CommandException.failed("broker " + id.broker() + " has just been fenced; try again");
-  }
+  public record Listed(List<LostTailEntry> entries, int count, List<String> unreadable) {}
 
   /** Lists one broker's lost tails for one topic, or for all topics if {@code topic} is null. */
-  Listed list(Node broker, @Nullable String topic) throws CommandException {
+  public Listed list(Node broker, @Nullable String topic) throws IOException {
     String text = send(broker, Call.READ, topic == null ? "list" : "list " + topic).text();
     List<String> lines = text.lines().toList();
     List<LostTailEntry> entries = new ArrayList<>();
@@ -84,7 +60,7 @@ public final class LostTailCalls {
   }
 
   /** Returns the stored batches of a lost tail. */
-  ByteBuffer read(Node broker, LostTailId id) throws CommandException {
+  public ByteBuffer read(Node broker, LostTailId id) throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (true) {
       ByteBuffer part =
@@ -97,7 +73,7 @@ public final class LostTailCalls {
   }
 
   /** Deletes a lost tail on its broker. */
-  void drop(Node broker, LostTailId id) throws CommandException {
+  public void drop(Node broker, LostTailId id) throws IOException {
     LostTailField.Result unused = send(broker, Call.CHANGE, "drop " + arguments(id));
   }
 
@@ -105,8 +81,7 @@ public final class LostTailCalls {
     return id.topic() + " " + id.partition() + " " + id.name();
   }
 
-  private LostTailField.Result send(Node broker, Call call, String request)
-      throws CommandException {
+  private LostTailField.Result send(Node broker, Call call, String request) throws IOException {
     LostTailField.Result response;
     try {
       ByteBuffer frame = call.frame(request, CLIENT_ID, CORRELATION_ID);
@@ -116,22 +91,22 @@ public final class LostTailCalls {
     } catch (SocketTimeoutException e) {
       throw requestFailed(broker, "it did not respond in time; see its log", e);
     } catch (IOException e) {
-      throw requestFailed(broker, FailureText.of(e), e);
+      throw requestFailed(broker, ClusterCalls.reason(e), e);
     }
     if (response == null) {
-      throw CommandException.failed(
+      throw new IOException(
           "broker "
               + broker.id()
               + " does not support lost tails: it runs Apache Kafka or another Tidemark release");
     }
     if (!response.succeeded()) {
-      throw CommandException.failed(response.text());
+      throw new IOException(response.text());
     }
     return response;
   }
 
-  private static CommandException requestFailed(Node broker, String reason, IOException cause) {
-    return CommandException.failed(
+  private static IOException requestFailed(Node broker, String reason, IOException cause) {
+    return new IOException(
         "broker %d at %s:%d did not complete the lost tail request: %s"
             .formatted(broker.id(), broker.host(), broker.port(), reason),
         cause);
@@ -142,26 +117,35 @@ public final class LostTailCalls {
    * {@code gaps}.
    */
   public Map<String, LostTailEntry> listAll(Survey survey, Consumer<String> gaps) {
-    Map<String, LostTailEntry> tails = new TreeMap<>();
+    Map<Integer, CompletableFuture<Listed>> pending = new TreeMap<>();
     survey
         .reports()
         .forEach(
-            (id, report) -> {
-              try {
-                Listed listed = list(report.node(), null);
-                listed
-                    .entries()
-                    .forEach(entry -> tails.put(LostTailId.of(id, entry).toString(), entry));
-                if (!listed.unreadable().isEmpty() || listed.count() > listed.entries().size()) {
-                  gaps.accept(
-                      "Broker "
-                          + id
-                          + " listed only some of its lost tails; see 'tidemark lost-tail list'.");
-                }
-              } catch (CommandException e) {
-                gaps.accept(FailureText.of(e));
-              }
-            });
+            (id, report) -> pending.put(id, ClusterCalls.async(() -> list(report.node(), null))));
+    Map<String, LostTailEntry> tails = new TreeMap<>();
+    pending.forEach(
+        (id, response) -> {
+          try {
+            Listed listed = response.join();
+            listed
+                .entries()
+                .forEach(entry -> tails.put(LostTailId.of(id, entry).toString(), entry));
+            if (!listed.unreadable().isEmpty() || listed.count() > listed.entries().size()) {
+              gaps.accept(
+                  "Broker %d listed only some of its lost tails; see 'tidemark lost-tail list'."
+                      .formatted(id));
+            }
+          } catch (CompletionException e) {
+            gaps.accept(ClusterCalls.reason(e));
+          }
+        });
     return tails;
+  }
+
+  /** Orders users' topics first, then by the offsets known to be lost, and empty logs last. */
+  public static Comparator<LostTailEntry> worstFirst() {
+    return Comparator.comparing((LostTailEntry tail) -> Topic.isInternal(tail.topic()))
+        .thenComparingLong(tail -> tail.startOffset() - tail.endOffset())
+        .thenComparing(tail -> tail.endOffset() == 0);
   }
 }

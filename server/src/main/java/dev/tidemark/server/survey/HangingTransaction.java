@@ -1,4 +1,4 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
 
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
@@ -68,6 +68,9 @@ public record HangingTransaction(
     Map<Integer, Integer> coordinatorEpochs = coordinatorEpochs(survey.partitions());
     for (Node broker : survey.brokers()) {
       if (leadsTransactionState(survey, broker)) {
+        if (survey.unresponsive().containsKey(broker.id())) {
+          throw new IOException("broker " + broker.id() + ", a coordinator, does not respond");
+        }
         removeKnown(calls, broker, suspects);
       }
     }

@@ -1,5 +1,5 @@
 /** Collects a cluster's state for the operator commands, even while some brokers hang. */
 @NullMarked
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
 
 import org.jspecify.annotations.NullMarked;

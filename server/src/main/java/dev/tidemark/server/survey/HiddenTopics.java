@@ -1,4 +1,4 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
 
 import dev.tidemark.protocol.FilteredField;
 import java.io.IOException;

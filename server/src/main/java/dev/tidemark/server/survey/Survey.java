@@ -1,10 +1,11 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
 
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.server.contract.BrokerFacts;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.PartitionFacts;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,6 +24,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,38 +42,47 @@ public record Survey(
     Map<TopicPartition, PartitionFacts> partitions,
     Map<String, Map<String, String>> topicConfigs,
     Map<Integer, BrokerReport> reports,
-    Map<Integer, String> unresponsive,
+    Map<Integer, Throwable> unresponsive,
     @Nullable ControllerReport controller,
     boolean hidesTopics) {
 
   /** Queries all brokers in parallel, so that any number of hung brokers costs only one timeout. */
   public static Survey take(ClusterCalls calls) throws IOException {
+    return take(calls, SnapshotQuery.ALL);
+  }
+
+  /** Takes a survey whose snapshots hold what {@code query} selects. */
+  public static Survey take(ClusterCalls calls, SnapshotQuery query) throws IOException {
     List<Node> brokers = calls.brokers();
+    var firstTry = ClusterCalls.async(() -> Optional.ofNullable(controller(calls)));
     Map<Integer, CompletableFuture<BrokerReport>> pending = new TreeMap<>();
     brokers.stream()
         .filter(node -> !node.isFenced())
         .forEach(
             node ->
-                pending.put(node.id(), ClusterCalls.async(() -> BrokerReport.fetch(calls, node))));
+                pending.put(
+                    node.id(), ClusterCalls.async(() -> BrokerReport.fetch(calls, node, query))));
     Map<Integer, BrokerReport> reports = new TreeMap<>();
-    Map<Integer, String> unresponsive = new TreeMap<>();
+    Map<Integer, Throwable> unresponsive = new TreeMap<>();
     pending.forEach(
         (id, report) -> {
           try {
             reports.put(id, report.join());
           } catch (CompletionException e) {
-            unresponsive.put(
-                id,
-                Objects.toString(requireNonNull(e.getCause()).getMessage(), "connection closed"));
+            unresponsive.put(id, requireNonNull(e.getCause()));
           }
         });
+    ControllerReport controller = firstTry.join().orElse(null);
     // Prefer a broker that holds its lease, since one without it may be isolated and have stale
     // metadata.
-    reports.values().stream()
-        .filter(one -> one.snapshot() != null && one.snapshot().serving())
-        .findFirst()
-        .ifPresent(one -> calls.prefer(one.node()));
-    ControllerReport controller = controller(calls);
+    Optional<BrokerReport> serving =
+        reports.values().stream()
+            .filter(one -> one.snapshot() != null && one.snapshot().serving())
+            .findFirst();
+    if (serving.isPresent()) {
+      calls.prefer(serving.get().node());
+      controller = controller == null ? controller(calls) : controller;
+    }
     Map<TopicPartition, PartitionFacts> partitions = calls.partitions(null);
     List<String> keys = new ArrayList<>(TopicRules.KEYS);
     keys.addAll(
@@ -186,8 +198,18 @@ public record Survey(
         .toList();
   }
 
+  /** Fails if a broker denied its report, which says nothing about that broker's health. */
+  public void requireAuthorized() {
+    for (Throwable failure : unresponsive.values()) {
+      if (failure.getCause() instanceof AuthorizationException denial) {
+        throw denial;
+      }
+    }
+  }
+
   /** Fails unless all brokers that responded report their replicas. */
   public void requireSnapshots(String command) {
+    requireAuthorized();
     if (snapshots().isEmpty() || snapshots().size() < reports.size()) {
       throw new IllegalStateException(
           command

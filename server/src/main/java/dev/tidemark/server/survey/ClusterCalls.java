@@ -1,4 +1,6 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
+
+import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.contract.PartitionFacts;
@@ -10,10 +12,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.NodeApiVersions;
@@ -22,6 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
@@ -84,6 +90,13 @@ public final class ClusterCalls {
     return result;
   }
 
+  /** Returns why a call failed, also one that ran through {@link #async}. */
+  public static String reason(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException ? requireNonNull(failure.getCause()) : failure;
+    return Objects.toString(cause.getMessage(), "connection closed");
+  }
+
   /** Throws if a response has an error. */
   public static void check(String action, short errorCode, @Nullable String message)
       throws IOException {
@@ -92,7 +105,8 @@ public final class ClusterCalls {
       throw new IOException(
           "%s failed with %s: %s"
               .formatted(
-                  action, error, message == null || message.isEmpty() ? error.message() : message));
+                  action, error, message == null || message.isEmpty() ? error.message() : message),
+          error.exception());
     }
   }
 
@@ -228,6 +242,9 @@ public final class ClusterCalls {
     Map<String, Map<String, String>> configs = new HashMap<>();
     for (var result : ((DescribeConfigsResponseData) call(broker, request, TIMEOUT_MS)).results()) {
       if (result.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+        if (result.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
+          throw new TopicAuthorizationException(Set.of(result.resourceName()));
+        }
         check(
             "DescribeConfigs for " + result.resourceName(),
             result.errorCode(),

@@ -1,11 +1,8 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.tidemark.cli.failover.Candidate;
-import dev.tidemark.cli.failover.FailoverPlan;
-import dev.tidemark.cli.health.Doctor;
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.LeaderSummary;
@@ -16,6 +13,10 @@ import dev.tidemark.replica.Throughput;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.diagnosis.Doctor;
+import dev.tidemark.server.survey.BrokerReport;
+import dev.tidemark.server.survey.ControllerReport;
+import dev.tidemark.server.survey.Survey;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -125,7 +126,7 @@ class SurveyDecisionsTest {
     report(3, 0, 0, null, 1, 0);
     report(4, 0, 0, null, 2_000, 50);
 
-    assertThat(Doctor.examine(survey(1, IDS), Map.of(), List.of()))
+    assertThat(Doctor.examine(survey(1, IDS), Map.of(), List.of(), List.of()).findings())
         .filteredOn(one -> one.subject().startsWith("broker"))
         .extracting(Finding::severity, Finding::check, Finding::subject)
         .containsExactly(

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
 
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
@@ -38,7 +38,7 @@ public record BrokerReport(
           "leader.replication.throttled.rate",
           "follower.replication.throttled.rate");
 
-  static BrokerReport fetch(ClusterCalls calls, Node node) throws IOException {
+  static BrokerReport fetch(ClusterCalls calls, Node node, SnapshotQuery query) throws IOException {
     Map<String, String> configs =
         calls
             .configs(node, ConfigResource.Type.BROKER, List.of(node.idString()), KEYS)
@@ -52,8 +52,7 @@ public record BrokerReport(
         configs,
         dirs.results(),
         calls.isTidemark()
-            ? SnapshotCall.fetch(calls.caller(), node, SnapshotQuery.ALL, SNAPSHOT_TIMEOUT_MS)
-                .orElse(null)
+            ? SnapshotCall.fetch(calls.caller(), node, query, SNAPSHOT_TIMEOUT_MS).orElse(null)
             : null);
   }
 

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.survey;
+package dev.tidemark.server.survey;
 
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,0 +1,34 @@
+package dev.tidemark.server.diagnosis;
+
+import dev.tidemark.server.contract.Finding;
+import dev.tidemark.server.contract.Finding.Severity;
+import java.util.List;
+
+/**
+ * The result of all checks. The component names are JSON fields of {@code doctor}.
+ *
+ * @param causes the worst first
+ * @param findings every finding by itself: each cause, followed by its consequences
+ * @param unknown what could not be checked, and why
+ */
+public record Diagnosis(
+    int brokers, int partitions, List<Cause> causes, List<Finding> findings, List<String> unknown) {
+  public Diagnosis withoutInfo() {
+    return new Diagnosis(
+        brokers,
+        partitions,
+        causes.stream().filter(one -> one.severity() != Severity.INFO).toList(),
+        findings.stream().filter(one -> one.severity() != Severity.INFO).toList(),
+        unknown);
+  }
+
+  /** Returns this diagnosis with options appended to its commands. */
+  public Diagnosis withOptions(String options) {
+    return new Diagnosis(
+        brokers,
+        partitions,
+        causes.stream().map(one -> one.withOptions(options)).toList(),
+        findings.stream().map(one -> one.withOptions(options)).toList(),
+        unknown);
+  }
+}

@@ -1,0 +1,187 @@
+package dev.tidemark.server.diagnosis;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.server.contract.Finding.Severity;
+import dev.tidemark.server.survey.BrokerReport;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.ControllerReport;
+import dev.tidemark.server.survey.Survey;
+import java.util.List;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Finds unavailable nodes, and failed or full disks. */
+final class NodeChecks {
+  private static final double DISK_WARNING_PERCENT = 85;
+  private static final double DISK_CRITICAL_PERCENT = 95;
+
+  private NodeChecks() {}
+
+  static void run(Survey survey, List<Observation> found) {
+    ControllerReport controller = survey.controller();
+    if (controller == null) {
+      found.add(noController(survey));
+    } else {
+      controller
+          .laggingVoters()
+          .forEach(
+              id ->
+                  found.add(
+                      Observation.of(
+                              Severity.WARNING,
+                              "voter-lagging",
+                              "controller " + id,
+                              "It is not keeping up with the metadata log.",
+                              "Start or restart it.",
+                              "tidemark quorum")
+                          .causedBy(new Fault.Broker(id))));
+    }
+    for (Node node : survey.brokers()) {
+      String subject = "broker " + node.id();
+      BrokerReport report = survey.reports().get(node.id());
+      if (node.isFenced()) {
+        found.add(
+            Observation.of(
+                    Severity.WARNING,
+                    "broker-fenced",
+                    subject,
+                    "It is down, frozen or cut off from the controllers.",
+                    "Start it, or restart it if it hangs. If it is gone for good, use 'broker drain'.",
+                    "tidemark broker list")
+                .proving(new Fault.Broker(node.id()))
+                .causedBy(new Fault.NoController()));
+      } else if (report == null) {
+        found.add(unresponsive(survey, node));
+      } else {
+        checkFailures(report, subject, found);
+        checkLease(survey, report, subject, found);
+        checkDisks(report, subject, found);
+      }
+    }
+  }
+
+  private static Observation noController(Survey survey) {
+    List<Integer> absent =
+        survey.brokers().stream()
+            .map(Node::id)
+            .filter(id -> !survey.reports().containsKey(id))
+            .toList();
+    boolean serves =
+        survey.reports().isEmpty()
+            || survey.reports().keySet().stream().anyMatch(survey::isServing);
+    return Observation.of(
+            Severity.CRITICAL,
+            "no-controller",
+            "cluster",
+            (serves
+                    ? "No active controller responded, so no leader can be replaced."
+                    : "No controller is active, so no partition serves reads or writes.")
+                + (absent.isEmpty()
+                    ? ""
+                    : " There is no response from " + Phrases.brokers(absent) + "."),
+            "Start or restart controllers until a majority runs, and check the network between them.",
+            "tidemark broker list")
+        .proving(new Fault.NoController());
+  }
+
+  private static Observation unresponsive(Survey survey, Node node) {
+    Throwable failure = requireNonNull(survey.unresponsive().get(node.id()));
+    ControllerReport controller = survey.controller();
+    // Only a broker that the controller still hears from can be running behind a wrong address.
+    boolean mayRun = controller != null && !controller.laggingVoters().contains(node.id());
+    return Observation.of(
+            Severity.CRITICAL,
+            "broker-unresponsive",
+            "broker " + node.id(),
+            "It is not fenced, but %s:%d does not respond: %s."
+                .formatted(node.host(), node.port(), ClusterCalls.reason(failure)),
+            "Start it, or restart it if it hangs."
+                + (mayRun ? " If it runs, check advertised.listeners." : ""),
+            survey.tidemark() && controller != null
+                ? "tidemark failover --broker " + node.id()
+                : "tidemark broker list")
+        .proving(new Fault.Broker(node.id()))
+        .causedBy(new Fault.NoController());
+  }
+
+  private static void checkFailures(BrokerReport report, String subject, List<Observation> found) {
+    ReplicationSnapshot snapshot = report.snapshot();
+    if (snapshot != null && !snapshot.failures().isEmpty()) {
+      found.add(
+          Observation.of(
+                  Severity.CRITICAL,
+                  "internal-error",
+                  subject,
+                  "It had an internal error (%s), and some of its work may have stopped."
+                      .formatted(snapshot.failures().get(0)),
+                  "Save its log output for a bug report. Then move its leaderships, and restart it.",
+                  "tidemark failover --broker " + report.node().id())
+              .proving(new Fault.Broker(report.node().id())));
+    }
+  }
+
+  private static void checkLease(
+      Survey survey, BrokerReport report, String subject, List<Observation> found) {
+    int id = report.node().id();
+    if (!survey.isServing(id)) {
+      found.add(
+          Observation.of(
+                  Severity.CRITICAL,
+                  "lease-expired",
+                  subject,
+                  "Its lease has expired, so it serves no clients.",
+                  "Restore its connection to the controllers.",
+                  "tidemark quorum")
+              .proving(new Fault.Broker(id))
+              .causedBy(new Fault.NoController()));
+    }
+    if (report.isLeaseOff()) {
+      found.add(
+          Observation.of(
+              Severity.WARNING,
+              "lease-off",
+              subject,
+              "It can keep serving after its successor is elected.",
+              "Remove tidemark.leader.lease=off from its config file. Then move its leaderships, and restart it.",
+              "tidemark failover --broker " + id));
+    }
+  }
+
+  private static void checkDisks(BrokerReport report, String subject, List<Observation> found) {
+    String command = "tidemark log-dirs --broker " + report.node().id();
+    for (var dir : report.logDirs()) {
+      double usedPercent =
+          dir.totalBytes() <= 0 ? 0 : 100 - 100.0 * dir.usableBytes() / dir.totalBytes();
+      if (dir.errorCode() != Errors.NONE.code()) {
+        found.add(
+            Observation.of(
+                    Severity.CRITICAL,
+                    "log-dir-offline",
+                    subject,
+                    dir.logDir() + " is offline.",
+                    "Replace the disk and restart the broker.",
+                    command)
+                .proving(new Fault.Broker(report.node().id())));
+      } else if (usedPercent >= DISK_WARNING_PERCENT) {
+        Observation full =
+            Observation.of(
+                usedPercent >= DISK_CRITICAL_PERCENT ? Severity.CRITICAL : Severity.WARNING,
+                "disk-full",
+                subject,
+                "%s is %d %% full; %s are free."
+                    .formatted(
+                        dir.logDir(),
+                        (int) usedPercent,
+                        Phrases.megabytes((double) dir.usableBytes())),
+                "Add space, or lower retention.bytes of the largest topics.",
+                command);
+        found.add(
+            usedPercent >= DISK_CRITICAL_PERCENT
+                ? full.proving(new Fault.Broker(report.node().id()))
+                : full);
+      }
+    }
+  }
+}

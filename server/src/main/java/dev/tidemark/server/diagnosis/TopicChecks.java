@@ -1,0 +1,92 @@
+package dev.tidemark.server.diagnosis;
+
+import dev.tidemark.server.contract.Contract;
+import dev.tidemark.server.contract.Finding;
+import dev.tidemark.server.contract.Finding.Severity;
+import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.survey.Survey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/** Finds shrunken ISRs and weak contracts in the metadata. */
+final class TopicChecks {
+  private TopicChecks() {}
+
+  static void checkIsrs(Survey survey, List<Observation> found) {
+    Map<Integer, List<TopicPartition>> missing = new TreeMap<>();
+    survey
+        .partitions()
+        .forEach(
+            (key, one) ->
+                outOfSync(one)
+                    .forEach(id -> missing.computeIfAbsent(id, any -> new ArrayList<>()).add(key)));
+    Set<Fault> proven =
+        found.stream().flatMap(one -> one.proves().stream()).collect(Collectors.toSet());
+    missing.forEach(
+        (id, partitions) -> {
+          partitions.sort(Comparator.comparing(one -> Topic.isInternal(one.topic())));
+          Observation behind =
+              Observation.of(
+                      Severity.WARNING,
+                      "under-replicated",
+                      "broker " + id,
+                      "It is not in the ISR of " + Phrases.firstAndCount(partitions) + ".",
+                      survey.isServing(id) ? "Let it catch up." : "Start it, and let it catch up.",
+                      survey.tidemark()
+                          ? "tidemark catch-up --broker " + id
+                          : "tidemark broker list")
+                  .proving(new Fault.OutOfSync(id))
+                  .causedBy(new Fault.NoController(), new Fault.Broker(id));
+          boolean allDiffer =
+              partitions.stream().allMatch(one -> proven.contains(new Fault.Replica(one, id)));
+          found.add(allDiffer ? behind.causedBy(new Fault.Replica(partitions.get(0), id)) : behind);
+        });
+  }
+
+  static void checkContracts(Survey survey, List<Observation> found) {
+    Map<String, List<Fault>> offline = new HashMap<>();
+    Map<String, List<Fault>> underMinIsr = new HashMap<>();
+    survey
+        .partitions()
+        .forEach(
+            (key, one) -> {
+              if (one.leader() < 0) {
+                // Without a leader, no replica can catch up.
+                offline.computeIfAbsent(
+                    key.topic(),
+                    any ->
+                        Fault.ofReplicas(key, one.replicas()).stream()
+                            .filter(fault -> !(fault instanceof Fault.OutOfSync))
+                            .toList());
+              } else if (survey.rules(key.topic()).copiesNow(one) == 0) {
+                underMinIsr.computeIfAbsent(
+                    key.topic(), any -> Fault.ofReplicas(key, outOfSync(one)));
+              }
+            });
+    Map<String, Map<String, List<Fault>>> suspects =
+        Map.of("offline", offline, "under-min-isr", underMinIsr);
+    for (Contract contract : survey.contracts()) {
+      for (Finding warning : contract.warnings()) {
+        List<Fault> faults =
+            suspects
+                .getOrDefault(warning.check(), Map.of())
+                .getOrDefault(contract.topic(), List.of());
+        found.add(Observation.of(warning).in(contract.topic()).causedBy(faults).grouped());
+      }
+    }
+  }
+
+  private static List<Integer> outOfSync(PartitionFacts partition) {
+    return partition.replicas().stream()
+        .filter(id -> !partition.isr().contains(id) && !partition.adding().contains(id))
+        .toList();
+  }
+}
