@@ -17,7 +17,7 @@ final class ClientConfig {
     LEADER,
     /**
      * From the leader, one batch per fetch, so that the consumer reports each batch's leader epoch,
-     * even for a control batch.
+     * even for a control batch. Includes open and aborted transactions.
      */
     SINGLE_BATCH
   }
@@ -30,13 +30,13 @@ final class ClientConfig {
   private static final String READ_POINTS_SUFFIX = "-read-points";
 
   private static final String WAIT = "tidemark.read.wait.ms";
+  private static final String ISOLATION = "isolation.level";
   private static final String TIMEOUT = "default.api.timeout.ms";
   private static final Set<String> RESERVED =
       Set.of(
           "group.id",
           "group.instance.id",
           "transactional.id",
-          "isolation.level",
           "partitioner.class",
           "partitioner.ignore.keys",
           "interceptor.classes");
@@ -45,11 +45,17 @@ final class ClientConfig {
   private final Map<String, Object> given;
   private final Duration timeout;
   private final Duration followerWait;
+  private final boolean readCommitted;
 
   ClientConfig(Map<String, ?> configs) {
     given = new HashMap<>(configs);
     timeout = removeMillis(TIMEOUT, 30_000);
     followerWait = removeMillis(WAIT, 50);
+    String isolation = Objects.toString(given.remove(ISOLATION), "read_uncommitted").strip();
+    readCommitted = isolation.equals("read_committed");
+    if (!readCommitted && !isolation.equals("read_uncommitted")) {
+      throw new ConfigException(ISOLATION, isolation, "use read_committed or read_uncommitted");
+    }
     for (String key : given.keySet()) {
       if (RESERVED.contains(key)) {
         throw new ConfigException(
@@ -93,6 +99,10 @@ final class ClientConfig {
     return String.valueOf(given.getOrDefault("acks", "all")).strip();
   }
 
+  boolean isReadCommitted() {
+    return readCommitted;
+  }
+
   boolean hasRack() {
     return !Objects.toString(given.get("client.rack"), "").isBlank();
   }
@@ -130,6 +140,8 @@ final class ClientConfig {
     }
     if (route == Route.SINGLE_BATCH) {
       configs.put("max.partition.fetch.bytes", 1);
+    } else if (readCommitted) {
+      configs.put(ISOLATION, "read_committed");
     }
     return configs;
   }

@@ -8,7 +8,11 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** What a read of one partition must include. A read that cannot meet its level fails. */
+/**
+ * What a read of one partition must include. A read that cannot meet its level fails. With {@code
+ * isolation.level=read_committed}, {@link #bounded} and {@link #linearizable} cover only the
+ * records below the last stable offset, and {@link #session} waits until its token is below that.
+ */
 public final class Consistency {
   private static final Consistency EVENTUAL = new Consistency(null, List.of());
 

@@ -86,6 +86,7 @@ final class Cursor implements AutoCloseable {
         records.add(record);
         bytes += sizeOf(record);
       }
+      long before = position;
       OffsetAndMetadata next = polled.nextOffsets().get(partition);
       if (next != null && next.offset() > position) {
         position = next.offset();
@@ -106,7 +107,7 @@ final class Cursor implements AutoCloseable {
       }
       // Progress extends the wait only at the leader, which has no fallback. A follower that
       // trickles records must time out.
-      if (wasConnecting || (!polled.isEmpty() && key.route() != Route.NEAREST)) {
+      if (wasConnecting || (position > before && key.route() != Route.NEAREST)) {
         stall = Deadline.after(wait);
       }
     } while (stall.remainingMs() > 0);

@@ -87,7 +87,7 @@ final class LeaderLog {
       return present(
           cursors.with(
               Cursor.Key.of(partition, point, Route.LEADER),
-              cursor -> cursor.read(from, point.highWatermark(), Cursor.RESPONSE_WAIT, deadline)));
+              cursor -> cursor.read(from, point.readableEnd(), Cursor.RESPONSE_WAIT, deadline)));
     } catch (OffsetOutOfRangeException e) {
       if (earliest) {
         throw new OutdatedException();
@@ -107,7 +107,7 @@ final class LeaderLog {
                 Cursor.Key.of(partition, point, Route.SINGLE_BATCH), from, deadline));
   }
 
-  /** Throws {@link PositionException} unless the token's record is committed. */
+  /** Throws {@link PositionException} unless the token's record is committed and readable. */
   void verify(Token token) {
     long offset = token.offset();
     if (!token.topicId().equals(point.topicId())) {
@@ -130,6 +130,9 @@ final class LeaderLog {
     if (batch == null || !batch.proves(token)) {
       throw mismatch(batch, offset, token);
     }
+    if (offset >= point.readableEnd()) {
+      throw failure(Reason.POSITION_PENDING, offset, token);
+    }
   }
 
   /** The verdict when {@link #batchAt} did not find the expected record at a committed offset. */
@@ -142,9 +145,9 @@ final class LeaderLog {
   }
 
   PositionException failure(Reason reason, long offset, @Nullable Token token) {
-    Page lastBatch = batchAt(point.highWatermark() - 1);
-    Token current =
-        lastBatch == null ? Token.start(point.topicId(), partition.partition()) : lastBatch.last();
+    Token current = lastTokenBelow(point.highWatermark());
+    Token readable =
+        point.readableEnd() < point.highWatermark() ? lastTokenBelow(point.readableEnd()) : current;
     requireSameEpoch();
     // The loss is not final until a later epoch commits a record, because a replica that has the
     // lost record may still be elected.
@@ -154,7 +157,21 @@ final class LeaderLog {
             && current.compareTo(token) < 0
             && current.offset() < offset;
     return new PositionException(
-        reason, reason != Reason.POSITION_PENDING && !mayReturn, partition, offset, token, current);
+        reason,
+        reason != Reason.POSITION_PENDING && !mayReturn,
+        partition,
+        offset,
+        token,
+        readable);
+  }
+
+  /** Returns a token of the last batch below {@code end}, or a start token if it is gone. */
+  private Token lastTokenBelow(long end) {
+    Page batch = batchAt(end - 1);
+    boolean isUnstable = batch != null && end < point.highWatermark() && batch.nextOffset() > end;
+    return batch == null || isUnstable
+        ? Token.start(point.topicId(), partition.partition())
+        : batch.last();
   }
 
   private void requireSameEpoch() {

@@ -42,7 +42,7 @@ final class PartitionReader {
     long requiredEnd() {
       return tokens.stream()
           .mapToLong(token -> token.offset() + 1)
-          .reduce(point == null ? 0 : point.highWatermark(), Math::max);
+          .reduce(point == null ? 0 : point.readableEnd(), Math::max);
     }
 
     boolean isOf(Uuid topicId) {
@@ -121,7 +121,7 @@ final class PartitionReader {
     if (page == null || !topics.isCurrent(partition.topic(), topicId, read.deadline())) {
       return null;
     }
-    boolean reached = newest != null && page.highWatermark() >= newest.highWatermark();
+    boolean reached = newest != null && page.highWatermark() >= newest.readableEnd();
     return result(read, page, read.point() == null && reached ? newest : read.point(), route);
   }
 

@@ -84,7 +84,7 @@ final class PartitionTable {
     return reached != null
         && reached.sameEpoch(point)
         && applied != null
-        && applied.offset() + 1 >= Math.max(point.highWatermark(), completeAt);
+        && applied.offset() + 1 >= Math.max(point.readableEnd(), completeAt);
   }
 
   /**

@@ -18,8 +18,12 @@ public final class PositionException extends KafkaException {
      * well have been committed.
      */
     POSITION_EXPIRED("can no longer be verified, because it was deleted or compacted."),
-    /** The record was not committed before the timeout. A retry may succeed. */
-    POSITION_PENDING("is not committed yet. Retry, and check the ISR if this persists."),
+    /**
+     * The record was not committed, or was behind an open transaction, until the timeout. A retry
+     * may succeed.
+     */
+    POSITION_PENDING(
+        "is not committed yet, or with read_committed is behind an open transaction. Retry, and check the ISR and 'tidemark transaction list' if this persists."),
     /** The topic's id differs from the token's. */
     TOPIC_REPLACED(
         "belongs to another topic id: the topic was recreated, or the token is for another topic.");

@@ -1,5 +1,8 @@
 package dev.tidemark.client;
 
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,6 +10,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -17,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class ReadPoints {
   private final Admin admin;
   private final TopicCache topics;
+  private final boolean readCommitted;
   private final Map<TopicPartition, ReadPoint> newest = new ConcurrentHashMap<>();
 
-  ReadPoints(Admin admin, TopicCache topics) {
+  ReadPoints(Admin admin, TopicCache topics, boolean readCommitted) {
+    this.readCommitted = readCommitted;
     this.admin = admin;
     this.topics = topics;
   }
@@ -46,8 +52,15 @@ final class ReadPoints {
     while (true) {
       Uuid topicId = topics.id(partition, deadline);
       Moment requestedAt = Moment.now();
-      ListOffsetsResultInfo latest = latestOffset(partition, deadline);
-      if (topics.isCurrent(partition.topic(), topicId, deadline) && latest != null) {
+      // In this order, the last stable offset cannot exceed the high watermark.
+      ListOffsetsResultInfo readable =
+          latestOffset(partition, readCommitted ? READ_COMMITTED : READ_UNCOMMITTED, deadline);
+      ListOffsetsResultInfo latest =
+          readCommitted ? latestOffset(partition, READ_UNCOMMITTED, deadline) : readable;
+      if (topics.isCurrent(partition.topic(), topicId, deadline)
+          && readable != null
+          && latest != null
+          && readable.leaderEpoch().equals(latest.leaderEpoch())) {
         int epoch =
             latest
                 .leaderEpoch()
@@ -57,7 +70,8 @@ final class ReadPoints {
                             "The leader of "
                                 + partition
                                 + " reports no leader epoch. Upgrade the broker."));
-        ReadPoint point = new ReadPoint(topicId, epoch, latest.offset(), requestedAt);
+        ReadPoint point =
+            new ReadPoint(topicId, epoch, latest.offset(), readable.offset(), requestedAt);
         // If a newer epoch is already known, this response came from a deposed leader, so retry.
         if (newest.merge(partition, point, ReadPoints::newer).sameEpoch(point)) {
           return point;
@@ -68,23 +82,25 @@ final class ReadPoints {
   }
 
   long logStartOffset(TopicPartition partition, Deadline deadline) {
-    return list(partition, OffsetSpec.earliest(), deadline).offset();
+    return list(partition, OffsetSpec.earliest(), READ_UNCOMMITTED, deadline).offset();
   }
 
   private @Nullable ListOffsetsResultInfo latestOffset(
-      TopicPartition partition, Deadline deadline) {
+      TopicPartition partition, IsolationLevel isolation, Deadline deadline) {
     try {
-      return list(partition, OffsetSpec.latest(), deadline);
+      return list(partition, OffsetSpec.latest(), isolation, deadline);
     } catch (UnknownTopicOrPartitionException e) {
       return null;
     }
   }
 
-  private ListOffsetsResultInfo list(TopicPartition partition, OffsetSpec spec, Deadline deadline) {
+  private ListOffsetsResultInfo list(
+      TopicPartition partition, OffsetSpec spec, IsolationLevel isolation, Deadline deadline) {
     return HedgedRequest.call(
         ms ->
             admin
-                .listOffsets(Map.of(partition, spec), new ListOffsetsOptions().timeoutMs(ms))
+                .listOffsets(
+                    Map.of(partition, spec), new ListOffsetsOptions(isolation).timeoutMs(ms))
                 .partitionResult(partition),
         deadline,
         "the leader of " + partition);

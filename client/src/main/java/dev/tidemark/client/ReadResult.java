@@ -13,7 +13,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  *
  * @param records the records in offset order
  * @param nextOffset where the next page starts
- * @param highWatermark the end (exclusive) of the committed prefix that this page is part of
+ * @param highWatermark the end (exclusive) of the committed prefix that this page is part of; with
+ *     {@code read_committed}, the last stable offset
  * @param token the latest of the read's own tokens and the token of the last offset read; a session
  *     read with this token never sees an older state
  * @param staleness an upper bound: the prefix holds all records committed at least this long before

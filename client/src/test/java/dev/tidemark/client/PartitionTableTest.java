@@ -45,7 +45,7 @@ class PartitionTableTest {
         .get(
             key.getBytes(UTF_8),
             List.of(),
-            new ReadPoint(TOPIC, 0, readPoint, Moment.now()),
+            new ReadPoint(TOPIC, 0, readPoint, readPoint, Moment.now()),
             Deadline.after(Duration.ofMinutes(1)))
         .value()
         .map(bytes -> new String(bytes, UTF_8));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ClientLincheckTest {
   private static final TopicPartition PARTITION = new TopicPartition("tides", 0);
   private static final Uuid TOPIC_ID = new Uuid(1, 1);
-  private static final ReadPoint POINT = new ReadPoint(TOPIC_ID, 0, 1, new Moment(0, 0));
+  private static final ReadPoint POINT = new ReadPoint(TOPIC_ID, 0, 1, 1, new Moment(0, 0));
 
   @Test
   void aSessionKeepsTheTokensOfConcurrentWrites() {
@@ -59,7 +59,7 @@ class ClientLincheckTest {
                 });
     explore(
         () -> {
-          ReadPoints points = new ReadPoints(admin, new TopicCache(admin));
+          ReadPoints points = new ReadPoints(admin, new TopicCache(admin), false);
           var resolver = new TokenResolver(PARTITION, config, points, null, Runnable::run);
           var first =
               new TokenResolver.Acknowledged(
