@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param maxStalenessMs the bound, or {@link #UNBOUNDED}
  * @param confirmByRound whether the leader must confirm its leadership instead of using its lease
  * @param readCommitted whether to stop at the last stable offset and list aborted transactions
- * @param timeoutMs the longest wait on this broker
+ * @param timeoutMs the longest wait on this broker for the requirements
+ * @param recordWaitMs how long to wait at the end of the log for a batch at a numeric {@code
+ *     offset}; at most {@code timeoutMs}
  */
 public record ContractRead(
     String topic,
@@ -24,8 +26,33 @@ public record ContractRead(
     @Nullable Position token,
     boolean confirmByRound,
     boolean readCommitted,
-    long timeoutMs) {
+    long timeoutMs,
+    long recordWaitMs) {
   public static final long EARLIEST = -2;
   public static final long LATEST = -1;
   public static final long UNBOUNDED = -1;
+
+  /** A read that does not wait for new records. */
+  public ContractRead(
+      String topic,
+      int partition,
+      long offset,
+      int maxBytes,
+      long maxStalenessMs,
+      @Nullable Position token,
+      boolean confirmByRound,
+      boolean readCommitted,
+      long timeoutMs) {
+    this(
+        topic,
+        partition,
+        offset,
+        maxBytes,
+        maxStalenessMs,
+        token,
+        confirmByRound,
+        readCommitted,
+        timeoutMs,
+        0);
+  }
 }

@@ -49,6 +49,10 @@ public final class ReadWait {
     return waitedMs >= timeoutMs;
   }
 
+  public boolean hasWaited(long durationMs) {
+    return waitedMs >= durationMs;
+  }
+
   /** Whether a follower should now send the read to the leader. */
   public boolean isRedirectDue() {
     return isTimedOut() || waitedMs >= gates.config().followerWaitMs();

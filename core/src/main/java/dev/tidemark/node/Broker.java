@@ -19,6 +19,7 @@ import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
+import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -120,6 +121,11 @@ public final class Broker {
             ? dataShards.all().get(0).registry().authorization()
             : controlPlane.authorization();
     return authorization == null ? null : authorization.of(principal, address, request);
+  }
+
+  /** The client quotas. Use on the data shard, once the broker has started. */
+  public ClientQuotas quotas() {
+    return dataShards.all().get(0).quotas();
   }
 
   /** A read-only view of the node's state, for the simulator's checks. */

@@ -283,6 +283,10 @@ final class DataShard {
     return router;
   }
 
+  ClientQuotas quotas() {
+    return quotas;
+  }
+
   RecordAccess records() {
     return records;
   }

@@ -39,6 +39,7 @@ final class PendingRead implements ReadWait.Attempt {
   private final ContractRead read;
   private final Consumer<RecordResult> done;
   private boolean tokenPending;
+  private boolean awaitsRecords;
 
   PendingRead(
       Partitions partitions, ReadGates gates, ContractRead read, Consumer<RecordResult> done) {
@@ -64,12 +65,12 @@ final class PendingRead implements ReadWait.Attempt {
     }
     try {
       ReadGate gate = gates.of(replica);
-      RecordResult result = tryRead(replica, gate, wait.arrival());
+      RecordResult result = tryRead(replica, gate, wait);
       if (result != null) {
         return result;
       }
       wait.watch(gate);
-      return redirectOrWait(wait, wait.isRedirectDue());
+      return awaitsRecords ? null : redirectOrWait(wait, wait.isRedirectDue());
     } catch (IOException e) {
       replica.log().failureLog().warn("Read at " + read.offset(), e);
       return new Rejected(
@@ -79,8 +80,14 @@ final class PendingRead implements ReadWait.Attempt {
     }
   }
 
-  private @Nullable RecordResult tryRead(PartitionReplica replica, ReadGate gate, Moment arrival)
+  private boolean isAtEnd(PartitionReplica replica) {
+    return read.offset()
+        >= (read.readCommitted() ? replica.lastStableOffset() : replica.highWatermark());
+  }
+
+  private @Nullable RecordResult tryRead(PartitionReplica replica, ReadGate gate, ReadWait wait)
       throws IOException {
+    Moment arrival = wait.arrival();
     // Looked up in each attempt, because the read may have arrived before the topic's metadata.
     ReadConfig topic = gates.topics().of(read.topic());
     // Uses the stricter bound. The comparison is unsigned so that -1, which means no bound, is the
@@ -97,8 +104,10 @@ final class PendingRead implements ReadWait.Attempt {
       verdict = TokenVerdict.PENDING;
     }
     tokenPending = verdict != TokenVerdict.VERIFIED;
+    awaitsRecords =
+        fresh && !tokenPending && !wait.hasWaited(read.recordWaitMs()) && isAtEnd(replica);
     if (!tokenPending) {
-      return fresh ? serve(replica, gate.stalenessMs(arrival, round)) : null;
+      return fresh && !awaitsRecords ? serve(replica, gate.stalenessMs(arrival, round)) : null;
     }
     if (replica instanceof PartitionFollower) {
       // Requests a read point, which delivers the leader's high watermark sooner than the next

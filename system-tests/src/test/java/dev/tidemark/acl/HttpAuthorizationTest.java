@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class HttpAuthorizationTest {
   private static final String RECORDS = "/v1/topics/orders/partitions/0/records";
+  private static final String EVENTS = "/v1/topics/orders/partitions/0/events";
   private static final String CLUSTER_VIEW = "--cluster --operation describe";
 
   /**
@@ -59,6 +60,9 @@ class HttpAuthorizationTest {
           new Expected("GET /dashboard/api/groups", CLUSTER_VIEW, 200),
           new Expected("POST /dashboard/api/dev/kill", "--cluster --operation alter", 404),
           new Expected("GET " + RECORDS, "--topic orders --operation read", 200),
+          new Expected("GET " + EVENTS + "?duration-ms=1", "--topic orders --operation read", 200),
+          new Expected("GET /v1/topics/orders", "--topic orders --operation describe", 200),
+          new Expected("POST /v1/topics/orders/records", "--topic orders --operation write", 200),
           new Expected("POST " + RECORDS, "--topic orders --operation write", 200),
           new Expected(
               "POST /v1/fences/lock", "--topic _tidemark_fences --operation write,create", 200));
@@ -90,7 +94,9 @@ class HttpAuthorizationTest {
     for (Route route : node.httpRoutes()) {
       String pattern =
           route.method() + " " + String.join("/", route.segments()).replaceAll("\\{\\w+}", "[^/]+");
-      assertThat(ROUTES).as(pattern).anyMatch(one -> one.request().matches(pattern));
+      if (!pattern.equals("GET /v1/topics")) { // filters instead of denying
+        assertThat(ROUTES).as(pattern).anyMatch(one -> one.request().matches(pattern + "(\\?.*)?"));
+      }
     }
     nodes.allow(node, "bob", "--topic * --cluster --operation all");
 
@@ -116,6 +122,66 @@ class HttpAuthorizationTest {
         nodes.run(node, "admin", "acl remove --principal User:alice " + acl).requireSuccess();
       }
     }
+  }
+
+  @Test
+  void aCallerSeesOnlyPermittedTopicsAndConfigsAndLosesAStreamWithItsPermission() throws Exception {
+    BrokerProcess node = nodes.start("broker,controller", Map.of());
+    assertThat(status(node, "POST /v1/topics/secret/records", "admin")).isEqualTo(200);
+    assertThat(status(node, "POST " + RECORDS, "admin")).isEqualTo(200);
+    nodes.allow(node, "alice", "--topic orders --operation read");
+
+    assertThat(status(node, "GET /v1/topics", null)).isEqualTo(401);
+    assertThat(http(node, "GET", "/v1/topics?max-topics=1", "alice").body())
+        .contains("orders", "\"next\":null")
+        .doesNotContain("secret");
+    assertThat(http(node, "GET", "/v1/topics/orders", "alice").body())
+        .contains("isr")
+        .doesNotContain("configs");
+
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + node.httpPort() + EVENTS + "?duration-ms=60000"))
+            .header("Authorization", SecuredNodes.basic("alice", SecuredNodes.password("alice")))
+            .build();
+    try (var lines =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+      nodes.allow(node, "alice", "--topic orders --operation read --deny");
+      assertThat(String.join("\n", lines.toList()))
+          .contains("id: 1", "event: failure", "TOPIC_AUTHORIZATION_FAILED");
+    }
+  }
+
+  @Test
+  void aWriteByKeyIsForwardedBetweenAuthenticatingBrokers() throws Exception {
+    BrokerProcess node = nodes.start("broker,controller", Map.of());
+    BrokerProcess other = nodes.start("broker", Map.of());
+    nodes
+        .run(node, "admin", "topic create orders --partitions 2 --replication-factor 1")
+        .requireSuccess();
+    nodes.allow(other, "alice", "--topic orders --operation write");
+    byte[] body =
+        "{'records':[{'key':'a','value':''},{'key':'d','value':''}]}"
+            .replace('\'', '"')
+            .getBytes(UTF_8);
+    String url = "http://127.0.0.1:" + node.httpPort() + "/v1/topics/orders/records";
+    String login = SecuredNodes.basic("alice", SecuredNodes.password("alice"));
+
+    Await.until(
+        "both leaders to acknowledge",
+        () ->
+            Http.json(
+                        Http.send(
+                            "POST",
+                            url,
+                            body,
+                            "Authorization",
+                            login,
+                            "Content-Type",
+                            "application/json"))
+                    .findValues("offset")
+                    .size()
+                == 2);
   }
 
   @Test

@@ -40,7 +40,7 @@ class ModulesTest {
       http:      call sasl tls
       survey:    call contract
       diagnosis: call contract http metrics survey
-      records:   http
+      records:   call http
       dashboard: call contract http
       node:      . call config dashboard diagnosis fs http metrics net records sasl tls
       """;

@@ -77,6 +77,7 @@ final class HttpGenerator {
           "Content-Encoding",
           "Expect",
           "Range",
+          "Last-Event-ID",
           "Authorization",
           "Upgrade");
 
@@ -160,11 +161,11 @@ final class HttpGenerator {
       String name = parameter.get("name").asText();
       if (parameter.get("in").asText().equals("path")) {
         path = path.replace("{" + name + "}", value(name, parameter.get("schema")));
-      } else if (name.equals("timeout-ms") && !mayWait) {
+      } else if (List.of("timeout-ms", "wait-ms", "duration-ms").contains(name) && !mayWait) {
         query.add(
             name
                 + "="
-                + (twists() ? pick(List.of("0", "-1", "", "60001")) : 1 + random.nextInt(10)));
+                + (twists() ? pick(List.of("0", "-1", "", "600001")) : 1 + random.nextInt(10)));
       } else {
         for (int i = twists() ? 2 : random.nextInt(4) / 3; i > 0; i--) {
           query.add(name + "=" + value(name, parameter.get("schema")));

@@ -50,6 +50,9 @@ final class RawHttp implements AutoCloseable {
       String[] pair = line.split(": ", 2);
       headers.put(pair[0], pair[1]);
     }
+    if (!headers.containsKey("Content-Length")) { // a stream, which ends its connection
+      return new Response(status, headers, new String(in.readAllBytes(), UTF_8));
+    }
     int length = isHead ? 0 : Integer.parseInt(headers.get("Content-Length"));
     return new Response(status, headers, new String(in.readNBytes(length), UTF_8));
   }

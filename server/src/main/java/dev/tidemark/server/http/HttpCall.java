@@ -19,6 +19,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,10 @@ public final class HttpCall {
   private final ScheduledExecutorService loop;
   private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private final SocketAddress peer;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile @Nullable KafkaPrincipal principal;
   private boolean isAuthenticating;
+  private volatile boolean isAbandoned;
 
   HttpCall(HttpRequest head, MemoryBudget.Account memory, Channel channel) {
     this.peer = channel.remoteAddress();
@@ -108,8 +111,36 @@ public final class HttpCall {
     memory.reserve(bytes);
   }
 
+  /** Releases what was reserved for a part of the response that has been sent or dropped. */
+  public void releaseResponse() {
+    memory.shrinkTo(body.size());
+  }
+
   void release() {
     memory.close();
+    ended.complete(null);
+  }
+
+  /** Runs {@code action} once the response is sent or the connection is closed. */
+  public void whenEnded(Runnable action) {
+    var unused = ended.thenRun(action);
+  }
+
+  void abandon() {
+    isAbandoned = true;
+  }
+
+  /** Whether the caller has closed its side of the connection, so that waiting is pointless. */
+  public boolean isAbandoned() {
+    return isAbandoned;
+  }
+
+  public KafkaPrincipal principal() {
+    return Objects.requireNonNullElse(principal, KafkaPrincipal.ANONYMOUS);
+  }
+
+  boolean acceptsChunks() {
+    return head.protocolVersion().equals(HttpVersion.HTTP_1_1);
   }
 
   boolean hasBody() {
@@ -142,10 +173,7 @@ public final class HttpCall {
    * Broker#permissions} requires.
    */
   public @Nullable Permissions permissionsAt(Broker broker) {
-    return broker.permissions(
-        Objects.requireNonNullElse(principal, KafkaPrincipal.ANONYMOUS),
-        address(),
-        "HTTP " + method());
+    return broker.permissions(principal(), address(), "HTTP " + method());
   }
 
   boolean keepsAlive() {

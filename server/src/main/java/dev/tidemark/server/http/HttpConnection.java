@@ -181,6 +181,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         ReferenceCountUtil.release(part);
       }
     }
+    if (inputEnded && call != null) {
+      call.abandon();
+    }
     if (inputEnded && state != State.HANDLING && state != State.SENDING) {
       close();
     } else {
@@ -261,8 +264,38 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     transitionTo(State.SENDING);
+    HttpReply.Parts rest = call == null || call.isHead() ? null : reply.rest();
+    boolean staysOpen = keepAlive && reply.rest() == null;
     ReplyWriter.write(
-        channel, reply, call != null && call.isHead(), keepAlive, () -> onSent(keepAlive));
+        channel,
+        reply,
+        call,
+        staysOpen,
+        rest == null ? () -> onSent(staysOpen) : () -> requestPart(rest));
+  }
+
+  /** A stream has one part in memory at a time, so a slow reader slows only its own stream. */
+  private void requestPart(HttpReply.Parts rest) {
+    if (state != State.SENDING) {
+      return;
+    }
+    Objects.requireNonNull(call).releaseResponse();
+    transitionTo(State.HANDLING);
+    var unused =
+        rest.next()
+            .whenCompleteAsync(
+                (part, failure) -> {
+                  if (failure != null || !channel.isActive()) {
+                    close();
+                    return;
+                  }
+                  transitionTo(State.SENDING);
+                  ReplyWriter.writePart(
+                      channel,
+                      part,
+                      part.length == 0 ? () -> onSent(false) : () -> requestPart(rest));
+                },
+                channel.eventLoop());
   }
 
   private void onSent(boolean keepAlive) {
@@ -300,6 +333,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext context) {
     if (isDispensable()) {
       close();
+    } else if (call != null) {
+      call.abandon();
     }
   }
 

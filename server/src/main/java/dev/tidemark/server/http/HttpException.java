@@ -1,15 +1,17 @@
 package dev.tidemark.server.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Ends a request with a JSON error that has the fields {@code error}, {@code message} and {@code
- * retriable}. Only status 503 is retriable.
+ * retriable}. Only statuses 429 and 503 are retriable.
  */
 public final class HttpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -53,6 +55,17 @@ public final class HttpException extends RuntimeException {
     return new HttpException(HttpResponseStatus.GATEWAY_TIMEOUT, error.name(), message);
   }
 
+  /** The error for a caller who must wait {@code throttleMs} to be within the quota again. */
+  public static HttpException throttled(String quota, int throttleMs) {
+    return new HttpException(
+            HttpResponseStatus.TOO_MANY_REQUESTS,
+            Errors.THROTTLING_QUOTA_EXCEEDED.name(),
+            "Earlier requests have exceeded your %s on this broker. Retry in %d ms, or raise it with 'tidemark quota set'."
+                .formatted(quota, throttleMs))
+        .with("throttleTimeMs", throttleMs)
+        .withHeader("Retry-After", Long.toString((throttleMs + 999L) / 1000));
+  }
+
   public static HttpException notFound() {
     return new HttpException(
         HttpResponseStatus.NOT_FOUND,
@@ -77,27 +90,49 @@ public final class HttpException extends RuntimeException {
     return this;
   }
 
-  HttpException withHeader(String name, String value) {
+  public HttpException withHeader(String name, String value) {
     headers.put(name, value);
     return this;
   }
 
+  public int status() {
+    return status;
+  }
+
+  private boolean isRetriable() {
+    return status == HttpResponseStatus.SERVICE_UNAVAILABLE.code()
+        || status == HttpResponseStatus.TOO_MANY_REQUESTS.code();
+  }
+
+  /** Writes the fields of the error's JSON object. */
+  public void writeFields(JsonGenerator json) throws IOException {
+    json.writeStringField("error", code);
+    json.writeStringField("message", getMessage());
+    json.writeBooleanField("retriable", isRetriable());
+    for (Map.Entry<String, Object> detail : details.entrySet()) {
+      json.writeObjectField(detail.getKey(), detail.getValue());
+    }
+  }
+
   public HttpReply reply() {
-    boolean retriable = status == HttpResponseStatus.SERVICE_UNAVAILABLE.code();
+    return reply(json -> {});
+  }
+
+  /** Returns the response, with further fields. */
+  public HttpReply reply(HttpReply.Fields more) {
     HttpReply reply =
         HttpReply.json(
             HttpResponseStatus.valueOf(status),
             json -> {
-              json.writeStringField("error", code);
-              json.writeStringField("message", getMessage());
-              json.writeBooleanField("retriable", retriable);
-              for (Map.Entry<String, Object> detail : details.entrySet()) {
-                json.writeObjectField(detail.getKey(), detail.getValue());
-              }
+              writeFields(json);
+              more.write(json);
             });
+    if (isRetriable()) {
+      reply = reply.withHeader("Retry-After", "1");
+    }
     for (Map.Entry<String, String> header : headers.entrySet()) {
       reply = reply.withHeader(header.getKey(), header.getValue());
     }
-    return retriable ? reply.withHeader("Retry-After", "1") : reply;
+    return reply;
   }
 }

@@ -11,12 +11,37 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** A complete response. */
+/**
+ * A response.
+ *
+ * @param rest what follows {@code body} in a streamed response; null if the body is complete
+ */
 @SuppressWarnings("ArrayRecordComponent") // sent once and never compared
 public record HttpReply(
-    HttpResponseStatus status, String contentType, byte[] body, Map<String, String> headers) {
+    HttpResponseStatus status,
+    String contentType,
+    byte[] body,
+    Map<String, String> headers,
+    @Nullable Parts rest) {
   public static final String JSON = "application/json";
+
+  public HttpReply(
+      HttpResponseStatus status, String contentType, byte[] body, Map<String, String> headers) {
+    this(status, contentType, body, headers, null);
+  }
+
+  /** The further parts of a streamed response. */
+  @FunctionalInterface
+  public interface Parts {
+    /**
+     * Returns the next part, which is empty at the end. Called on the event loop, once the socket
+     * has accepted the previous part.
+     */
+    CompletableFuture<byte[]> next();
+  }
 
   /** Writes the fields of a JSON object. */
   @FunctionalInterface
@@ -68,6 +93,6 @@ public record HttpReply(
   public HttpReply withHeader(String name, String value) {
     Map<String, String> all = new LinkedHashMap<>(headers);
     all.put(name, value);
-    return new HttpReply(status, contentType, body, all);
+    return new HttpReply(status, contentType, body, all, rest);
   }
 }

@@ -39,10 +39,16 @@ final class MemoryBudget {
       usedBytes.addAndGet(more);
     }
 
+    /** Releases all but {@code keptBytes}. */
+    synchronized void shrinkTo(long keptBytes) {
+      long released = Math.max(0, bytes - keptBytes);
+      usedBytes.addAndGet(-released);
+      bytes -= released;
+    }
+
     synchronized void close() {
       closed = true;
-      usedBytes.addAndGet(-bytes);
-      bytes = 0;
+      shrinkTo(0);
     }
   }
 }

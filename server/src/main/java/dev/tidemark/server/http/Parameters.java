@@ -103,11 +103,16 @@ public final class Parameters {
 
   /** Returns the required parameters {@code topic} and {@code partition}. */
   public TopicPartition partition() {
+    return new TopicPartition(topic(), (int) number("partition", 0, Integer.MAX_VALUE));
+  }
+
+  /** Returns the required parameter {@code topic}. */
+  public String topic() {
     String topic = text("topic");
     if (!Topic.isValid(topic)) {
       throw invalid("topic", "1 to 249 ASCII letters, digits, '.', '_' or '-'");
     }
-    return new TopicPartition(topic, (int) number("partition", 0, Integer.MAX_VALUE));
+    return topic;
   }
 
   private HttpException invalid(String name, String expected) {

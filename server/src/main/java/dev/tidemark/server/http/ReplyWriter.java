@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a response piece by piece, so that a slow reader holds little of the broker's direct
@@ -26,30 +27,53 @@ final class ReplyWriter {
   private ReplyWriter() {}
 
   /**
-   * Writes the response, and runs {@code onSent} once the socket has accepted all of it. Closes the
+   * Writes the response, and runs {@code onSent} once the socket has accepted its body. Closes the
    * channel on a failure.
    */
   static void write(
-      Channel channel, HttpReply reply, boolean headOnly, boolean keepAlive, Runnable onSent) {
+      Channel channel,
+      HttpReply reply,
+      @Nullable HttpCall call,
+      boolean keepAlive,
+      Runnable onSent) {
+    boolean headOnly = call != null && call.isHead();
     HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, reply.status());
     head.headers()
         .add("Content-Type", reply.contentType())
-        .addInt("Content-Length", reply.body().length)
         .add("Date", HTTP_DATE.format(Instant.now()))
         .add("Cache-Control", "no-store")
         .add("X-Content-Type-Options", "nosniff")
         .add("Connection", keepAlive ? "keep-alive" : "close");
+    if (reply.rest() == null) {
+      head.headers().addInt("Content-Length", reply.body().length);
+    } else if (call != null && call.acceptsChunks() && !headOnly) {
+      head.headers().add("Transfer-Encoding", "chunked");
+    }
     reply.headers().forEach(head.headers()::add);
     var unused = channel.write(head);
-    writeFrom(channel, reply.body(), headOnly ? reply.body().length : 0, onSent);
+    writeFrom(
+        channel,
+        reply.body(),
+        headOnly ? reply.body().length : 0,
+        headOnly || reply.rest() == null,
+        onSent);
   }
 
-  private static void writeFrom(Channel channel, byte[] body, int position, Runnable onSent) {
+  /** Continues a streamed response. An empty part ends it. */
+  static void writePart(Channel channel, byte[] part, Runnable onSent) {
+    writeFrom(channel, part, 0, part.length == 0, onSent);
+  }
+
+  private static void writeFrom(
+      Channel channel, byte[] body, int position, boolean endsResponse, Runnable onSent) {
     int length = Math.min(PIECE_BYTES, body.length - position);
     boolean last = position + length == body.length;
     ByteBuf piece = Unpooled.wrappedBuffer(body, position, length);
     channel
-        .writeAndFlush(last ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece))
+        .writeAndFlush(
+            last && endsResponse
+                ? new DefaultLastHttpContent(piece)
+                : new DefaultHttpContent(piece))
         .addListener(
             written -> {
               if (!written.isSuccess()) {
@@ -59,7 +83,8 @@ final class ReplyWriter {
               } else {
                 channel
                     .eventLoop()
-                    .execute(() -> writeFrom(channel, body, position + length, onSent));
+                    .execute(
+                        () -> writeFrom(channel, body, position + length, endsResponse, onSent));
               }
             });
   }

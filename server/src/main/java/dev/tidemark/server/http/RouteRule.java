@@ -16,6 +16,10 @@ public final class RouteRule {
   public static final RouteRule PUBLIC =
       new RouteRule(AclOperation.UNKNOWN, ResourceType.UNKNOWN, parameters -> "");
 
+  /** Needs credentials but no permission. The handler omits what the caller may not see. */
+  public static final RouteRule FILTERED =
+      new RouteRule(AclOperation.ANY, ResourceType.ANY, parameters -> "");
+
   private final AclOperation operation;
   private final ResourceType type;
   private final Function<Parameters, String> name;
@@ -40,7 +44,9 @@ public final class RouteRule {
 
   /** Throws a 403 error unless the caller has the permission. */
   void check(Permissions caller, Parameters parameters) {
-    require(caller, operation, type, name.apply(parameters));
+    if (type != ResourceType.ANY) {
+      require(caller, operation, type, name.apply(parameters));
+    }
   }
 
   /**

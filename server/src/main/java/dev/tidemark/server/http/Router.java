@@ -113,10 +113,18 @@ public final class Router {
     }
     return CompletableFuture.completedFuture(call)
         .thenCompose(same -> route.handler().handle(call, parameters))
-        .whenComplete((reply, failure) -> running.release());
+        .whenComplete(
+            (reply, failure) -> {
+              if (reply != null && reply.rest() != null) {
+                call.whenEnded(running::release);
+              } else {
+                running.release();
+              }
+            });
   }
 
-  private static HttpException toError(HttpCall call, Throwable failure) {
+  /** Returns the error to report for a failure, and logs an unexpected one. */
+  public static HttpException toError(HttpCall call, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof HttpException error) {
       return error;

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeHttp {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeHttp");
+  private static final int FORWARD_THREADS = 16;
   private static final int WORKER_IDLE_SECONDS = 60;
   private static final int STOP_TIMEOUT_SECONDS = 5;
   private static final int SNAPSHOT_THREADS = 4;
@@ -115,7 +116,10 @@ final class NodeHttp {
 
   List<Route> routes() {
     List<Route> routes =
-        new ArrayList<>(new RecordRoutes(local, workers("http-records", 1)).routes());
+        new ArrayList<>(
+            new RecordRoutes(
+                    local, workers("http-records", 1), workers("http-forward", FORWARD_THREADS))
+                .routes());
     routes.addAll(
         new MonitoringRoutes(
                 probe,

@@ -1,10 +1,12 @@
 package dev.tidemark.server.records;
 
 import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.Position;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.Parameters;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated parameters of a read.
@@ -51,6 +53,36 @@ record ReadRequest(ContractRead read, String consistency, int maxRecords, boolea
         level,
         parameters.number("max-records", 1, RecordRoutes.MAX_RECORDS, DEFAULT_RECORDS),
         parameters.choice("encoding", "auto", "base64").equals("base64"));
+  }
+
+  /**
+   * The same read from another offset. A read with a token goes on with the newer {@code token}.
+   */
+  ReadRequest from(long offset, @Nullable Position token) {
+    return new ReadRequest(
+        copy(offset, read.token() == null ? null : token, read.maxBytes(), 0),
+        consistency,
+        maxRecords,
+        base64);
+  }
+
+  /** The read with at most {@code maxBytes}, waiting up to {@code waitMs} for a batch. */
+  ContractRead limitedTo(int maxBytes, long waitMs) {
+    return copy(read.offset(), read.token(), Math.min(maxBytes, read.maxBytes()), waitMs);
+  }
+
+  private ContractRead copy(long offset, @Nullable Position token, int maxBytes, long waitMs) {
+    return new ContractRead(
+        read.topic(),
+        read.partition(),
+        offset,
+        maxBytes,
+        read.maxStalenessMs(),
+        token,
+        read.confirmByRound(),
+        read.readCommitted(),
+        Math.max(read.timeoutMs(), waitMs),
+        waitMs);
   }
 
   /**

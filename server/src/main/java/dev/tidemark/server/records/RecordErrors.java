@@ -1,10 +1,14 @@
 package dev.tidemark.server.records;
 
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.freshness.RecordResult.Rejected;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
 import dev.tidemark.freshness.TokenVerdict;
+import dev.tidemark.node.Broker;
+import dev.tidemark.server.http.HttpAddresses;
+import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpException;
-import dev.tidemark.server.http.HttpReply;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -13,6 +17,30 @@ import org.jspecify.annotations.Nullable;
 /** Maps the core's rejections to HTTP errors. */
 final class RecordErrors {
   private RecordErrors() {}
+
+  /**
+   * Returns the error or redirect that a result stands for; null for a success. Call on the data
+   * shard.
+   */
+  static @Nullable HttpException of(
+      RecordResult result, HttpCall call, Broker broker, BrokerConfig config) {
+    if (result instanceof RecordResult.Redirect to) {
+      return redirect(
+          to.leaderId(),
+          HttpAddresses.url(broker.insight().applied(), config, to.leaderId()),
+          call.target());
+    }
+    if (result instanceof Rejected rejected) {
+      return of(rejected);
+    }
+    return result instanceof TokenRejected rejected ? of(rejected) : null;
+  }
+
+  static HttpException unknownTopic(String topic) {
+    return of(
+        new Rejected(
+            Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic " + topic + ". See /v1/topics."));
+  }
 
   static HttpException of(Rejected rejected) {
     Errors error = rejected.error();
@@ -53,7 +81,7 @@ final class RecordErrors {
   /**
    * Returns a 307 redirect to the leader's {@code url}, or a 421 error if the leader has no URL.
    */
-  static HttpReply redirect(int leaderId, @Nullable String url, String target) {
+  private static HttpException redirect(int leaderId, @Nullable String url, String target) {
     String code = Errors.NOT_LEADER_OR_FOLLOWER.name();
     if (url == null) {
       return new HttpException(
@@ -62,8 +90,7 @@ final class RecordErrors {
               "Broker "
                   + leaderId
                   + " must serve this request, but has no HTTP listener that serves records here. Send the request on its machine, or use a Kafka client.")
-          .with("leader", leaderId)
-          .reply();
+          .with("leader", leaderId);
     }
     return new HttpException(
             HttpResponseStatus.TEMPORARY_REDIRECT,
@@ -74,7 +101,6 @@ final class RecordErrors {
                 + url
                 + " must serve this request. Follow the redirect (curl -L, or --location-trusted with credentials).")
         .with("leader", leaderId)
-        .reply()
         .withHeader("Location", url + target);
   }
 }

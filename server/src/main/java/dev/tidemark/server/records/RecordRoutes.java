@@ -1,19 +1,10 @@
 package dev.tidemark.server.records;
 
-import static io.netty.handler.codec.http.HttpResponseStatus.ACCEPTED;
-import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.client.FenceTopic;
-import dev.tidemark.freshness.Position;
-import dev.tidemark.freshness.RecordResult;
-import dev.tidemark.freshness.RecordResult.Served;
-import dev.tidemark.freshness.RecordResult.Written;
-import dev.tidemark.node.Broker;
-import dev.tidemark.server.http.HttpAddresses;
 import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
@@ -21,20 +12,13 @@ import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.MemoryRecords;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The routes under {@code /v1}. The data shard only appends and copies batches; JSON is handled on
@@ -48,11 +32,20 @@ public final class RecordRoutes {
   private static final int DEFAULT_TIMEOUT_MS = 5_000;
   private static final int MAX_TIMEOUT_MS = 60_000;
 
+  /** With the longest timeout, it stays below the connection's limit for handling a request. */
+  private static final int MAX_WAIT_MS = 55_000;
+
+  /** Credentials are checked only when a stream starts. */
+  private static final int MAX_STREAM_MS = 600_000;
+
+  /** The limit on long polls and streams, which leaves connections for other requests. */
+  static final int MAX_WAITING = 128;
+
   /**
    * Added to the request's timeout, so that the data shard can report its own, more precise,
    * timeout error first.
    */
-  private static final int GRACE_MS = 1_000;
+  static final long GRACE_MS = 1_000;
 
   private static final int CHEAP_BODY_BYTES = 32 << 10;
   private static final short ACKS_ALL = -1;
@@ -60,34 +53,35 @@ public final class RecordRoutes {
   private final LocalBroker local;
   private final Executor worker;
 
-  /** A result, with the metadata that a redirect needs. */
-  private record Outcome(RecordResult result, MetadataImage image) {}
+  private final ProduceForwarder forwarder;
+  private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
-  public RecordRoutes(LocalBroker local, Executor worker) {
+  /** The threads of {@code forwarding} block while they call other brokers. */
+  public RecordRoutes(LocalBroker local, Executor worker, Executor forwarding) {
     this.local = local;
     this.worker = worker;
+    this.forwarder = new ProduceForwarder(forwarding);
   }
 
   public List<Route> routes() {
+    return Stream.concat(recordRoutes().stream(), new TopicRoutes(local, worker).routes().stream())
+        .toList();
+  }
+
+  private List<Route> recordRoutes() {
     return List.of(
-        Route.get(
-            RECORDS,
-            Route.Access.LOOPBACK,
-            RouteRule.topic(READ, RecordRoutes::topic),
-            this::read,
-            "offset",
-            "consistency",
-            "max-staleness-ms",
-            "token",
-            "confirm",
-            "max-records",
-            "max-bytes",
-            "isolation",
-            "encoding",
+        readRoute(RECORDS, this::read, "wait-ms"),
+        readRoute("/v1/topics/{topic}/partitions/{partition}/events", this::stream, "duration-ms"),
+        Route.post(
+            "/v1/topics/{topic}/records",
+            RouteRule.topic(WRITE, Parameters::topic),
+            this::produceByKey,
+            "acks",
+            "key",
             "timeout-ms"),
         Route.post(
             RECORDS,
-            RouteRule.topic(WRITE, RecordRoutes::topic),
+            RouteRule.topic(WRITE, Parameters::topic),
             this::produce,
             "acks",
             "key",
@@ -107,8 +101,23 @@ public final class RecordRoutes {
                     HttpReply.resource(HttpReply.JSON, RecordRoutes.class, "openapi.json"))));
   }
 
-  private static String topic(Parameters parameters) {
-    return parameters.partition().topic();
+  private static Route readRoute(String path, Route.Handler handler, String waitParameter) {
+    return Route.get(
+        path,
+        Route.Access.LOOPBACK,
+        RouteRule.topic(READ, Parameters::topic),
+        handler,
+        "offset",
+        "consistency",
+        "max-staleness-ms",
+        "token",
+        "confirm",
+        "max-records",
+        "max-bytes",
+        "isolation",
+        "encoding",
+        "timeout-ms",
+        waitParameter);
   }
 
   static int timeoutMs(Parameters parameters) {
@@ -117,43 +126,59 @@ public final class RecordRoutes {
 
   private CompletableFuture<HttpReply> read(HttpCall call, Parameters parameters) {
     ReadRequest request = ReadRequest.parse(parameters);
-    return run(
-        call,
-        request.read().timeoutMs(),
-        (broker, done) -> broker.records().read(request.read(), done),
-        result -> {
-          Served served = (Served) result;
-          return CompletableFuture.supplyAsync(
-              () -> served(request, served), RecordsJson.isCheap(served) ? Runnable::run : worker);
-        });
+    int waitMs = parameters.number("wait-ms", 0, MAX_WAIT_MS, 0);
+    if (waitMs > 0) {
+      admitWaiting(call);
+    }
+    return new RecordPoll(local, worker, call, waitMs).start(request).thenApply(RecordPage::reply);
   }
 
-  private HttpReply served(ReadRequest request, Served served) {
-    return HttpReply.json(
-        OK,
-        json -> {
-          new RecordsJson(json, request, served).write();
-          json.writeStringField("consistency", request.consistency());
-          json.writeObjectField(
-              "stalenessMs", served.stalenessMs() < 0 ? null : served.stalenessMs());
-          json.writeNumberField("broker", local.config().nodeId());
-          json.writeNumberField("leaderEpoch", served.leaderEpoch());
-          json.writeNumberField("logStartOffset", served.logStartOffset());
-          json.writeNumberField("highWatermark", served.highWatermark());
-          json.writeNumberField("lastStableOffset", served.stable().lastStableOffset());
-        });
+  private CompletableFuture<HttpReply> stream(HttpCall call, Parameters parameters) {
+    ReadRequest request = ReadRequest.parse(parameters);
+    int durationMs = parameters.number("duration-ms", 1, MAX_STREAM_MS, MAX_STREAM_MS);
+    admitWaiting(call);
+    return new EventStream(call, waitMs -> new RecordPoll(local, worker, call, waitMs), durationMs)
+        .open(request);
+  }
+
+  private void admitWaiting(HttpCall call) {
+    if (!waiting.tryAcquire()) {
+      throw new HttpException(
+          HttpResponseStatus.SERVICE_UNAVAILABLE,
+          "OVERLOADED",
+          MAX_WAITING
+              + " long polls and event streams are open. Retry, or use another broker or a Kafka client.");
+    }
+    call.whenEnded(waiting::release);
   }
 
   private CompletableFuture<HttpReply> produce(HttpCall call, Parameters parameters) {
-    TopicPartition partition = parameters.partition();
-    int timeoutMs = timeoutMs(parameters);
+    int partition = parameters.partition().partition();
+    ProduceCall produce = produceCall(call, parameters);
+    byte[] body = call.body();
+    return CompletableFuture.completedFuture(body)
+        .thenComposeAsync(
+            bytes -> produce.writeTo(partition, records(call, parameters, bytes)),
+            body.length <= CHEAP_BODY_BYTES ? Runnable::run : worker);
+  }
+
+  private CompletableFuture<HttpReply> produceByKey(HttpCall call, Parameters parameters) {
+    ProduceCall produce = produceCall(call, parameters);
+    byte[] body = call.body();
+    Executor executor = body.length <= CHEAP_BODY_BYTES ? call.loop() : worker;
+    return CompletableFuture.completedFuture(body)
+        .thenComposeAsync(
+            bytes ->
+                new KeyedProduce(produce, records(call, parameters, bytes), forwarder)
+                    .start(executor),
+            executor);
+  }
+
+  private ProduceCall produceCall(HttpCall call, Parameters parameters) {
     String level = parameters.choice("acks", "all", "1", "0");
     short acks = level.equals("all") ? ACKS_ALL : Short.parseShort(level);
-    byte[] body = call.body();
-    return CompletableFuture.supplyAsync(
-            () -> records(call, parameters, body),
-            body.length <= CHEAP_BODY_BYTES ? Runnable::run : worker)
-        .thenCompose(records -> write(call, partition, records, acks, timeoutMs));
+    return new ProduceCall(
+        local, call, parameters.topic(), acks, Deadline.afterMs(timeoutMs(parameters)));
   }
 
   private static List<SimpleRecord> records(HttpCall call, Parameters parameters, byte[] body) {
@@ -184,100 +209,8 @@ public final class RecordRoutes {
     } catch (IllegalArgumentException e) {
       throw HttpException.invalid(String.valueOf(e.getMessage()));
     }
-    return write(
-        call,
-        new TopicPartition(FenceTopic.NAME, FenceTopic.PARTITION),
-        List.of(claim),
-        ACKS_ALL,
-        timeoutMs(parameters));
-  }
-
-  private CompletableFuture<HttpReply> write(
-      HttpCall call,
-      TopicPartition partition,
-      List<SimpleRecord> records,
-      short acks,
-      int timeoutMs) {
-    ByteBuffer batch =
-        MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new)).buffer();
-    int count = records.size();
-    return run(
-        call,
-        timeoutMs,
-        (broker, done) ->
-            TopicAutoCreation.ensureTopic(
-                broker,
-                local.config(),
-                call.permissionsAt(broker),
-                partition.topic(),
-                () ->
-                    broker
-                        .records()
-                        .write(
-                            partition.topic(), partition.partition(), batch, acks, timeoutMs, done),
-                done),
-        result ->
-            CompletableFuture.completedFuture(
-                HttpReply.json(
-                    acks == 0 ? ACCEPTED : OK, json -> written(json, (Written) result, count))));
-  }
-
-  private void written(JsonGenerator json, Written written, int count) throws IOException {
-    Position last = written.position();
-    if (last != null) {
-      json.writeStringField("token", Tokens.text(last));
-      json.writeStringField("topicId", last.topicId().toString());
-      json.writeNumberField("leaderEpoch", last.leaderEpoch());
-      json.writeNumberField("offset", written.baseOffset());
-    }
-    json.writeNumberField("count", count);
-    json.writeNumberField("broker", local.config().nodeId());
-  }
-
-  /** Runs {@code operation} on the data shard, and {@code onSuccess} back on the event loop. */
-  private CompletableFuture<HttpReply> run(
-      HttpCall call,
-      long timeoutMs,
-      BiConsumer<Broker, Consumer<RecordResult>> operation,
-      Function<RecordResult, CompletableFuture<HttpReply>> onSuccess) {
-    BiConsumer<Broker, CompletableFuture<Outcome>> onShard =
-        (broker, outcome) ->
-            operation.accept(
-                broker,
-                result -> outcome.complete(new Outcome(result, broker.insight().applied())));
-    long waitMs = timeoutMs + GRACE_MS;
-    return (call.method().equals("POST")
-            ? local.write(waitMs, onShard)
-            : local.call(waitMs, onShard))
-        .thenApply(
-            outcome -> {
-              if (outcome.result() instanceof Served served) {
-                call.reserve(served.batches().remaining());
-              }
-              return outcome;
-            })
-        .thenComposeAsync(
-            outcome -> {
-              HttpReply failure = failure(call, outcome);
-              return failure == null
-                  ? onSuccess.apply(outcome.result())
-                  : CompletableFuture.completedFuture(failure);
-            },
-            call.loop());
-  }
-
-  private @Nullable HttpReply failure(HttpCall call, Outcome outcome) {
-    if (outcome.result() instanceof RecordResult.Redirect to) {
-      return RecordErrors.redirect(
-          to.leaderId(),
-          HttpAddresses.url(outcome.image(), local.config(), to.leaderId()),
-          call.target());
-    }
-    if (outcome.result() instanceof RecordResult.Rejected rejected) {
-      return RecordErrors.of(rejected).reply();
-    }
-    return outcome.result() instanceof RecordResult.TokenRejected rejected
-        ? RecordErrors.of(rejected).reply()
-        : null;
+    return new ProduceCall(
+            local, call, FenceTopic.NAME, ACKS_ALL, Deadline.afterMs(timeoutMs(parameters)))
+        .writeTo(FenceTopic.PARTITION, List.of(claim));
   }
 }

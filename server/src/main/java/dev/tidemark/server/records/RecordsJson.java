@@ -51,6 +51,7 @@ final class RecordsJson {
   private long decodedBytes;
   private long lastOffset;
   private int lastEpoch;
+  private boolean complete;
 
   RecordsJson(JsonGenerator json, ReadRequest request, Served served) {
     this.json = json;
@@ -79,10 +80,22 @@ final class RecordsJson {
   /** Writes the fields {@code records}, {@code nextOffset} and {@code token}. */
   void write() throws IOException {
     json.writeArrayFieldStart("records");
-    boolean complete = writeBatches();
+    complete = writeBatches();
     json.writeEndArray();
-    json.writeNumberField("nextOffset", complete ? served.nextOffset() : lastOffset + 1);
-    json.writeStringField("token", Tokens.text(complete ? served.position() : lastReturned()));
+    json.writeNumberField("nextOffset", nextOffset());
+    json.writeStringField("token", Tokens.text(position()));
+  }
+
+  int count() {
+    return records;
+  }
+
+  long nextOffset() {
+    return complete ? served.nextOffset() : lastOffset + 1;
+  }
+
+  @Nullable Position position() {
+    return complete ? served.position() : lastReturned();
   }
 
   private Position lastReturned() {

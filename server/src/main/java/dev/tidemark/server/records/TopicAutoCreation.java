@@ -32,7 +32,7 @@ final class TopicAutoCreation {
       @Nullable Permissions caller,
       String topic,
       Runnable write,
-      Consumer<RecordResult> onFailure) {
+      Consumer<RecordResult.Rejected> onFailure) {
     boolean fences = topic.equals(FenceTopic.NAME);
     if (exists(broker, topic)
         || Topic.isInternal(topic)

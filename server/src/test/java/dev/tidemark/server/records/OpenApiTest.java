@@ -40,7 +40,7 @@ class OpenApiTest {
                                         .map(Parameter::getName)
                                         .toList())));
     List<String> real = new ArrayList<>(List.of("GET /livez[]", "GET /readyz[]", "GET /metrics[]"));
-    for (Route route : new RecordRoutes(null, null).routes()) {
+    for (Route route : new RecordRoutes(null, null, null).routes()) {
       real.add(route.method() + " " + String.join("/", route.segments()) + route.query());
     }
     assertThat(documented).containsExactlyInAnyOrderElementsOf(real);

@@ -1,0 +1,128 @@
+package dev.tidemark.server.records;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.tidemark.freshness.Position;
+import dev.tidemark.freshness.RecordResult;
+import dev.tidemark.freshness.RecordResult.Written;
+import dev.tidemark.node.Broker;
+import dev.tidemark.quota.QuotaType;
+import dev.tidemark.server.http.HttpCall;
+import dev.tidemark.server.http.HttpReply;
+import dev.tidemark.server.http.LocalBroker;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.image.MetadataImage;
+
+/** The steps of one request that writes to a topic. Their futures complete on any thread. */
+record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, Deadline deadline) {
+  /** A request that may write, with metadata that has its topic if that could be created. */
+  record Admitted(CallerQuotas quotas, MetadataImage image) {}
+
+  static ByteBuffer batch(List<SimpleRecord> records) {
+    return MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new))
+        .buffer();
+  }
+
+  /**
+   * Checks and charges the quotas in one event, so that parallel requests cannot all pass, and
+   * creates a missing topic.
+   */
+  CompletableFuture<Admitted> admit(int bytes) {
+    return local.call(
+        deadline.remainingMs() + RecordRoutes.GRACE_MS,
+        (broker, done) -> admit(broker, bytes, done, done::complete));
+  }
+
+  private void admit(
+      Broker broker, int bytes, CompletableFuture<?> failed, Consumer<Admitted> next) {
+    CallerQuotas quotas = new CallerQuotas(broker, call, QuotaType.PRODUCE);
+    quotas.admit();
+    quotas.charge(QuotaType.PRODUCE, bytes);
+    TopicAutoCreation.ensureTopic(
+        broker,
+        local.config(),
+        call.permissionsAt(broker),
+        topic,
+        () -> next.accept(new Admitted(quotas, broker.insight().applied())),
+        rejected -> failed.completeExceptionally(RecordErrors.of(rejected)));
+  }
+
+  /** Appends a batch of an admitted request, or fails with an error or a redirect. */
+  CompletableFuture<Written> append(Admitted admitted, int partition, ByteBuffer batch) {
+    return local.write(
+        deadline.remainingMs() + RecordRoutes.GRACE_MS,
+        (broker, done) -> append(broker, admitted.quotas(), partition, batch, done));
+  }
+
+  private void append(
+      Broker broker,
+      CallerQuotas quotas,
+      int partition,
+      ByteBuffer batch,
+      CompletableFuture<Written> done) {
+    int bytes = batch.remaining();
+    Consumer<RecordResult> onResult =
+        result -> {
+          if (result instanceof RecordResult.Redirect) {
+            quotas.charge(QuotaType.PRODUCE, -bytes); // the leader charges them
+          }
+          if (result instanceof Written written) {
+            done.complete(written);
+          } else {
+            done.completeExceptionally(RecordErrors.of(result, call, broker, local.config()));
+          }
+        };
+    quotas.timed(
+        () ->
+            broker
+                .records()
+                .write(
+                    topic, partition, batch, acks, Math.max(1, deadline.remainingMs()), onResult));
+  }
+
+  /** Serves a whole request for one partition, with one visit to the data shard. */
+  CompletableFuture<HttpReply> writeTo(int partition, List<SimpleRecord> records) {
+    ByteBuffer batch = batch(records);
+    int count = records.size();
+    return local
+        .<Written>write(
+            deadline.remainingMs() + RecordRoutes.GRACE_MS,
+            (broker, done) ->
+                admit(
+                    broker,
+                    batch.remaining(),
+                    done,
+                    admitted -> append(broker, admitted.quotas(), partition, batch, done)))
+        .thenApplyAsync(
+            written -> success(count, json -> writePosition(json, written)), call.loop());
+  }
+
+  HttpReply success(int count, HttpReply.Fields fields) {
+    return HttpReply.json(
+        acks == 0 ? HttpResponseStatus.ACCEPTED : HttpResponseStatus.OK,
+        json -> {
+          fields.write(json);
+          json.writeNumberField("count", count);
+          json.writeNumberField("broker", local.config().nodeId());
+        });
+  }
+
+  void writePosition(JsonGenerator json, Written written) throws IOException {
+    Position last = written.position();
+    if (last != null) {
+      json.writeStringField("token", Tokens.text(last));
+      json.writeStringField("topicId", last.topicId().toString());
+      json.writeNumberField("leaderEpoch", last.leaderEpoch());
+    }
+    if (acks != 0) {
+      json.writeNumberField("offset", written.baseOffset());
+    }
+  }
+}

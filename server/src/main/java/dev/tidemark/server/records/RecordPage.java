@@ -1,0 +1,34 @@
+package dev.tidemark.server.records;
+
+import dev.tidemark.freshness.RecordResult.Served;
+import dev.tidemark.server.http.HttpReply;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+/**
+ * The response to one read.
+ *
+ * @param next the read that continues after it
+ */
+record RecordPage(HttpReply reply, boolean isEmpty, ReadRequest next) {
+  static RecordPage of(ReadRequest request, Served served, int brokerId) {
+    RecordsJson[] records = new RecordsJson[1];
+    HttpReply reply =
+        HttpReply.json(
+            HttpResponseStatus.OK,
+            json -> {
+              records[0] = new RecordsJson(json, request, served);
+              records[0].write();
+              json.writeStringField("consistency", request.consistency());
+              json.writeObjectField(
+                  "stalenessMs", served.stalenessMs() < 0 ? null : served.stalenessMs());
+              json.writeNumberField("broker", brokerId);
+              json.writeNumberField("leaderEpoch", served.leaderEpoch());
+              json.writeNumberField("logStartOffset", served.logStartOffset());
+              json.writeNumberField("highWatermark", served.highWatermark());
+              json.writeNumberField("lastStableOffset", served.stable().lastStableOffset());
+            });
+    RecordsJson written = records[0];
+    return new RecordPage(
+        reply, written.count() == 0, request.from(written.nextOffset(), written.position()));
+  }
+}
