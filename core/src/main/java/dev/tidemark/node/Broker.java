@@ -19,6 +19,7 @@ import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
+import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.shard.Reply;
 import java.io.IOException;
@@ -103,6 +104,11 @@ public final class Broker {
    */
   public AutoTopicCreation topicCreation() {
     return dataShards.services().topicCreation();
+  }
+
+  /** The metrics of the metadata log, if it is open; use on the control shard. */
+  public Optional<QuorumMetrics> quorumMetrics() {
+    return controlPlane.quorumMetrics();
   }
 
   /** The metrics of a controller-only node; use on the control shard. */

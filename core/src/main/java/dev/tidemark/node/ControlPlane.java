@@ -29,6 +29,7 @@ import dev.tidemark.quorum.BootstrapRecords;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumAddress;
+import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quorum.QuorumNodeConfig;
 import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.quorum.SingleVoterLog;
@@ -245,6 +246,10 @@ final class ControlPlane {
         config.defaultReplicationFactor(),
         config.deleteTopicEnable(),
         config.texts());
+  }
+
+  Optional<QuorumMetrics> quorumMetrics() {
+    return Optional.ofNullable(log).map(MetadataLog::metrics);
   }
 
   private void onLeaderChange(Leadership leadership) {

@@ -24,12 +24,6 @@ public final class NodeMetrics {
   /** How many partitions to report before yielding to the shard's other events. */
   private static final int PARTITIONS_PER_PAGE = 500;
 
-  /** Kafka's BrokerState value for a running broker. */
-  private static final int RUNNING = 3;
-
-  /** The state in which a Kafka broker waits to be unfenced. */
-  private static final int RECOVERY = 2;
-
   private static final List<String> NO_LABELS = List.of();
 
   private final Partitions partitions;
@@ -66,10 +60,6 @@ public final class NodeMetrics {
   /** Reports the shard's totals. Shard 0 adds the node-wide metrics. */
   public void visitNode(MetricVisitor visitor) {
     if (controller != null) {
-      gauge(
-          visitor,
-          "kafka_server_kafkaserver_brokerstate",
-          partitions.mayServe() ? RUNNING : RECOVERY);
       int offlineDirs = logs.logDirs().size() - logs.onlineLogDirs().size();
       gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
       controller.visit(visitor);
@@ -149,7 +139,7 @@ public final class NodeMetrics {
     for (HostedTopic topic : partitions.topicsAfter(after)) {
       List<HostedReplica> hosted = topic.hosted();
       visitTopicStats(visitor, List.of("topic", topic.name()), topic.stats());
-      hosted.forEach(partition -> visitLog(visitor, partition.log()));
+      hosted.forEach(partition -> visitPartition(visitor, partition));
       reported += hosted.size();
       if (reported >= PARTITIONS_PER_PAGE) {
         return topic.name();
@@ -158,12 +148,18 @@ public final class NodeMetrics {
     return null;
   }
 
-  private static void visitLog(MetricVisitor visitor, PartitionLog log) {
+  private static void visitPartition(MetricVisitor visitor, HostedReplica replica) {
+    PartitionLog log = replica.log();
     List<String> labels =
         List.of("topic", log.id().topic(), "partition", String.valueOf(log.id().partition()));
     visitor.gauge("kafka_log_log_size", labels, log.sizeInBytes());
     visitor.gauge("kafka_log_log_numlogsegments", labels, log.segmentCount());
     visitor.gauge("kafka_log_log_logstartoffset", labels, log.logStartOffset());
     visitor.gauge("kafka_log_log_logendoffset", labels, log.logEndOffset());
+    PartitionLeader leader = replica.leader();
+    if (leader != null) {
+      visitor.gauge("kafka_cluster_partition_atminisr", labels, leader.isAtMinIsr() ? 1 : 0);
+      visitor.gauge("kafka_cluster_partition_underminisr", labels, leader.isUnderMinIsr() ? 1 : 0);
+    }
   }
 }

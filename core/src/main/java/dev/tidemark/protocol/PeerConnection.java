@@ -35,6 +35,7 @@ public final class PeerConnection implements AutoCloseable {
   private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
   private @Nullable Link link;
   private Runnable whenLost = () -> {};
+  private @Nullable PeerTraffic traffic;
   private int correlationId;
   private boolean closed;
 
@@ -80,6 +81,11 @@ public final class PeerConnection implements AutoCloseable {
    */
   public void whenLost(Runnable action) {
     whenLost = action;
+  }
+
+  /** Counts this connection's traffic from now on. */
+  public void countIn(PeerTraffic totals) {
+    traffic = totals;
   }
 
   /** The number of requests that await a response. */
@@ -188,6 +194,9 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   private void completeOldest(ByteBuffer frame) {
+    if (traffic != null) {
+      traffic.onResponse(frame.remaining());
+    }
     InFlightRequest pending = inFlight.peek();
     ApiMessage response =
         pending == null || !pending.written
@@ -267,6 +276,9 @@ public final class PeerConnection implements AutoCloseable {
     private void write(InFlightRequest pending) {
       if (connection != null && !pending.written) {
         pending.written = true;
+        if (traffic != null) {
+          traffic.onRequest(pending.frame.length());
+        }
         connection.send(pending.frame);
       }
     }

@@ -62,6 +62,11 @@ public interface MetadataLog extends AutoCloseable {
   /** The state for DescribeQuorum. */
   QuorumState state();
 
+  /** The current measurements; null while the log is offline. */
+  default @Nullable QuorumMetrics metrics() {
+    return null;
+  }
+
   @Override
   void close() throws IOException;
 

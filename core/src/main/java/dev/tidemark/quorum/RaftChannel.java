@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.protocol.PeerTraffic;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ final class RaftChannel implements NetworkChannel {
   private final QuorumNodeConfig config;
   private final Map<String, PeerConnection> peers = new LinkedHashMap<>();
   private final Set<Integer> destinations = new TreeSet<>();
+  private final PeerTraffic traffic = new PeerTraffic();
   private Predicate<ApiMessage> isDropped = response -> false;
   private Supplier<List<QuorumVoter>> voters = List::of;
   private @Nullable LeaderSearch search;
@@ -82,6 +84,10 @@ final class RaftChannel implements NetworkChannel {
   /** Sets the voters that a leader search polls in addition to the bootstrap servers. */
   void searchAmong(Supplier<List<QuorumVoter>> knownVoters) {
     voters = knownVoters;
+  }
+
+  PeerTraffic traffic() {
+    return traffic;
   }
 
   /** The node ids that Raft has sent requests to; negative for bootstrap servers. */
@@ -252,6 +258,7 @@ final class RaftChannel implements NetworkChannel {
         peer.close();
       }
       peer = new PeerConnection(dialer, timers, clientId, node.host(), node.port());
+      peer.countIn(traffic);
       peers.put(address, peer);
     }
     return peer;

@@ -223,6 +223,12 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   @Override
+  public @Nullable QuorumMetrics metrics() {
+    RaftNode current = node;
+    return current == null ? null : current.metrics();
+  }
+
+  @Override
   public void resign() {
     RaftNode current = node;
     if (current != null && leadership.isActive()) {

@@ -162,6 +162,10 @@ final class RaftNode {
     turn();
   }
 
+  QuorumMetrics metrics() {
+    return QuorumMetrics.of(metrics, channel.traffic());
+  }
+
   // --- polling ---
 
   private void scheduleTurn() {

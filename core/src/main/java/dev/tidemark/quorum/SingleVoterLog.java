@@ -58,6 +58,7 @@ public final class SingleVoterLog implements MetadataLog {
   private final Clock clock;
   private final SnapshotConfig snapshotConfig;
   private final MetadataSnapshots snapshots;
+  private final SingleVoterMetrics metrics = new SingleVoterMetrics();
   private @Nullable PartitionLog log;
   private @Nullable Listener listener;
   private @Nullable Throwable failure;
@@ -243,12 +244,14 @@ public final class SingleVoterLog implements MetadataLog {
     MetadataBatch batch;
     try {
       to = writable(to);
+      long startMs = clock.monotonicMs();
       long nowMs = clock.wallMs();
       long baseOffset = to.logEndOffset();
       ByteBuffer encoded = MetadataBatches.encode(records, baseOffset, epoch, nowMs);
       int bytes = encoded.remaining();
       AppendResult result = to.append(encoded, epoch, AppendOrigin.METADATA);
       to.flushAndWait();
+      metrics.onCommit(records.size(), startMs, clock.monotonicMs());
       bytesSinceSnapshot += bytes;
       recordAppend(nowMs);
       committedEndOffset = to.logEndOffset();
@@ -346,6 +349,11 @@ public final class SingleVoterLog implements MetadataLog {
     PartitionLog current = log;
     long end = current == null ? 0 : current.logEndOffset();
     return new QuorumState(nodeId, epoch, directoryId, end, end);
+  }
+
+  @Override
+  public QuorumMetrics metrics() {
+    return metrics.of(state(), clock.monotonicMs());
   }
 
   @Override

@@ -3,9 +3,12 @@ package dev.tidemark.server.metrics;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.tidemark.protocol.SoftwareVersionField;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -22,6 +25,7 @@ final class ProcessMetrics {
       scrape.gauge("process_open_fds", List.of(), system.getOpenFileDescriptorCount());
       scrape.gauge("process_max_fds", List.of(), system.getMaxFileDescriptorCount());
     }
+    disk(scrape);
     scrape.gauge("tidemark_build_info", List.of("version", SoftwareVersionField.CURRENT), 1);
     long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
     scrape.gauge("process_start_time_seconds", List.of(), startMs / 1000);
@@ -41,9 +45,29 @@ final class ProcessMetrics {
     }
   }
 
+  private static void disk(Scrape scrape) {
+    List<String> lines;
+    try {
+      lines = Files.readAllLines(Path.of("/proc/self/io"));
+    } catch (IOException e) {
+      return; // only Linux with I/O accounting has these counters
+    }
+    for (String line : lines) {
+      String[] field = line.split(": ", 2);
+      if (field[0].equals("read_bytes") || field[0].equals("write_bytes")) {
+        scrape.gauge(
+            "kafka_server_kafkaserver_linux_disk_" + field[0],
+            List.of(),
+            Long.parseLong(field[1].strip()));
+      }
+    }
+  }
+
   private static void memory(Scrape scrape, String area, MemoryUsage usage) {
     List<String> labels = List.of("area", area);
     scrape.gauge("jvm_memory_bytes_used", labels, usage.getUsed());
+    scrape.gauge("jvm_memory_used_bytes", labels, usage.getUsed()); // since JMX exporter 1.0
+
     scrape.gauge("jvm_memory_bytes_committed", labels, usage.getCommitted());
     scrape.gauge("jvm_memory_bytes_max", labels, usage.getMax());
   }

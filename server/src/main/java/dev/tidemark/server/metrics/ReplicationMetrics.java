@@ -3,6 +3,7 @@ package dev.tidemark.server.metrics;
 import dev.tidemark.group.GroupStatus;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.replica.FollowerStatus;
 import dev.tidemark.replica.LeaderStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -89,6 +90,26 @@ public final class ReplicationMetrics {
         }
       }
     }
+  }
+
+  /** Adds this node's view of the metadata quorum. */
+  public static void addQuorum(Scrape scrape, QuorumMetrics quorum) {
+    scrape.gauge(
+        "kafka_server_raftmetrics_current_state", List.of("current_state", quorum.state()), 1);
+    quorum
+        .raft()
+        .forEach(
+            (name, value) ->
+                scrape.gauge(
+                    "kafka_server_raftmetrics_" + name.replace('-', '_'),
+                    Labels.EMPTY,
+                    value.doubleValue()));
+    quorum
+        .channel()
+        .forEach(
+            (name, value) ->
+                scrape.counter(
+                    "kafka_server_raftchannelmetrics_" + name.replace('-', '_'), List.of(), value));
   }
 
   /**

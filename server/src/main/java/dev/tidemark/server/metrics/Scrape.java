@@ -124,13 +124,17 @@ public final class Scrape implements MetricVisitor {
     return lastLabels;
   }
 
-  /** Writes all samples in text format 0.0.4. */
-  public void writeTo(OutputStream out) throws IOException {
+  MetricSnapshots snapshots() {
     MetricSnapshots.Builder all = MetricSnapshots.builder();
     gauges.values().forEach(family -> all.metricSnapshot(family.build()));
     counters.values().forEach(family -> all.metricSnapshot(family.build()));
     summaries.values().forEach(family -> all.metricSnapshot(family.build()));
+    return all.build();
+  }
+
+  /** Writes all samples in text format 0.0.4. */
+  public void writeTo(OutputStream out) throws IOException {
     // All names are plain ASCII, so use the scheme that skips escaping.
-    PrometheusTextFormatWriter.create().write(out, all.build(), EscapingScheme.ALLOW_UTF8);
+    PrometheusTextFormatWriter.create().write(out, snapshots(), EscapingScheme.ALLOW_UTF8);
   }
 }

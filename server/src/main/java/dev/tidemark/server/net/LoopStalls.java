@@ -21,6 +21,10 @@ final class LoopStalls {
     }
   }
 
+  long busyNs() {
+    return busyNs.get();
+  }
+
   void addTo(Scrape scrape, String shard) {
     List<String> labels = List.of("shard", shard);
     scrape.counter("tidemark_shard_stalls_total", labels, stalls.get());

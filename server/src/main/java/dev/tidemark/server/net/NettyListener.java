@@ -175,6 +175,8 @@ public final class NettyListener {
     List<String> labels = List.of("listener", name);
     int open = shards.stream().mapToInt(one -> one.connections.size()).sum();
     visitor.gauge("kafka_server_socketservermetrics_connection_count", labels, open);
+    // The same, as Strimzi's exporter rules spell it.
+    visitor.gauge("kafka_server_socket_server_metrics_connection_count", labels, open);
     visitor.counter(
         "kafka_server_socketservermetrics_connection_creation_total",
         labels,

@@ -126,6 +126,11 @@ public final class NettyShard implements Shard {
     stalls.addTo(scrape, name);
   }
 
+  /** How long the event loop has worked. Callable on any thread. */
+  public long busyNs() {
+    return stalls.busyNs();
+  }
+
   public NettyIo io() {
     return io;
   }

@@ -94,6 +94,7 @@ public final class BrokerProcess {
   private final List<NettyShard> data = new ArrayList<>();
   private final NettyShard control;
   private final ProcessProbe probe;
+  private final NodeMonitoring monitoring;
   private final NodeSasl sasl;
   private @Nullable NodeHttp http;
   private volatile @Nullable Broker broker;
@@ -126,6 +127,7 @@ public final class BrokerProcess {
     this.control = newShard(CONTROL, io);
     this.probe =
         new ProcessProbe(config.cluster().isBroker() ? data : List.of(control), HEALTH_TIMEOUT);
+    this.monitoring = new NodeMonitoring(probe, config.cluster().isBroker());
   }
 
   private NettyShard newShard(String name, NettyIo io) {
@@ -267,8 +269,9 @@ public final class BrokerProcess {
     }
     started.start(endpoints, sockets.advertisedControllers(), startOutcome);
     boolean isBroker = config.cluster().isBroker();
-    if (http != null) {
-      http.onStarting(new NodeScraper(started, isBroker, List.of(), control, sockets));
+    monitoring.use(new NodeScraper(started, isBroker, List.of(), control, sockets));
+    if (embedding.equals(Embedding.NONE)) {
+      monitoring.startJmxIfEnabled();
     }
     try {
       startOutcome.await("startup", START_TIMEOUT_MS);
@@ -276,10 +279,11 @@ public final class BrokerProcess {
       throw sockets.explain(e);
     }
     sockets.acceptClients(started.shardCount());
+    monitoring.use(
+        new NodeScraper(
+            started, isBroker, data.subList(0, started.shardCount()), control, sockets));
     if (http != null) {
-      http.onServing(
-          new NodeScraper(
-              started, isBroker, data.subList(0, started.shardCount()), control, sockets));
+      http.onServing(started);
     }
     probe.onServing(
         () ->
@@ -287,6 +291,7 @@ public final class BrokerProcess {
                 isBroker
                     ? started.metrics(0).notServingReason()
                     : started.controllerMetrics().notReadyReason()));
+    monitoring.refreshJmx();
   }
 
   /**
@@ -302,7 +307,8 @@ public final class BrokerProcess {
               newShard("http", control.io()),
               data.get(0),
               control,
-              probe);
+              probe,
+              monitoring);
       http.bind(tls.ofHttp());
     }
   }
@@ -459,6 +465,7 @@ public final class BrokerProcess {
   }
 
   private void addShardStops(List<StopStep> steps) {
+    steps.add(monitoring::stopJmx);
     steps.add(() -> stoppingShards = true);
     steps.add(control::stop);
     data.forEach(shard -> steps.add(shard::stop));

@@ -18,17 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * The routes for health checks and metrics. They respond even while the node starts, stops or
  * hangs.
  */
 record MonitoringRoutes(
-    ProcessProbe probe,
-    Supplier<Optional<NodeScraper>> scraper,
-    Executor worker,
-    boolean publicMetrics) {
+    ProcessProbe probe, NodeMonitoring monitoring, Executor worker, boolean publicMetrics) {
   List<Route> routes() {
     return List.of(
         Route.get(
@@ -69,17 +65,8 @@ record MonitoringRoutes(
 
   private HttpReply metrics() {
     try {
-      Scrape scrape = new Scrape();
-      boolean serving =
-          probe.isServing(); // read first: the scraper is replaced before this flag is set
-      Optional<NodeScraper> node = scraper.get();
-      if (node.isPresent() && serving) {
-        node.get().collect(scrape);
-      } else if (node.isPresent()) {
-        node.get().collectController(scrape);
-      }
       ByteArrayOutputStream text = new ByteArrayOutputStream();
-      scrape.writeTo(text);
+      monitoring.scrape().writeTo(text);
       return HttpReply.ok(Scrape.CONTENT_TYPE, text.toByteArray());
     } catch (TimeoutException e) {
       return HttpReply.text(SERVICE_UNAVAILABLE, "the broker is not responding; see /livez");

@@ -6,6 +6,7 @@ import dev.tidemark.config.HostPort;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Shard;
+import dev.tidemark.node.Broker;
 import dev.tidemark.server.call.NodeCallers;
 import dev.tidemark.server.dashboard.DashboardRoutes;
 import dev.tidemark.server.dashboard.DevControls;
@@ -60,7 +61,7 @@ final class NodeHttp {
   private final HttpSecurity security;
   private final InetSocketAddress address;
   private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
-  private volatile @Nullable NodeScraper scraper;
+  private final NodeMonitoring monitoring;
   private int port;
   private volatile @Nullable DevControls controls;
 
@@ -71,7 +72,8 @@ final class NodeHttp {
       NettyShard loop,
       Shard data,
       Shard control,
-      ProcessProbe probe) {
+      ProcessProbe probe,
+      NodeMonitoring monitoring) {
     HostPort configured = config.httpListener().orElseThrow();
     this.address =
         configured.host().isEmpty()
@@ -79,6 +81,7 @@ final class NodeHttp {
             : new InetSocketAddress(configured.host(), configured.port());
     this.loop = loop;
     this.probe = probe;
+    this.monitoring = monitoring;
     this.local = new LocalBroker(config, callers, data, loop.loop());
     this.authorizing =
         new LocalBroker(config, callers, config.cluster().isBroker() ? data : control, loop.loop());
@@ -123,7 +126,7 @@ final class NodeHttp {
     routes.addAll(
         new MonitoringRoutes(
                 probe,
-                () -> Optional.ofNullable(scraper),
+                monitoring,
                 workers("http-metrics", 1),
                 local.config().get(SupportedConfigs.TIDEMARK_HTTP_PUBLIC_METRICS))
             .routes());
@@ -181,14 +184,9 @@ final class NodeHttp {
     return Optional.of(HttpAddresses.endpoint(host, port, local.config().usesHttps()));
   }
 
-  void onStarting(NodeScraper node) {
-    scraper = node;
-  }
-
-  void onServing(NodeScraper node) {
-    scraper = node;
-    authorizing.set(node.broker());
-    local.set(node.isBroker() ? node.broker() : null);
+  void onServing(Broker broker) {
+    authorizing.set(broker);
+    local.set(local.config().cluster().isBroker() ? broker : null);
   }
 
   /** Rejects further requests for records; health checks continue. */

@@ -6,6 +6,7 @@ import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeMetrics;
+import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.server.metrics.ReplicationMetrics;
 import dev.tidemark.server.metrics.Scrape;
 import dev.tidemark.server.net.NettyShard;
@@ -38,6 +39,7 @@ record NodeScraper(
         new CompletableFuture<>();
     data.forEach(shard -> shard.visit(scrape));
     control.visit(scrape);
+    CompletableFuture<Optional<QuorumMetrics>> raft = quorumMetrics();
     control.execute(() -> broker.describeQuorum(quorum::complete));
     if (isBroker) {
       collectBroker(scrape);
@@ -50,6 +52,25 @@ record NodeScraper(
         .completeOnTimeout(Optional.empty(), QUORUM_TIMEOUT_MS, TimeUnit.MILLISECONDS)
         .get()
         .ifPresent(state -> ReplicationMetrics.addQuorumLag(scrape, state));
+    addQuorum(scrape, raft);
+  }
+
+  private CompletableFuture<Optional<QuorumMetrics>> quorumMetrics() {
+    return CompletableFuture.supplyAsync(broker::quorumMetrics, control::execute);
+  }
+
+  private static void addQuorum(Scrape scrape, CompletableFuture<Optional<QuorumMetrics>> raft)
+      throws InterruptedException, ExecutionException {
+    raft.completeOnTimeout(Optional.empty(), QUORUM_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        .get()
+        .ifPresent(metrics -> ReplicationMetrics.addQuorum(scrape, metrics));
+  }
+
+  /** The mean working time of the shards that serve requests. */
+  long meanBusyNs() {
+    return isBroker
+        ? data.stream().mapToLong(NettyShard::busyNs).sum() / data.size()
+        : control.busyNs();
   }
 
   /**
@@ -68,6 +89,7 @@ record NodeScraper(
         .completeOnTimeout(new MetricTotals(), QUORUM_TIMEOUT_MS, TimeUnit.MILLISECONDS)
         .get()
         .visit(scrape);
+    addQuorum(scrape, quorumMetrics());
   }
 
   private void collectBroker(Scrape scrape)

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * and blocks no thread.
  */
 final class ProcessProbe {
+  private static final String STOPPING = "the broker is shutting down";
+
   private final List<? extends Shard> serving;
   private final Duration timeout;
   private volatile Supplier<Optional<String>> readiness = Optional::empty;
@@ -49,7 +51,7 @@ final class ProcessProbe {
   }
 
   void onStopping() {
-    notServing = "the broker is shutting down";
+    notServing = STOPPING;
   }
 
   void onFatalFailure(String problem) {
@@ -64,6 +66,10 @@ final class ProcessProbe {
     if (internalError == null) {
       internalError = problem;
     }
+  }
+
+  boolean isStopping() {
+    return STOPPING.equals(notServing);
   }
 
   boolean isServing() {
