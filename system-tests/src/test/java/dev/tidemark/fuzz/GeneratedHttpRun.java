@@ -111,7 +111,9 @@ final class GeneratedHttpRun {
   private void run(int requests) throws Exception {
     checkSecondClient();
     Resources before = Resources.now();
-    for (int checked = 0; sent < requests; ) {
+    // A rare route may need more draws for its first valid request.
+    for (int checked = 0;
+        sent < requests * (reached.containsAll(generator.operations()) ? 1 : 4); ) {
       converse();
       if (sent >= checked + CHECK_EVERY) {
         checked = sent;
