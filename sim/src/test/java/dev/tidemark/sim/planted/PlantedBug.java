@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import javax.tools.ToolProvider;
 
@@ -80,8 +81,9 @@ record PlantedBug(
     List<String> lines = new ArrayList<>(Files.readAllLines(CORE.resolve(file.source)));
     for (Change change : file.changes) {
       int at = placeOf(change, file.source, lines);
-      lines.subList(at, at + change.taken.size()).clear();
-      lines.addAll(at, change.put);
+      // Keeps the line numbers, so that the file's other classes compile to the same bytes.
+      Collections.fill(lines.subList(at, at + change.taken.size()), "");
+      lines.set(at, String.join(" ", change.put));
     }
     return String.join("\n", lines);
   }
@@ -106,7 +108,7 @@ record PlantedBug(
   void compileInto(Path folder) throws IOException {
     List<String> command =
         new ArrayList<>(
-            List.of("-proc:none", "-nowarn", "-d", folder.toString(), "-cp", CLASS_PATH));
+            List.of("-g", "-proc:none", "-nowarn", "-d", folder.toString(), "-cp", CLASS_PATH));
     for (ChangedFile file : files) {
       Path changed = folder.resolve("source").resolve(file.source);
       Files.createDirectories(changed.getParent());

@@ -7,6 +7,7 @@ import java.lang.instrument.Instrumentation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import net.bytebuddy.agent.ByteBuddyAgent;
@@ -20,14 +21,16 @@ final class ReusedClasses {
   private static final String CLASS = ".class";
 
   private final Instrumentation instrumentation = ByteBuddyAgent.install();
-  private final PlantedClasses classes;
+  private final Path emptyDirectory;
+  private PlantedClasses classes;
 
   interface Trial<T> {
     T run(PlantedClasses classes) throws Exception;
   }
 
   ReusedClasses(Path emptyDirectory) {
-    classes = new PlantedClasses(emptyDirectory);
+    this.emptyDirectory = emptyDirectory;
+    this.classes = new PlantedClasses(emptyDirectory);
   }
 
   <T> T withoutBug(Trial<T> trial) throws Exception {
@@ -43,8 +46,12 @@ final class ReusedClasses {
         String name = changed.relativize(file).toString().replace(File.separatorChar, '.');
         name = name.substring(0, name.length() - CLASS.length());
         Class<?> type = Class.forName(name, true, classes);
-        planted.add(new ClassDefinition(type, Files.readAllBytes(file)));
-        originals.add(new ClassDefinition(type, classes.bytesOf(name)));
+        byte[] bytes = Files.readAllBytes(file);
+        byte[] original = classes.bytesOf(name);
+        if (!Arrays.equals(bytes, original)) {
+          planted.add(new ClassDefinition(type, bytes));
+          originals.add(new ClassDefinition(type, original));
+        }
       }
       instrumentation.redefineClasses(planted.toArray(ClassDefinition[]::new));
     } catch (UnsupportedOperationException | ClassNotFoundException addsOrRemovesMembers) {
@@ -53,7 +60,12 @@ final class ReusedClasses {
     try {
       return trial.run(classes);
     } finally {
-      instrumentation.redefineClasses(originals.toArray(ClassDefinition[]::new));
+      try {
+        instrumentation.redefineClasses(originals.toArray(ClassDefinition[]::new));
+      } catch (UnsupportedOperationException e) {
+        // Java 17 rejects the second redefinition of some classes.
+        classes = new PlantedClasses(emptyDirectory);
+      }
     }
   }
 
