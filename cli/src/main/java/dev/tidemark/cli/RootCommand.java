@@ -1,6 +1,8 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.cli.acl.AclCommand;
+import dev.tidemark.cli.backup.BackupCommand;
+import dev.tidemark.cli.backup.RestoreCommand;
 import dev.tidemark.cli.broker.BrokerCommand;
 import dev.tidemark.cli.broker.ClusterIdCommand;
 import dev.tidemark.cli.broker.LogDirsCommand;
@@ -42,6 +44,8 @@ import picocli.CommandLine.Spec;
       DevCommand.class,
       ServerCommand.class,
       FormatCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
       TopicCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,

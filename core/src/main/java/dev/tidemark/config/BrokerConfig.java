@@ -255,6 +255,14 @@ public final class BrokerConfig implements ConfigValues {
         get(SupportedConfigs.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS));
   }
 
+  /** How long after startup retention is first applied. By default, at most one check interval. */
+  public long firstRetentionCheckMs() {
+    long delayMs = get(SupportedConfigs.LOG_INITIAL_TASK_DELAY_MS);
+    return texts.containsKey(SupportedConfigs.LOG_INITIAL_TASK_DELAY_MS.name())
+        ? delayMs
+        : Math.min(delayMs, logRetentionCheckIntervalMs());
+  }
+
   public long logRetentionCheckIntervalMs() {
     return get(SupportedConfigs.LOG_RETENTION_CHECK_INTERVAL_MS);
   }

@@ -233,6 +233,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofLong("log.retention.bytes", -1L, Long.MIN_VALUE));
   public static final ConfigDefinition<Long> LOG_RETENTION_CHECK_INTERVAL_MS =
       add(ConfigDefinition.ofLong("log.retention.check.interval.ms", 300_000L, 1));
+  public static final ConfigDefinition<Long> LOG_INITIAL_TASK_DELAY_MS =
+      add(ConfigDefinition.ofLong("log.initial.task.delay.ms", 30_000L, 0));
   public static final ConfigDefinition<List<String>> LOG_CLEANUP_POLICY =
       add(ConfigDefinition.ofList("log.cleanup.policy", List.of("delete"), "compact", "delete"));
   public static final ConfigDefinition<Boolean> LOG_CLEANER_ENABLE =

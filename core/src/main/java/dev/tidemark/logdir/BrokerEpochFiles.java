@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerEpochFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochFiles.class);
-  static final String CLEAN_MARKER = ".kafka_cleanshutdown";
+  public static final String CLEAN_MARKER = ".kafka_cleanshutdown";
   private static final String FILE = "tidemark-broker-epoch";
   private static final String STOPPED_FILE = FILE + ".stopped";
   private static final String MARKER_PREFIX = "{\"version\":0,\"brokerEpoch\":";

@@ -45,12 +45,17 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
   /** Throws {@link LogDirRejectedException} if a directory that is to be formatted is not empty. */
   static void requireEmpty(Directory dir) throws IOException {
     for (String name : dir.list()) {
-      if (!NOT_DATA.contains(name)) {
+      if (isData(name)) {
         throw new LogDirRejectedException(
             "%s has no %s but is not empty (it contains %s). Nothing was changed; choose an empty directory."
                 .formatted(dir.path(), FILE, name));
       }
     }
+  }
+
+  /** False for the entries that an empty log directory may contain. */
+  public static boolean isData(String name) {
+    return !NOT_DATA.contains(name);
   }
 
   /** Writes the file. The directory must exist. */

@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
-  private static final long FIRST_RETENTION_MS = 30_000;
   private static final long PRODUCER_EXPIRY_INTERVAL_MS = 600_000;
   private static final long PRODUCER_COUNT_INTERVAL_MS = 1_000;
   private static final int MAX_FLUSHES_PER_ROUND = 500;
@@ -64,10 +63,8 @@ public final class Maintenance {
     this.replication = replication;
   }
 
-  public void start() {
-    shard
-        .timers()
-        .schedule(Math.min(FIRST_RETENTION_MS, retentionIntervalMs), this::applyRetention);
+  public void start(long firstRetentionCheckMs) {
+    shard.timers().schedule(firstRetentionCheckMs, this::applyRetention);
     // In a cluster, the first checkpoint is written immediately. Until then, a kill would be
     // treated as a power loss, which removes the replicas from ISR and ELR.
     scheduleCheckpoints(replication.isClustered());

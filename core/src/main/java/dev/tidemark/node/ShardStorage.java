@@ -202,7 +202,7 @@ final class ShardStorage {
   }
 
   private void startPeriodicWork() {
-    maintenance.start();
+    maintenance.start(node.config().firstRetentionCheckMs());
     maintenance.limitProducers(config.heap());
     cleaner.start();
     scrubber.start();

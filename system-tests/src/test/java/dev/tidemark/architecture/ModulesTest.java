@@ -62,11 +62,12 @@ class ModulesTest {
       transaction: common
       user:        common
       dev:         common node
+      backup:      common node
       quorum:      common cluster node
       failover:    common losttail
       health:      common cluster losttail
       verify:      common cluster health
-      .:           common acl broker config dev failover feature group health losttail node \
+      .:           common acl backup broker config dev failover feature group health losttail node \
                    quorum quota records topic transaction user verify
       """;
 
@@ -112,7 +113,10 @@ class ModulesTest {
     requireTable(cli, "dev.tidemark.cli", CLI);
     slices().matching("dev.tidemark.(**)").should().beFreeOfCycles().check(cli);
     noClasses()
-        .that(not(resideInAnyPackage("..cli", "..cli.node", "..cli.dev", "..cli.quorum")))
+        .that(
+            not(
+                resideInAnyPackage(
+                    "..cli", "..cli.node", "..cli.dev", "..cli.quorum", "..cli.backup")))
         .should()
         .dependOnClassesThat(resideInAnyPackage("..server.node", "..server.net", "..server.fs"))
         .check(cli);

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
  * well as other Tidemark processes. The operating system releases it when the process exits.
  */
 public final class LogDirLock implements AutoCloseable {
-  private static final String FILE_NAME = ".lock";
+  public static final String FILE_NAME = ".lock";
 
   private final FileChannel channel;
   private final FileLock lock;

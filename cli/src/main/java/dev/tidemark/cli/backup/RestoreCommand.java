@@ -1,0 +1,162 @@
+package dev.tidemark.cli.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.cli.backup.BackupManifest.StoredFile;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.node.ConfigOptions;
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.server.fs.FileDirectory;
+import dev.tidemark.server.fs.LogDirLock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code tidemark restore}. Each {@code meta.properties} has a temporary name until everything is
+ * copied and verified. So a node cannot start on half a restore, and a second run recognizes one.
+ */
+@Command(
+    name = "restore",
+    description =
+        "Verifies a backup, and copies it into the empty log directories of a stopped node.")
+public final class RestoreCommand implements Callable<Integer> {
+  private static final String PENDING_IDENTITY = LogDirIdentity.FILE + ".restoring";
+
+  /** The node usually runs as another user, who must own the files. */
+  private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
+  @Mixin ConfigOptions options = new ConfigOptions();
+
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "DIR",
+      description = "The directory that 'backup --to' wrote for this node.")
+  Path from = Path.of("");
+
+  @Override
+  public Integer call() throws CommandException {
+    try (StoppedNode node = new StoppedNode(options)) {
+      BackupManifest manifest = BackupManifest.read(from);
+      requireSameNode(node, manifest);
+      List<Path> logDirs = node.logDirs();
+      for (Path logDir : logDirs) {
+        createLikeParent(logDir);
+      }
+      node.lock();
+      for (int i = 0; i < logDirs.size(); i++) {
+        requireEmptyOrInterrupted(logDirs.get(i), manifest.logDirs().get(i));
+      }
+      FileCopier.verifyBackup(from, manifest);
+      restore(manifest, logDirs);
+      manifest.warnIfUnclean();
+      if (node.config().cluster().isController() && !node.config().cluster().isStandalone()) {
+        System.err.println(
+            "Warning: this controller has forgotten its votes and metadata since the backup. Start it only if all nodes are restored from the same shutdown; see \"Backups\" in docs/operations.md.");
+      }
+      System.out.println("Restored the backup of " + manifest.describe() + ".");
+      return ExitCodes.OK;
+    } catch (IOException e) {
+      throw CommandException.failed(
+          FailureText.clause(e)
+              + "; the node is not restored. Correct this or use another backup, and run the command again",
+          e);
+    }
+  }
+
+  private static void createLikeParent(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      Path parent = requireNonNull(directory.getParent());
+      createLikeParent(parent);
+      new FileDirectory(directory).create();
+      if (IS_ROOT) {
+        Files.setOwner(directory, Files.getOwner(parent));
+      }
+      new FileDirectory(parent).sync();
+    }
+  }
+
+  private void requireSameNode(StoppedNode node, BackupManifest manifest) throws CommandException {
+    if (manifest.nodeId() != node.config().nodeId()) {
+      throw CommandException.failed(
+          "%s is a backup of node %d, but node.id is %d; give each node its own backup"
+              .formatted(from, manifest.nodeId(), node.config().nodeId()));
+    }
+    if (manifest.logDirs().size() != node.logDirs().size()) {
+      throw CommandException.failed(
+          "the backup has the log directories %s, but log.dirs names %d; name one for each, in that order"
+              .formatted(
+                  manifest.logDirs().stream().map(BackupManifest.LogDir::path).toList(),
+                  node.logDirs().size()));
+    }
+  }
+
+  private static void requireEmptyOrInterrupted(Path logDir, BackupManifest.LogDir expected)
+      throws IOException, CommandException {
+    Set<String> found = new TreeSet<>(LogDirTree.of(logDir).paths());
+    if (found.contains(PENDING_IDENTITY)) {
+      expected.directories().forEach(found::remove);
+      expected.files().forEach(file -> found.remove(pendingPath(file)));
+    }
+    if (!found.isEmpty()) {
+      throw CommandException.failed(
+          "%s is not empty (it contains %s), and a restore overwrites nothing; move its contents aside, and do not run 'format'"
+              .formatted(logDir, found.iterator().next()));
+    }
+  }
+
+  private static String pendingPath(StoredFile file) {
+    return file.path().equals(LogDirIdentity.FILE) ? PENDING_IDENTITY : file.path();
+  }
+
+  private void restore(BackupManifest manifest, List<Path> logDirs) throws IOException {
+    for (Path logDir : logDirs) {
+      new FileDirectory(logDir).open(PENDING_IDENTITY, OpenMode.READ_WRITE).close();
+    }
+    FileCopier copier = new FileCopier("Copying and verifying", 2 * manifest.totalBytes());
+    for (int i = 0; i < logDirs.size(); i++) {
+      copy(BackupManifest.copyOfLogDir(from, i), manifest.logDirs().get(i), logDirs.get(i), copier);
+    }
+    // The first directory comes last, since the node does not start without its metadata log.
+    for (int i = logDirs.size() - 1; i >= 0; i--) {
+      FileDirectory logDir = new FileDirectory(logDirs.get(i));
+      logDir.rename(PENDING_IDENTITY, LogDirIdentity.FILE);
+      logDir.sync();
+    }
+  }
+
+  private static void copy(
+      Path source, BackupManifest.LogDir contents, Path logDir, FileCopier copier)
+      throws IOException {
+    for (String directory : contents.directories()) {
+      new FileDirectory(logDir.resolve(directory)).create();
+    }
+    for (StoredFile file : contents.files()) {
+      Path target = logDir.resolve(pendingPath(file));
+      copier.copy(source.resolve(file.path()), target, file.modifiedMs());
+      copier.verify(target, file);
+    }
+    LogDirTree tree = LogDirTree.of(logDir);
+    if (IS_ROOT) {
+      UserPrincipal owner = Files.getOwner(logDir);
+      System.err.println("Giving the files to " + owner.getName() + ", the owner of " + logDir);
+      Files.setOwner(logDir.resolve(LogDirLock.FILE_NAME), owner);
+      for (String path : tree.paths()) {
+        Files.setOwner(logDir.resolve(path), owner);
+      }
+    }
+    tree.sync();
+  }
+}

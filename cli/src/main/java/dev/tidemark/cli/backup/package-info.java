@@ -1,0 +1,5 @@
+/** The {@code backup} and {@code restore} commands. */
+@NullMarked
+package dev.tidemark.cli.backup;
+
+import org.jspecify.annotations.NullMarked;
