@@ -65,7 +65,7 @@ class BrokerMetricsTest {
           .doesNotHaveDuplicates();
       assertThat(metrics.lines().filter(line -> !line.startsWith("#")))
           .allMatch(
-              line -> line.matches("[a-z_]+(\\{[a-z]+=\"[^\"]*\"(,[a-z]+=\"[^\"]*\")*})? \\S+"));
+              line -> line.matches("[a-z_]+(\\{[a-z_]+=\"[^\"]*\"(,[a-z_]+=\"[^\"]*\")*})? \\S+"));
       assertThat(metrics.lines().map(line -> line.replaceFirst("\\.0$", "")))
           .contains(
               "kafka_server_brokertopicmetrics_messagesin_total{topic=\"lines\"} " + RECORDS,
