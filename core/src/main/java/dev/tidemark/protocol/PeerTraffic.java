@@ -1,6 +1,7 @@
 package dev.tidemark.protocol;
 
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Counts the requests and responses of {@link PeerConnection}s, without SASL's. Owned by one shard.
@@ -23,14 +24,11 @@ public final class PeerTraffic {
 
   /** The totals, under the names that Kafka's network client gives them. */
   public Map<String, Long> totals() {
-    return Map.of(
-        "request-total",
-        requests,
-        "response-total",
-        responses,
-        "outgoing-byte-total",
-        outgoingBytes,
-        "incoming-byte-total",
-        incomingBytes);
+    Map<String, Long> totals = new TreeMap<>();
+    totals.put("request-total", requests);
+    totals.put("response-total", responses);
+    totals.put("outgoing-byte-total", outgoingBytes);
+    totals.put("incoming-byte-total", incomingBytes);
+    return totals;
   }
 }
