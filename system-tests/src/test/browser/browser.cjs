@@ -4,6 +4,9 @@ const assert = require("node:assert/strict");
 const { execSync } = require("node:child_process");
 const { chromium } = require("playwright-core");
 
+const DESKTOP = { width: 1280, height: 900 };
+const PHONE = { width: 360, height: 740 };
+
 /**
  * Fails on script errors, policy violations and requests to any other origin.
  * @param {string} url
@@ -18,7 +21,7 @@ exports.withPage = async (url, test) => {
       "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1",
     ],
   });
-  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce" });
+  const page = await browser.newPage({ viewport: DESKTOP, reducedMotion: "reduce", timezoneId: "Europe/Berlin" });
   /** @type {string[]} */
   const problems = [];
   page.on("pageerror", (error) => problems.push(error.stack ?? error.message));
@@ -35,3 +38,38 @@ exports.withPage = async (url, test) => {
     await browser.close();
   }
 };
+
+/** What a user does, all by keyboard. @param {import("playwright-core").Page} page */
+exports.userOf = (page) => ({
+  /** @param {string} name */
+  press: (name) => page.getByRole("button", { name, exact: true, disabled: false }).press("Enter"),
+  /** @param {string | RegExp} name */
+  follow: (name) => page.getByRole("link", { name, exact: true }).first().press("Enter"),
+  /** @param {string} selector @param {string | RegExp} hasText */
+  shows: (selector, hasText) => page.locator(selector).filter({ hasText, visible: true }).first().waitFor(),
+
+  /**
+   * Takes a light screenshot on a desktop and a dark one on a phone. Neither may scroll sideways or hold users' markup.
+   * @param {string} name @param {() => Promise<void>} check runs in both
+   */
+  async look(name, check = async () => {}) {
+    await page.locator("[aria-busy]:visible").first().waitFor({ state: "detached" });
+    for (const [screen, size, colorScheme] of /** @type {const} */ ([
+      ["phone", PHONE, "dark"],
+      ["desktop", DESKTOP, "light"],
+    ])) {
+      await page.setViewportSize(size);
+      await page.emulateMedia({ colorScheme });
+      await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+      await page.screenshot({ path: `target/screenshots/${name}-${screen}.png`, fullPage: true });
+      const [width, background] = await page.evaluate(() => [
+        document.documentElement.scrollWidth,
+        getComputedStyle(document.body).backgroundColor,
+      ]);
+      assert.equal(width, size.width, `the width of ${name}`);
+      assert.equal(Number(/\d+/.exec(String(background))) < 128, colorScheme === "dark");
+      await check();
+    }
+    assert.equal(await page.locator("b").count(), 0);
+  },
+});

@@ -20,6 +20,7 @@ import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
 import dev.tidemark.quorum.QuorumMetrics;
+import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.shard.Reply;
 import java.io.IOException;
@@ -96,6 +97,14 @@ public final class Broker {
   public void describeQuorum(
       Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
     controlPlane.describeQuorum(callback);
+  }
+
+  /**
+   * Calls back on the control shard with the voters that this node knows, even without an active
+   * controller; none on a standalone node. Callable on any thread.
+   */
+  public void knownVoters(Consumer<List<QuorumVoter>> callback) {
+    control.execute(() -> callback.accept(controlPlane.voters()));
   }
 
   /**

@@ -31,6 +31,7 @@ import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quorum.QuorumNodeConfig;
+import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
@@ -196,6 +197,11 @@ final class ControlPlane {
   /** Use on the control shard, after {@link #open}. */
   ControllerMetrics controllerMetrics() {
     return new ControllerMetrics(this::committed, () -> active, controller()::uncleanElections);
+  }
+
+  /** Call on the control shard. */
+  List<QuorumVoter> voters() {
+    return log instanceof RaftMetadataLog raft ? raft.voters() : List.of();
   }
 
   /**

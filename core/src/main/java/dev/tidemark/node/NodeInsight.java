@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read-only view of a node's state, for checks that inspect several nodes at one moment. Use it
  * only while none of the node's shards is running an event, which only a simulator can ensure.
- * There are two exceptions: shard 0 may always call {@link #applied()}, and if it is the only data
- * shard it may call every method except {@link #committed}.
+ * There are two exceptions: shard 0 may always call {@link #applied()} and {@link #mayServe()}, and
+ * if it is the only data shard it may call every method except {@link #committed}.
  */
 public final class NodeInsight {
   private final DataShards data;

@@ -266,6 +266,13 @@ class AuthorizedClusterIT {
                 .at("/cluster/brokers")
                 .findValuesAsText("state")
                 .equals(List.of("SERVING", "SERVING")));
+    Await.until(
+        "the versions of both brokers and the controller",
+        () ->
+            Http.json(http(other, "GET", "/dashboard/api/nodes", "admin"))
+                    .findValues("version")
+                    .size()
+                == 3);
     assertThat(http(controller, "GET", "/metrics", null).statusCode()).isEqualTo(401);
     assertThat(http(controller, "GET", "/metrics", "nobody").statusCode()).isEqualTo(403);
     assertThat(http(controller, "GET", "/metrics", "admin").statusCode()).isEqualTo(200);

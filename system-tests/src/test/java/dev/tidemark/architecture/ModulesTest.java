@@ -41,7 +41,7 @@ class ModulesTest {
       survey:    call contract
       diagnosis: call contract http metrics survey
       records:   call http
-      dashboard: call contract http
+      dashboard: call contract http records survey
       node:      . call config dashboard diagnosis fs http metrics net records sasl tls
       """;
 

@@ -3,30 +3,42 @@ package dev.tidemark.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Http;
 import dev.tidemark.testing.Ran;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The dashboard of {@code tidemark dev} in a real browser. Screenshots go to target/screenshots.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DashboardIT {
-  private static final String MARKUP = "<b>\"bold\" & 'brave'</b>";
+  private static final String MARKUP = "<b>\"bold\" & 'brave'?#%</b>";
+  private static final String LONG_NAME = "x".repeat(200);
 
   private static BrokerUnderTest dev;
   private static String url;
@@ -36,6 +48,69 @@ class DashboardIT {
     Browser.require();
     dev = BrokerUnderTest.startCluster(Installation.get().newDirectory("data"), 0);
     url = dev.announcement().get(5).replace("Dashboard: ", "");
+    try (Admin admin = Admin.create(client(Map.of()));
+        var producer = producer(Map.of("compression.type", "gzip"))) {
+      admin
+          .createTopics(
+              List.of(
+                  new NewTopic("orders", Map.of(0, List.of(2, 3, 1))),
+                  new NewTopic("events", Map.of(0, List.of(2, 3)))
+                      .configs(Map.of("retention.ms", "-1")),
+                  new NewTopic("payments", 29, (short) 3)
+                      .configs(Map.of("min.insync.replicas", "2", "tidemark.commit.slack", "1")),
+                  new NewTopic(LONG_NAME, Map.of(0, List.of(1)))))
+          .all()
+          .get();
+      for (var sent : records().stream().map(producer::send).toList()) {
+        sent.get();
+      }
+      admin
+          .alterConsumerGroupOffsets(
+              MARKUP, Map.of(new TopicPartition("payments", 0), new OffsetAndMetadata(0)))
+          .all()
+          .get();
+    }
+  }
+
+  private static List<ProducerRecord<String, String>> records() {
+    List<ProducerRecord<String, String>> records = new ArrayList<>();
+    records.add(new ProducerRecord<>("orders", "first"));
+    for (int i = 0; i < 414; i++) {
+      records.add(
+          new ProducerRecord<>(
+              "payments",
+              i < 14 ? 0 : 1,
+              MARKUP,
+              MARKUP,
+              List.of(new RecordHeader(MARKUP, MARKUP.getBytes(UTF_8)))));
+    }
+    Instant start = Instant.parse("2024-01-01T13:00:00Z");
+    for (int i = 0; i < 1_500; i++) {
+      String json = "{\"id\":9007199254740993,\"note\":\"a, {b}\",\"n\":" + i + "}";
+      records.add(
+          new ProducerRecord<>("events", 0, start.plusSeconds(i).toEpochMilli(), "key-" + i, json));
+    }
+    return records;
+  }
+
+  private static Map<String, Object> client(Map<String, Object> configs) {
+    Map<String, Object> all = new HashMap<>(configs);
+    all.put("bootstrap.servers", dev.bootstrap());
+    all.put("enable.metrics.push", false);
+    return all;
+  }
+
+  private static KafkaProducer<String, String> producer(Map<String, Object> configs) {
+    return new KafkaProducer<>(client(configs), new StringSerializer(), new StringSerializer());
+  }
+
+  private static KafkaConsumer<String, String> consumer(String protocol) {
+    return new KafkaConsumer<>(
+        client(
+            Map.of(
+                "group.id", protocol, "group.protocol", protocol, "client.id", MARKUP + protocol)),
+        new StringDeserializer(),
+        new StringDeserializer());
   }
 
   @AfterAll
@@ -75,34 +150,31 @@ class DashboardIT {
 
   @Test
   @Tag("slow")
-  void buttonsWorkByKeyboardAndUsersTextStaysText() throws Exception {
-    Map<String, Object> config = Map.of("bootstrap.servers", dev.bootstrap());
-    try (Admin admin = Admin.create(config);
-        var producer =
-            new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-      admin
-          .createTopics(
-              List.of(
-                  new NewTopic("orders", Map.of(0, List.of(2, 3, 1))),
-                  new NewTopic("x".repeat(200), Map.of(0, List.of(1)))))
-          .all()
-          .get();
-      producer
-          .send(
-              new ProducerRecord<>(
-                  "orders",
-                  0,
-                  MARKUP,
-                  MARKUP,
-                  List.of(new RecordHeader(MARKUP, MARKUP.getBytes(UTF_8)))))
-          .get();
-      admin
-          .alterConsumerGroupOffsets(
-              MARKUP, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
-          .all()
-          .get();
+  @Order(1) // the other tests add topics and move leaders
+  void everyPageWorksByKeyboardAndUsersTextStaysText() throws Exception {
+    try (var producer =
+            producer(Map.of("transactional.id", MARKUP, "transaction.timeout.ms", 600_000));
+        var classic = consumer("classic");
+        var modern = consumer("consumer")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(LONG_NAME, "open")).get();
+      for (var member : List.of(classic, modern)) {
+        member.subscribe(List.of("orders"));
+        Await.until(
+            "an assignment",
+            () -> member.poll(Duration.ofMillis(50)).isEmpty() && !member.assignment().isEmpty());
+      }
+      Browser.run("pages.cjs", url, MARKUP);
+      producer.abortTransaction();
     }
-    Browser.run("controls.cjs", url, MARKUP, "target/screenshots");
+  }
+
+  @Test
+  @Tag("slow")
+  @Order(2)
+  void buttonsWorkByKeyboard() throws Exception {
+    Browser.run("controls.cjs", url);
   }
 
   @Test

@@ -22,9 +22,11 @@ class DiagnosisIT {
   @BeforeAll
   static void start() throws Exception {
     Needed.program("prometheus");
+    Browser.require();
     cluster = FailingCluster.start();
     cluster.nodes().awaitBrokers();
     prometheus = new Prometheus(List.of(cluster.httpAddress()));
+    Browser.run("failure.cjs", cluster.dashboard());
   }
 
   @AfterAll
@@ -44,6 +46,8 @@ class DiagnosisIT {
     try (AutoCloseable repair = failure.inject(cluster)) {
       awaitFirstLine(failure, () -> cluster.command("doctor").out());
       awaitFirstLine(failure, DiagnosisIT::firstOnDashboard);
+      Browser.run(
+          "failure.cjs", cluster.dashboard(), failure.topic(), failure.check(), failure.message());
       prometheus.await(
           "ALERTS{alertname='TidemarkFinding',check='%s',subject='%s'} and on (check, subject) tidemark_finding_rank == 1"
               .formatted(failure.check(), failure.subject()));

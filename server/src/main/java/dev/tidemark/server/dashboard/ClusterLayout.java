@@ -9,16 +9,23 @@ import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.contract.TopicRules;
 import dev.tidemark.server.http.HttpAddresses;
+import dev.tidemark.server.http.HttpException;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -37,6 +44,7 @@ final class ClusterLayout {
   private final List<Partition> partitions = new ArrayList<>();
   private final List<Finding> warnings = new ArrayList<>();
   private final Map<Integer, Integer> leaderCounts = new HashMap<>();
+  private final Map<String, TopicLayout> topics = new LinkedHashMap<>();
   private final Totals totals;
 
   /** {@code name} is {@code topic-index}. */
@@ -54,6 +62,22 @@ final class ClusterLayout {
     }
   }
 
+  record TopicCounts(
+      String name,
+      boolean internal,
+      int partitions,
+      int replicationFactor,
+      long offline,
+      long underReplicated) {}
+
+  record TopicLayout(
+      String name,
+      TopicCounts counts,
+      List<PartitionFacts> partitions,
+      TopicRules rules,
+      Contract contract) {}
+
+  /** Includes the internal topics. */
   record Totals(int topics, int partitions, long offline, long underReplicated, int warnings) {}
 
   ClusterLayout(MetadataImage image, BrokerConfig config) {
@@ -104,7 +128,19 @@ final class ClusterLayout {
           .ifPresent(level -> values.put(key, level.value()));
     }
     if (!all.isEmpty()) {
-      Contract.of(topic.name(), TopicRules.of(values), all, brokers).warnings().stream()
+      TopicRules rules = TopicRules.of(values);
+      Contract contract = Contract.of(topic.name(), rules, all, brokers);
+      List<Partition> own = partitions.subList(partitions.size() - all.size(), partitions.size());
+      TopicCounts counts =
+          new TopicCounts(
+              topic.name(),
+              Topic.isInternal(topic.name()),
+              all.size(),
+              all.get(0).replicationFactor(),
+              own.stream().filter(Partition::offline).count(),
+              own.stream().filter(Partition::underReplicated).count());
+      topics.put(topic.name(), new TopicLayout(topic.name(), counts, all, rules, contract));
+      contract.warnings().stream()
           .filter(finding -> finding.severity() != Finding.Severity.INFO)
           .forEach(warnings::add);
     }
@@ -133,8 +169,68 @@ final class ClusterLayout {
     return leaderCounts.getOrDefault(brokerId, 0);
   }
 
-  List<Partition> partitions() {
-    return partitions;
+  /** Only its topics, configs and brokers are current. */
+  MetadataImage image() {
+    return image;
+  }
+
+  Set<Integer> brokerIds() {
+    return image.cluster().brokers().keySet();
+  }
+
+  List<TopicLayout> topics() {
+    return List.copyOf(topics.values());
+  }
+
+  /** Throws a 404 error if there is no such topic. */
+  TopicLayout requireTopic(String name) {
+    TopicLayout topic = topics.get(name);
+    if (topic == null) {
+      throw unknown("topic " + name);
+    }
+    return topic;
+  }
+
+  private static HttpException unknown(String what) {
+    return new HttpException(
+        HttpResponseStatus.NOT_FOUND,
+        Errors.UNKNOWN_TOPIC_OR_PARTITION.name(),
+        "There is no " + what + ".");
+  }
+
+  /** Empty if there is no such topic. */
+  Stream<TopicPartition> partitionsOf(String topic) {
+    return Stream.ofNullable(topics.get(topic))
+        .flatMap(one -> one.partitions().stream())
+        .map(one -> new TopicPartition(topic, one.partition()));
+  }
+
+  /** The partition of a coordinator's topic that holds a group or transactional id. */
+  TopicPartition partitionFor(String topic, String key) {
+    return new TopicPartition(
+        topic, Utils.abs(key.hashCode()) % requireTopic(topic).partitions().size());
+  }
+
+  /** Includes -1 if a partition has no leader. */
+  Set<Integer> leadersOf(String topic) {
+    return partitionsOf(topic).map(this::leader).collect(Collectors.toSet());
+  }
+
+  /** Returns -1 without a leader. Throws a 404 error if there is no such partition. */
+  int leader(TopicPartition partition) {
+    List<PartitionFacts> all = requireTopic(partition.topic()).partitions();
+    if (partition.partition() >= all.size()) {
+      throw unknown("partition " + partition);
+    }
+    return all.get(partition.partition()).leader();
+  }
+
+  int requireLeader(TopicPartition partition) {
+    int leader = leader(partition);
+    if (leader < 0) {
+      throw HttpException.unavailable(Errors.LEADER_NOT_AVAILABLE, partition + " has no leader.");
+    }
+    return leader;
   }
 
   Totals totals() {
@@ -147,18 +243,22 @@ final class ClusterLayout {
 
   /**
    * Returns the partitions whose name contains {@code filter}: offline ones first, then
-   * under-replicated or lagging ones, then the rest. With an empty filter, healthy partitions of
-   * internal topics are omitted.
+   * under-replicated or lagging ones, then the rest. Internal topics are omitted unless {@code
+   * topic} or the filter selects them.
+   *
+   * @param topic empty for all topics
    */
-  List<Partition> matching(String filter, Set<String> lagging) {
+  List<Partition> matching(String topic, String filter, Set<String> lagging) {
     List<Partition> first = new ArrayList<>();
     List<Partition> second = new ArrayList<>();
     List<Partition> rest = new ArrayList<>();
     for (Partition one : partitions) {
       boolean troubled = one.offline() || one.underReplicated() || lagging.contains(one.name());
-      if (filter.isEmpty()
-          ? troubled || !Topic.isInternal(one.topic())
-          : one.name().contains(filter)) {
+      boolean selected =
+          topic.isEmpty()
+              ? !filter.isEmpty() || !Topic.isInternal(one.topic())
+              : one.topic().equals(topic);
+      if (selected && one.name().contains(filter)) {
         (one.offline() ? first : troubled ? second : rest).add(one);
       }
     }

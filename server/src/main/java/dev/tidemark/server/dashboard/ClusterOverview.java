@@ -1,6 +1,5 @@
 package dev.tidemark.server.dashboard;
 
-import dev.tidemark.group.GroupStatus;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationEvent;
@@ -14,6 +13,7 @@ import dev.tidemark.server.http.LocalBroker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,28 +31,37 @@ import org.jspecify.annotations.Nullable;
  * totals, but details only for the partitions on screen. Used by one worker thread.
  */
 final class ClusterOverview {
-  private static final int PAGE_SIZE = 12;
   private static final int MAX_TRUNCATIONS = 64;
 
   private final LocalBroker local;
   private final BrokerPoller poller;
+  private final LayoutCache layouts;
 
   /** The other brokers' truncations; this broker records all other events itself. */
   private final Set<ReplicationEvent> truncations = new LinkedHashSet<>();
 
   private final Map<Integer, Long> polledAtMs = new HashMap<>();
   private Set<String> lagging = Set.of();
-  private @Nullable ClusterLayout cached;
 
   record View(
       int brokerId,
       ClusterLayout.Totals totals,
+      Tally users,
+      Tally internal,
       List<BrokerView> brokers,
       int page,
       int pages,
       List<PartitionView> partitions,
       List<ReplicationEvent> events,
       List<Finding> warnings) {}
+
+  /**
+   * Counts over users' topics, or over internal ones.
+   *
+   * @param offline the partitions without a leader that responds and holds its lease. Without a
+   *     controller, the metadata still names leaders.
+   */
+  record Tally(int topics, int partitions, long offline, long underReplicated) {}
 
   record BrokerView(
       int id,
@@ -67,21 +75,17 @@ final class ClusterOverview {
   record PartitionView(
       String name, String topic, PartitionFacts facts, Map<Integer, ReplicaStatus> replicas) {}
 
-  /** {@code lag} is null if a partition's leader did not respond. */
-  record GroupView(String id, String state, List<String> topics, @Nullable Long lag) {}
-
-  ClusterOverview(LocalBroker local, BrokerPoller poller) {
+  ClusterOverview(LocalBroker local, BrokerPoller poller, LayoutCache layouts) {
+    this.layouts = layouts;
     this.local = local;
     this.poller = poller;
   }
 
-  View view(String filter, int requestedPage) {
-    ClusterLayout layout = layout();
-    List<Partition> matching = layout.matching(filter, lagging);
-    int pages = Math.max(1, (matching.size() + PAGE_SIZE - 1) / PAGE_SIZE);
-    int page = Math.min(requestedPage, pages - 1);
-    List<Partition> shown =
-        matching.subList(page * PAGE_SIZE, Math.min(matching.size(), (page + 1) * PAGE_SIZE));
+  View view(String topic, String filter, int requestedPage, int pageSize) {
+    ClusterLayout layout = layouts.get().layout();
+    Page<Partition> page =
+        Page.of(layout.matching(topic, filter, lagging), requestedPage, pageSize);
+    List<Partition> shown = page.rows();
     List<TopicPartition> ids = shown.stream().map(Partition::id).toList();
     Map<Integer, Polled> polled =
         poller.poll(
@@ -95,27 +99,37 @@ final class ClusterOverview {
     return new View(
         local.config().nodeId(),
         layout.totals(),
+        tally(layout, polled, false),
+        tally(layout, polled, true),
         layout.brokers().stream()
             .map(one -> broker(layout, one, Objects.requireNonNull(polled.get(one.id()))))
             .toList(),
-        page,
-        pages,
+        page.page(),
+        page.pages(),
         shown.stream().map(one -> partition(one, snapshots)).toList(),
         events(snapshots),
         layout.warnings());
   }
 
-  private ClusterLayout layout() {
-    MetadataImage image =
-        local
-            .<MetadataImage>call(
-                BrokerPoller.TIMEOUT_MS,
-                (broker, result) -> result.complete(broker.insight().applied()))
-            .join();
-    if (cached == null || !cached.isCurrent(image)) {
-      cached = new ClusterLayout(image, local.config());
-    }
-    return cached;
+  private static Tally tally(ClusterLayout layout, Map<Integer, Polled> polled, boolean internal) {
+    Set<Integer> serving = new HashSet<>();
+    polled.forEach(
+        (id, one) -> {
+          if (one.state() == BrokerPoller.State.SERVING
+              || one.state() == BrokerPoller.State.OLDER_RELEASE) {
+            serving.add(id);
+          }
+        });
+    List<ClusterLayout.TopicLayout> topics =
+        layout.topics().stream().filter(one -> one.counts().internal() == internal).toList();
+    return new Tally(
+        topics.size(),
+        topics.stream().mapToInt(one -> one.counts().partitions()).sum(),
+        topics.stream()
+            .flatMap(one -> one.partitions().stream())
+            .filter(one -> !serving.contains(one.leader()))
+            .count(),
+        topics.stream().mapToLong(one -> one.counts().underReplicated()).sum());
   }
 
   private static BrokerView broker(ClusterLayout layout, BrokerRegistration broker, Polled polled) {
@@ -161,78 +175,5 @@ final class ClusterOverview {
     events.addAll(truncations);
     events.sort(Comparator.comparingLong(ReplicationEvent::timestampMs));
     return events;
-  }
-
-  /**
-   * Lists the groups with their lag: fetches the committed offsets from the coordinators, then the
-   * high watermarks.
-   */
-  List<GroupView> groups() {
-    ClusterLayout layout = layout();
-    List<GroupStatus> groups =
-        BrokerPoller.snapshots(
-                poller.poll(
-                    layout, broker -> new SnapshotQuery(List.of(), null, Long.MAX_VALUE, true)))
-            .flatMap(one -> one.groups().stream())
-            .toList();
-    if (groups.isEmpty()) {
-      return List.of();
-    }
-    Set<TopicPartition> consumed =
-        groups.stream()
-            .flatMap(group -> group.offsets().stream())
-            .map(one -> new TopicPartition(one.topic(), one.partition()))
-            .collect(Collectors.toSet());
-    List<Partition> all = layout.partitions();
-    Map<TopicPartition, Long> ends = new HashMap<>();
-    BrokerPoller.snapshots(
-            poller.poll(
-                layout,
-                broker ->
-                    new SnapshotQuery(
-                        all.stream()
-                            .filter(one -> source(one) == broker)
-                            .map(Partition::id)
-                            .filter(consumed::contains)
-                            .toList(),
-                        null,
-                        Long.MAX_VALUE,
-                        false)))
-        .flatMap(one -> one.replicas().stream())
-        .forEach(replica -> ends.put(replica.topicPartition(), replica.highWatermark()));
-    return groups.stream()
-        .map(
-            group ->
-                new GroupView(
-                    group.groupId(),
-                    group.state(),
-                    group.offsets().stream()
-                        .map(GroupStatus.Offset::topic)
-                        .distinct()
-                        .sorted()
-                        .toList(),
-                    lag(group, ends)))
-        .toList();
-  }
-
-  /**
-   * The broker to ask for a partition's high watermark. Prefers this broker if it is in the ISR,
-   * which spares the leaders from encoding thousands of partitions.
-   */
-  private int source(Partition partition) {
-    int self = local.config().nodeId();
-    return partition.facts().isr().contains(self) ? self : partition.facts().leader();
-  }
-
-  private static @Nullable Long lag(GroupStatus group, Map<TopicPartition, Long> ends) {
-    long lag = 0;
-    for (GroupStatus.Offset committed : group.offsets()) {
-      Long end = ends.get(new TopicPartition(committed.topic(), committed.partition()));
-      if (end == null) {
-        return null;
-      }
-      lag += Math.max(0, end - committed.offset());
-    }
-    return lag;
   }
 }

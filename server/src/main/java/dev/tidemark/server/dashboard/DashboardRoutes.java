@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
@@ -27,37 +26,43 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The routes under {@code /dashboard}. */
 public final class DashboardRoutes {
   private static final String POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
   private static final Pattern FILE = Pattern.compile("[A-Za-z][A-Za-z.-]*\\.(html|css|js|svg)");
+  private static final int MAX_PARTITIONS = 12;
 
   private final ClusterOverview overview;
+  private final PageRoutes pages;
   private final Executor worker;
   private final Supplier<Optional<DevControls>> controls;
 
-  /** Holds the JSON mapper, so that Jackson is not loaded until the first poll. */
-  private static final class Json {
-    static final ObjectMapper MAPPER = new ObjectMapper();
-  }
-
   /**
-   * {@code worker} must have exactly one thread. {@code callers} runs the blocking requests to
-   * other brokers.
+   * {@code worker} must have exactly one thread. {@code pageWorkers} build the other pages, so that
+   * a slow one does not delay the overview. {@code callers} runs the blocking requests to other
+   * brokers.
    */
   public DashboardRoutes(
       LocalBroker local,
       Executor worker,
+      Executor pageWorkers,
       Executor callers,
       Supplier<Optional<DevControls>> controls) {
-    this.overview = new ClusterOverview(local, new BrokerPoller(local, callers));
+    LayoutCache layouts = new LayoutCache(local);
+    this.overview = new ClusterOverview(local, new BrokerPoller(local, callers), layouts);
+    this.pages = new PageRoutes(local, layouts, pageWorkers, callers);
     this.worker = worker;
     this.controls = controls;
   }
 
   public List<Route> routes() {
+    return Stream.concat(ownRoutes().stream(), pages.routes().stream()).toList();
+  }
+
+  private List<Route> ownRoutes() {
     RouteRule view = RouteRule.cluster(DESCRIBE); // the permission that snapshot requests need
     return List.of(
         Route.get(
@@ -73,12 +78,15 @@ public final class DashboardRoutes {
             SAME_ORIGIN,
             view,
             (call, parameters) -> CompletableFuture.completedFuture(file(parameters.text("file")))),
-        Route.get("/dashboard/api/state", SAME_ORIGIN, view, this::state, "filter", "page"),
         Route.get(
-            "/dashboard/api/groups",
+            "/dashboard/api/state",
             SAME_ORIGIN,
             view,
-            (call, parameters) -> json(overview::groups)),
+            this::state,
+            "topic",
+            "filter",
+            "page",
+            "size"),
         Route.post(
             "/dashboard/api/dev/{action}",
             RouteRule.cluster(ALTER),
@@ -123,27 +131,14 @@ public final class DashboardRoutes {
   private CompletableFuture<HttpReply> state(HttpCall call, Parameters parameters) {
     String access =
         controls.get().map(dev -> hasToken(call, dev) ? "enabled" : "locked").orElse("none");
-    return json(
-        () ->
-            Map.of(
-                "controls",
-                access,
-                "cluster",
-                overview.view(
-                    parameters.text("filter", ""),
-                    parameters.number("page", 0, Integer.MAX_VALUE, 0))));
-  }
-
-  private CompletableFuture<HttpReply> json(Supplier<Object> value) {
+    String topic = parameters.text("topic", "");
+    String filter = parameters.text("filter", "");
+    int page = parameters.number("page", 0, Integer.MAX_VALUE, 0);
+    int size = parameters.number("size", 1, MAX_PARTITIONS, MAX_PARTITIONS);
     return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            Object result = value.get();
-            return HttpReply.ok(HttpReply.JSON, Json.MAPPER.writeValueAsBytes(result));
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        },
+        () ->
+            JsonReply.of(
+                Map.of("controls", access, "cluster", overview.view(topic, filter, page, size))),
         worker);
   }
 

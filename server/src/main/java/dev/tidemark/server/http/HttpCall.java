@@ -164,7 +164,7 @@ public final class HttpCall {
     principal = user;
   }
 
-  InetAddress address() {
+  public InetAddress address() {
     return ((InetSocketAddress) peer).getAddress();
   }
 

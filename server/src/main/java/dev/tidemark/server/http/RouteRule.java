@@ -2,6 +2,7 @@ package dev.tidemark.server.http;
 
 import dev.tidemark.acl.Permissions;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Locale;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -62,7 +63,10 @@ public final class RouteRule {
           error.name(),
           "This needs %s permission on %s. See 'tidemark acl add'."
               .formatted(
-                  operation, type == ResourceType.CLUSTER ? "the cluster" : "topic " + name));
+                  operation,
+                  type == ResourceType.CLUSTER
+                      ? "the cluster"
+                      : type.name().toLowerCase(Locale.ROOT) + " " + name));
     }
   }
 }

@@ -52,7 +52,8 @@ final class NodeHttp {
   private static final int FORWARD_THREADS = 16;
   private static final int WORKER_IDLE_SECONDS = 60;
   private static final int STOP_TIMEOUT_SECONDS = 5;
-  private static final int SNAPSHOT_THREADS = 4;
+  private static final int SNAPSHOT_THREADS = 12;
+  private static final int PAGE_THREADS = 3;
 
   private final NettyShard loop;
   private final ProcessProbe probe;
@@ -134,6 +135,7 @@ final class NodeHttp {
         new DashboardRoutes(
                 local,
                 workers("http-dashboard", 1),
+                workers("http-pages", PAGE_THREADS),
                 workers("http-snapshots", SNAPSHOT_THREADS),
                 () -> Optional.ofNullable(controls))
             .routes());

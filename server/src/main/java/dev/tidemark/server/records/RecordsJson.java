@@ -43,7 +43,9 @@ final class RecordsJson {
   private static final int CHEAP_BYTES = 32 << 10;
 
   private final JsonGenerator json;
-  private final ReadRequest request;
+  private final int maxRecords;
+  private final boolean base64;
+  private final @Nullable Position given;
   private final Served served;
   private final Map<Long, ArrayDeque<AbortedTxn>> abortedByProducer;
   private int records;
@@ -54,8 +56,16 @@ final class RecordsJson {
   private boolean complete;
 
   RecordsJson(JsonGenerator json, ReadRequest request, Served served) {
+    this(json, served, request.maxRecords(), request.base64(), request.read().token());
+  }
+
+  /** {@code given} is the request's token. */
+  RecordsJson(
+      JsonGenerator json, Served served, int maxRecords, boolean base64, @Nullable Position given) {
     this.json = json;
-    this.request = request;
+    this.maxRecords = maxRecords;
+    this.base64 = base64;
+    this.given = given;
     this.served = served;
     this.abortedByProducer =
         served.stable().aborted().stream()
@@ -79,11 +89,15 @@ final class RecordsJson {
 
   /** Writes the fields {@code records}, {@code nextOffset} and {@code token}. */
   void write() throws IOException {
+    writeRecords();
+    json.writeStringField("token", Tokens.text(position()));
+  }
+
+  void writeRecords() throws IOException {
     json.writeArrayFieldStart("records");
     complete = writeBatches();
     json.writeEndArray();
     json.writeNumberField("nextOffset", nextOffset());
-    json.writeStringField("token", Tokens.text(position()));
   }
 
   int count() {
@@ -99,7 +113,6 @@ final class RecordsJson {
   }
 
   private Position lastReturned() {
-    Position given = request.read().token();
     Position end = Objects.requireNonNull(served.position());
     return given != null && given.offset() >= lastOffset
         ? given
@@ -193,7 +206,7 @@ final class RecordsJson {
     if (offset < served.startOffset()) {
       return true;
     }
-    if (records == request.maxRecords()) {
+    if (records == maxRecords) {
       return false;
     }
     ByteBuffer key = next(in);
@@ -217,13 +230,13 @@ final class RecordsJson {
         batch.timestampType() == TimestampType.LOG_APPEND_TIME
             ? batch.maxTimestamp()
             : timestampMs);
-    writeContent("key", key, request.base64());
-    writeContent("value", value, request.base64());
+    writeContent("key", key, base64);
+    writeContent("value", value, base64);
     json.writeArrayFieldStart("headers");
     for (int i = 0; i < headerCount; i++) {
       json.writeStartObject();
       writeContent("key", next(in), false);
-      writeContent("value", next(in), request.base64());
+      writeContent("value", next(in), base64);
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -63,13 +63,17 @@ public final class LostTailCalls {
   public ByteBuffer read(Node broker, LostTailId id) throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (true) {
-      ByteBuffer part =
-          send(broker, Call.READ, "read " + arguments(id) + " " + all.size()).content();
+      ByteBuffer part = readChunk(broker, id, all.size());
       if (!part.hasRemaining()) {
         return ByteBuffer.wrap(all.toByteArray());
       }
       all.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
     }
+  }
+
+  /** Returns stored bytes from a position, which can end within a batch; empty at the end. */
+  public ByteBuffer readChunk(Node broker, LostTailId id, long position) throws IOException {
+    return send(broker, Call.READ, "read " + arguments(id) + " " + position).content();
   }
 
   /** Deletes a lost tail on its broker. */

@@ -1,7 +1,7 @@
 // Requests to the broker that served this page.
 
 /** Moves the token that `tidemark dev` printed out of the address bar. */
-function devToken() {
+export function devToken() {
   const given = /^#token=([\w-]+)$/.exec(location.hash);
   if (given) {
     sessionStorage.setItem("token", given[1]);
@@ -15,20 +15,18 @@ export async function request(path, query = {}, options = {}) {
   const search = new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)]));
   const response = await fetch(`${path}?${search}`, {
     headers: { "Tidemark-Dev-Token": devToken() },
-    redirect: "manual",
-    signal: AbortSignal.timeout(7000),
+    signal: AbortSignal.timeout(15_000),
     ...options,
   }).catch(() => {
     throw new Error("The broker does not respond.");
   });
-  if (response.type === "opaqueredirect") throw new Error("This broker cannot serve these records.");
   const body = await response.json();
   if (!response.ok) throw new Error(body.message);
   return body;
 }
 
-/** @param {string} filter @param {number} page @returns {Promise<State>} */
-export const fetchState = (filter, page) => request("api/state", { filter, page });
+/** @param {Query} query @returns {Promise<State>} */
+export const fetchState = (query) => request("api/state", query);
 
 /**
  * Runs an action of the development cluster, and has the page show its effect.

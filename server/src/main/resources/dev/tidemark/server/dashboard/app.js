@@ -1,74 +1,55 @@
-// Polls the broker while the page is visible, and passes the state to the views.
+// Opens the page that the address names, and stops the polls of the previous one.
 
-import { fetchState, request } from "./api.js";
-import { addSample } from "./charts.js";
-import { badge, byId, messageOf, render, time } from "./dom.js";
-import { showTours } from "./guide.js";
-import { showOverview } from "./overview.js";
-import { showGroups, showTimeline, showWarnings } from "./panels.js";
-import { showPartitions } from "./partitions.js";
+import { devToken } from "./api.js";
+import { byId, h } from "./dom.js";
+import { groupPage, groupsPage } from "./groups.js";
+import { lostTailPage, lostTailsPage } from "./lost-tails.js";
+import { nodesPage } from "./nodes.js";
+import { overviewPage } from "./overview.js";
+import { showProblems, watchProblems } from "./problems.js";
+import { recordsPage } from "./records.js";
+import { currentRoute, link } from "./router.js";
+import { topicPage, topicsPage } from "./topics.js";
+import { transactionsPage } from "./transactions.js";
+import { heading } from "./widgets.js";
 
-const POLL_MS = 1000;
-/** Each poll makes the brokers visit every partition, so a cluster above this size is polled half as often. */
-const MANY_PARTITIONS = 1000;
-const POLLS_PER_GROUPS_POLL = 10;
+/** By path, with a star for the name in its second segment. @type {Map<string, View>} */
+const PAGES = new Map([
+  ["", overviewPage],
+  ["problems", () => [h("h1.unseen", "Problems")]],
+  ["topics", topicsPage],
+  ["topics/*", topicPage],
+  ["topics/*/records", recordsPage],
+  ["groups", groupsPage],
+  ["groups/*", groupPage],
+  ["nodes", nodesPage],
+  ["transactions", transactionsPage],
+  ["lost-tails", lostTailsPage],
+  ["lost-tails/*", lostTailPage],
+]);
 
-const filter = /** @type {HTMLInputElement} */ (byId("filter"));
-let page = 0;
-let pollMs = POLL_MS;
-let shownAt = 0;
-let groupsAt = 0;
-let wake = () => {};
+/** @type {View} */
+const missingPage = () => [heading("No such page"), link("Go to the overview", [])];
 
-/** @param {number} next */
-function goToPage(next) {
-  page = next;
-  wake();
+let opened = new AbortController();
+
+function open() {
+  devToken();
+  opened.abort();
+  opened = new AbortController();
+  const { path } = currentRoute();
+  const view = PAGES.get(path.map((segment, index) => (index === 1 ? "*" : segment)).join("/")) ?? missingPage;
+  byId("overview").hidden = view !== overviewPage;
+  byId("page").replaceChildren(...view(opened.signal, path[1]));
+  document.title = `${document.querySelector("h1")?.textContent} · Tidemark`;
+  for (const tab of byId("tabs").querySelectorAll("a")) tab.ariaCurrent = tab.hash === `#/${path[0]}` ? "page" : null;
+  showProblems();
 }
 
-async function refresh() {
-  const state = await fetchState(filter.value.trim(), page);
-  shownAt = Date.now();
-  pollMs = state.cluster.totals.partitions > MANY_PARTITIONS ? 2 * POLL_MS : POLL_MS;
-  showOverview(state);
-  showPartitions(state, filter.value, goToPage);
-  showWarnings(state.cluster);
-  showTimeline(state.cluster.events, filter.value.trim());
-  showTours(state);
-  addSample(state.cluster.brokers);
-  showLost("");
-  if (shownAt - groupsAt > POLLS_PER_GROUPS_POLL * pollMs) {
-    groupsAt = shownAt;
-    showGroups(await request("api/groups"));
-  }
-}
-
-/** @param {string} reason empty while connected */
-function showLost(reason) {
-  const age = shownAt ? ` Showing the state of ${time(shownAt)}.` : "";
-  render(byId("lost"), reason && `Lost the broker. ${reason}${age} Retrying…`);
-  document.querySelector("main")?.classList.toggle("stale", reason !== "");
-  if (reason) render(byId("status"), badge("Disconnected", "bad"));
-}
-
-async function poll() {
-  for (;;) {
-    const due = new Promise((resolve) => {
-      wake = () => resolve(null);
-      setTimeout(wake, pollMs);
-    });
-    if (!document.hidden) {
-      await refresh().catch((error) => {
-        showLost(messageOf(error));
-        addSample([]);
-      });
-    }
-    await due;
-  }
-}
-
-filter.value = new URLSearchParams(location.hash.slice(1)).get("filter") ?? "";
-filter.oninput = () => goToPage(0);
-addEventListener("refresh", () => wake());
-document.addEventListener("visibilitychange", () => wake());
-poll();
+addEventListener("hashchange", () => {
+  open();
+  byId("page").focus({ preventScroll: true });
+  scrollTo(0, 0);
+});
+open();
+watchProblems();

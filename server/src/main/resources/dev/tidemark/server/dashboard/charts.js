@@ -1,12 +1,14 @@
 // The last five minutes of writes, lag and latency. The history lives in the page, so an unwatched broker keeps none.
 
-import { byId, compact, time } from "./dom.js";
+import { byId, compact, duration, time } from "./dom.js";
 
 const WINDOW_SECONDS = 300;
 const MIN_SECONDS = 30;
 const GAP_SECONDS = 10;
 const HEIGHT = 120;
-const COLORS = ["#1596ad", "#9470e0", "#e08a14", "#3aa665", "#dd5a86", "#4d86e8"];
+const BROKER_COLORS = ["#1596ad", "#9470e0", "#e08a14", "#3aa665", "#dd5a86", "#4d86e8"];
+/** Quantiles differ by their dashes, so that a color always means a broker. */
+const QUANTILE_DASHES = [[], [7, 4], [2, 3]];
 
 /** @param {string} name */
 const themed = (name) => () => getComputedStyle(document.body).getPropertyValue(name);
@@ -15,8 +17,10 @@ class Chart {
   /** @type {{seconds: number, values: Record<string, number | undefined>}[]} */
   samples = [];
 
-  /** @param {string} id */
-  constructor(id) {
+  /** @param {string} id @param {(value: number) => string} format @param {(index: number) => import("uplot").Series} style */
+  constructor(id, format, style) {
+    this.format = format;
+    this.style = style;
     const parent = byId(id);
     const axis = { stroke: themed("--muted"), font: "11px system-ui", ticks: { show: false } };
     this.plot = new uPlot(
@@ -25,6 +29,9 @@ class Chart {
         height: HEIGHT,
         padding: [8, 26, 0, 0],
         series: [{}],
+        legend: {
+          markers: { dash: (_plot, index) => ["solid", "dashed", "dotted"][style(index - 1).dash ? index - 1 : 0] },
+        },
         cursor: { y: false, drag: { x: false } },
         scales: {
           x: { range: (plot) => [Math.min(plot.data[0][0], Date.now() / 1000 - MIN_SECONDS), Date.now() / 1000] },
@@ -40,10 +47,10 @@ class Chart {
           },
           {
             ...axis,
-            size: 40,
+            size: 56,
             space: 22,
             grid: { stroke: themed("--line"), width: 1 },
-            values: (_plot, ticks) => ticks.map((tick) => compact(tick)),
+            values: (_plot, ticks) => ticks.map((tick) => format(tick)),
           },
         ],
       },
@@ -77,27 +84,36 @@ class Chart {
 
   /** @param {string} label */
   addSeries(label) {
-    const stroke = COLORS[(this.plot.series.length - 1) % COLORS.length];
     this.plot.addSeries({
       label,
-      stroke,
-      fill: `${stroke}18`,
+      ...this.style(this.plot.series.length - 1),
       width: 2,
       points: { show: false },
       value: (_plot, hovered, _series, index) => {
         const value = index == null ? this.samples.at(-1)?.values[label] : hovered;
-        return value == null ? "–" : compact(value);
+        return value == null ? "–" : this.format(value);
       },
     });
   }
 }
 
-const writes = new Chart("writes");
-const lag = new Chart("lag");
-const latency = new Chart("latency");
+/** @param {number} index */
+function brokerStyle(index) {
+  const stroke = BROKER_COLORS[index % BROKER_COLORS.length];
+  return { stroke, fill: `${stroke}18` };
+}
+
+/** Created with the first sample, since other pages do not need them. @type {Chart[] | undefined} */
+let charts;
 
 /** @param {Broker[]} brokers */
 export function addSample(brokers) {
+  charts ??= [
+    new Chart("writes", compact, brokerStyle),
+    new Chart("lag", compact, brokerStyle),
+    new Chart("latency", duration, (index) => ({ stroke: themed("--muted"), dash: QUANTILE_DASHES[index] })),
+  ];
+  const [writes, lag, latency] = charts;
   const summaries = brokers.flatMap((broker) => broker.summary ?? []);
   const followers = summaries.flatMap((summary) => summary.followers);
   /** @param {(broker: Broker) => number | undefined} value */

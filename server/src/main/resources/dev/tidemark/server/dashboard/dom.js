@@ -109,6 +109,25 @@ export const messageOf = (error) => (error instanceof Error ? error.message : St
 export const number = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format;
 export const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 }).format;
 export const time = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" }).format;
+const zone = new Intl.DateTimeFormat("en-GB", { timeZoneName: "short" });
+
+/** The local time as 2026-12-31T23:59:59; empty if it is out of range. @param {number} ms */
+export const localIso = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toJSON()?.slice(0, -5) ?? "";
+
+/** A producer can choose any timestamp, so this shows a number that is no date as it is. @param {number} ms */
+export function dateTime(ms) {
+  const local = ms >= 0 && localIso(ms);
+  return local ? `${local.replace("T", " ")} ${zone.formatToParts(ms).at(-1)?.value}` : String(ms);
+}
+
+/** @param {number} ms */
+export function duration(ms) {
+  if (ms < 999.5) return `${compact(ms)} ms`;
+  return ms < 120_000 ? `${number(ms / 1000)} s` : `${number(ms / 60_000)} min`;
+}
+
+/** @param {number} count @param {string} noun */
+export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
 
 /** @param {number} count */
 export function bytes(count) {

@@ -100,9 +100,10 @@ async function end(run) {
 
 /** @param {string} name the partitions to show */
 function focusOn(name) {
-  const filter = /** @type {HTMLInputElement} */ (byId("filter"));
+  if (byId("overview").hidden) return;
+  const filter = /** @type {HTMLInputElement} */ (byId("filter").firstChild);
   filter.value = name;
   filter.dispatchEvent(new Event("input"));
   byId("tour").querySelector("button")?.focus();
-  byId("tour").scrollIntoView();
+  byId("tour").scrollIntoView({ block: "nearest" });
 }

@@ -1,56 +1,54 @@
 // Each partition's replicas as bars on a shared offset scale.
 
 import { act, produce } from "./api.js";
-import { badge, button, byId, bytes, h, number, render, set, toast } from "./dom.js";
-import { browse } from "./records.js";
+import { isUp } from "./brokers.js";
+import { badge, button, bytes, h, number, set, toast } from "./dom.js";
+import { link } from "./router.js";
+import { pager } from "./widgets.js";
 
 /** A log of up to this many offsets is drawn with one cell for each. */
 const MAX_CELLS = 48;
 const MIN_CELLS = 8;
 const STALLED_MS = 2000;
+/** A follower of a busy partition is always a little behind. The brokers call it lagging above this. */
+const LAGGING_MS = 1000;
 
-/** @param {State} state @param {string} filter @param {(page: number) => void} goToPage */
-export function showPartitions(state, filter, goToPage) {
-  const { partitions, page, pages } = state.cluster;
-  const empty = filter
-    ? "No partition matches the filter."
-    : "No topics yet. Create one with: tidemark topic create NAME";
-  render(
-    byId("partitions"),
-    ...partitions.map((partition) => article(partition, state)),
-    !partitions.length && h("p.item.muted", empty),
-    pages > 1 &&
-      h(
-        "nav.row",
-        h("small", `Page ${page + 1} of ${pages}, problems first`),
-        button("Previous", () => goToPage(page - 1), { about: "page", disabled: page === 0 }),
-        button("Next", () => goToPage(page + 1), { about: "page", disabled: page + 1 === pages }),
-      ),
-  );
-}
+/** @param {State} state */
+export const partitionBars = (state) => [
+  h(
+    "p.legend",
+    h("span", h("i.committed"), "Committed, up to the high watermark (HW)"),
+    h("span", h("i.uncommitted"), "Stored, up to the log end offset (LEO)"),
+  ),
+  h("div.partitions", ...state.cluster.partitions.map((partition) => article(partition, state))),
+  pager(state.cluster, "partitions"),
+];
 
 /** @param {Partition} partition @param {number} broker */
 const address = ({ topic, facts }, broker) => ({ topic, partition: facts.partition, broker });
 
 /** @param {Partition} partition @param {State} state */
 function article(partition, state) {
-  const { name, facts, replicas } = partition;
+  const { name, topic, facts, replicas } = partition;
   const leader = replicas[facts.leader]?.leader;
   const controllable = state.controls === "enabled";
   const heading = h(
     "div.row",
     h(
       "div.actions",
-      h("h3", name),
+      h("h3", link(name, ["topics", topic])),
       h("small", `epoch ${facts.leaderEpoch} · ISR ${facts.isr.join(", ") || "empty"}`),
       facts.leader < 0 && badge("No leader", "bad"),
+      state.cluster.brokers.some((one) => one.id === facts.leader && !isUp(one)) && badge("Leader not serving", "bad"),
       leader?.underMinIsr && badge("Under min ISR", "bad"),
       leader && leader.stalledMs > STALLED_MS && badge(`HW stalled ${Math.round(leader.stalledMs / 1000)} s`, "warn"),
     ),
     ...(controllable ? ["1", "all"] : []).map((acks) =>
       button(`Produce acks=${acks}`, () => produceOne(partition, acks), { about: `to ${name}`, disabled: !leader }),
     ),
-    button("Records", () => browse(partition, state.cluster), { about: `of ${name}` }),
+    set(link("Records", ["topics", topic, "records"], { partition: facts.partition }), {
+      "aria-label": `Records of ${name}`,
+    }),
   );
   const rows = [...facts.replicas]
     .sort((a, b) => a - b)
@@ -95,7 +93,11 @@ function log({ facts, replicas }, broker) {
   return h(
     "div.log",
     own ? bar(own, Object.values(replicas)) : h("div.bar"),
-    h("div.row", h("small", offsets, own?.held && " · held"), lag && h("small.warn", lag)),
+    h(
+      "div.row",
+      h("small", offsets, own?.held && " · held"),
+      lag && h(seen.lagMs > LAGGING_MS ? "small.warn" : "small", lag),
+    ),
   );
 }
 

@@ -1,103 +1,142 @@
-// The record browser. It reads through the HTTP API, so it too works on loopback only.
+// The record browser. Its position, search and live tail are all in the address.
 
-import { request } from "./api.js";
-import { badge, button, byId, h, messageOf, number, render, set } from "./dom.js";
+import { button, h, localIso, number, plural, set } from "./dom.js";
+import { PAGE_SIZE, scan } from "./record-scan.js";
+import { recordTable } from "./record-table.js";
+import { changeQuery, currentRoute, link } from "./router.js";
+import { card, heading, input, live } from "./widgets.js";
 
-const PAGE_SIZE = 20;
-const MAX_CHARACTERS = 2000;
+const TAIL_POLL_MS = 1000;
+const TAIL_RECORDS = 100;
+const UNPOSITIONED = { offset: "", timestamp: "", tail: "" };
 
-/** @param {Partition} partition @param {Cluster} cluster */
-export function browse({ name, topic, facts, replicas }, cluster) {
-  const dialog = /** @type {HTMLDialogElement} */ (byId("records"));
-  const input = /** @type {HTMLInputElement} */ (set(h("input"), { type: "number", min: 0, required: "" }));
-  const form = h("form.actions", h("label", "Offset ", input), h("button", "Read"));
-  const results = h("div.stack");
-  const leaderUrl = facts.leader !== cluster.brokerId && cluster.brokers.find(({ id }) => id === facts.leader)?.httpUrl;
-
-  /** @param {number} offset */
-  async function load(offset) {
-    input.value = String(offset);
-    try {
-      const page = await request(`../v1/topics/${topic}/partitions/${facts.partition}/records`, {
-        offset,
-        "max-records": PAGE_SIZE,
-      });
-      render(results, pager(page, offset, load), table(page));
-    } catch (error) {
-      render(
-        results,
-        h("p.bad", messageOf(error)),
-        leaderUrl && set(h("a", "Open the leader's dashboard"), { href: `${leaderUrl}/dashboard/#filter=${name}` }),
-      );
+/** @type {View} */
+export function recordsPage(signal, topic) {
+  const form = new SeekForm();
+  /** @type {{address: string, page: RecordPage, skipped: number} | null} */
+  let tailed = null;
+  const results = live(signal, async () => {
+    const address = location.hash;
+    const { partition = "0", offset, timestamp, search = "", tail } = currentRoute().query;
+    /** @param {Query} start */
+    const read = (start) => scan({ topic, partition }, start, search, () => location.hash === address);
+    form.showAddress();
+    if (!tail) {
+      tailed = null;
+      const page = await read(offset ? { offset } : timestamp ? { timestamp } : search ? { offset: 0 } : {});
+      form.partition.max = String(page.partitions - 1);
+      return { content: [pageCard(page, search)], intervalMs: Infinity };
     }
+    const last = tailed?.address === address ? tailed : null;
+    const newer = await read(last ? { offset: last.page.nextOffset } : {});
+    // A tail that cannot keep up skips to the end, instead of falling ever further behind.
+    const nextOffset = Math.max(newer.nextOffset, newer.highWatermark - PAGE_SIZE);
+    const kept = last?.page.records.filter((record) => record.offset < newer.offset) ?? [];
+    const page = { ...newer, nextOffset, records: [...kept, ...newer.records].slice(-TAIL_RECORDS) };
+    tailed = { address, page, skipped: (last?.skipped ?? 0) + nextOffset - newer.nextOffset };
+    return { content: [tailCard(page, tailed.skipped)], intervalMs: TAIL_POLL_MS };
+  });
+  return [heading(`Records of ${topic}`, link("Partitions and configs", ["topics", topic])), form.element, results];
+}
+
+/** @param {string} text @returns {number} NaN unless it is an ISO date, with or without a time */
+function parseTime(text) {
+  const [, day, clock = "00:00"] = /^(\d{4}-\d\d-\d\d)(?:[ T](.+))?$/.exec(text.trim()) ?? [];
+  return Date.parse(`${day}T${clock}`);
+}
+
+class SeekForm {
+  partition = input({ type: "number", min: 0, required: "" });
+  offset = input({ type: "number", min: 0 });
+  // A native date field would show 12-hour times in some locales, and accept no time pasted from a log.
+  time = input({ placeholder: "YYYY-MM-DD hh:mm:ss" });
+  search = input({ type: "search", placeholder: "Text in a key, value or header" });
+  shownAddress = "";
+
+  constructor() {
+    const { partition, offset, time, search } = this;
+    const fields = Object.entries({
+      Partition: partition,
+      "From offset": offset,
+      "From time": time,
+      Search: search,
+    });
+    this.element = h(
+      "form.card.seek",
+      ...fields.map(([label, field]) => h("label", h("small", label), field)),
+      h("button.primary", "Read"),
+    );
+    offset.oninput = () => {
+      time.value = "";
+      time.setCustomValidity("");
+    };
+    time.oninput = () => {
+      offset.value = "";
+      time.setCustomValidity(
+        !time.value || parseTime(time.value) >= 0 ? "" : "Use local time, as in 2030-12-31 23:59, or add Z for UTC.",
+      );
+    };
+    this.element.onsubmit = (event) => {
+      event.preventDefault();
+      const timestamp = time.value && parseTime(time.value);
+      changeQuery({ partition: partition.value, offset: offset.value, timestamp, search: search.value, tail: "" });
+    };
   }
 
-  form.onsubmit = (event) => {
-    event.preventDefault();
-    load(input.valueAsNumber);
-  };
-  dialog.replaceChildren(
-    h(
-      "div.stack",
-      h(
-        "div.row",
-        h("h2", name),
-        button("Close", () => dialog.close()),
-      ),
-      form,
-      results,
-    ),
-  );
-  dialog.showModal();
-  const local = replicas[cluster.brokerId];
-  return load(local ? Math.max(local.logStartOffset, local.highWatermark - PAGE_SIZE) : 0);
+  /** Leaves what the user is typing alone, unless the address has changed. */
+  showAddress() {
+    if (this.shownAddress === location.hash) return;
+    this.shownAddress = location.hash;
+    const { partition = "0", offset = "", timestamp, search = "" } = currentRoute().query;
+    this.partition.value = partition;
+    this.offset.value = offset;
+    this.time.value = timestamp ? localIso(Number(timestamp)).replace("T", " ") : "";
+    this.time.setCustomValidity("");
+    this.search.value = search;
+  }
 }
 
-/** @param {RecordPage} page @param {number} offset @param {(offset: number) => unknown} load */
-function pager({ broker, logStartOffset, highWatermark, nextOffset }, offset, load) {
-  return h(
-    "div.row",
-    h("small", `Committed records on broker ${broker}, below HW ${number(highWatermark)}`),
-    button("Older", () => load(Math.max(logStartOffset, offset - PAGE_SIZE)), { disabled: offset <= logStartOffset }),
-    button("Newer", () => load(nextOffset), { disabled: nextOffset >= highWatermark }),
-  );
-}
+/** @param {string} text @param {Query} position */
+const move = (text, position, disabled = false) =>
+  button(text, () => changeQuery({ ...UNPOSITIONED, ...position }), { disabled });
 
-/** @param {RecordPage} page */
-function table({ records }) {
-  if (!records.length) return h("p.muted", "No committed records from this offset on.");
-  const rows = records.map((record) =>
+/** Both states share an element, so it keeps the focus. @param {string} text @param {Query} position */
+const tailSwitch = (text, position) => set(move(text, position), { "data-key": "tail" });
+
+/** @param {RecordPage} page @param {string} search */
+function pageCard({ records, offset, nextOffset, logStartOffset, highWatermark }, search) {
+  const searched = search && `Searched ${plural(nextOffset - offset, "offset")} from ${number(offset)}. `;
+  return card(
+    "",
     h(
-      "tr",
-      h("td", number(record.offset)),
-      h("td", h("small", `${new Date(record.timestamp).toLocaleString()} · epoch ${record.leaderEpoch}`)),
-      h("td", content(record, "key")),
+      "div.row",
+      h("small", `${searched}Log start ${number(logStartOffset)} · HW ${number(highWatermark)}`),
       h(
-        "td",
-        content(record, "value"),
-        ...record.headers
-          .slice(0, PAGE_SIZE)
-          .map((header) => h("p.muted", content(header, "key"), ": ", content(header, "value"))),
-        record.headers.length > PAGE_SIZE && badge("More headers", "muted"),
+        "div.actions",
+        move("Oldest", { offset: logStartOffset }, offset <= logStartOffset),
+        !search && move("Older", { offset: Math.max(logStartOffset, offset - PAGE_SIZE) }, offset <= logStartOffset),
+        move(search ? "Search further" : "Newer", { offset: nextOffset }, nextOffset >= highWatermark),
+        !search && move("Newest", {}),
+        tailSwitch("Live tail", { tail: 1 }),
       ),
     ),
-  );
-  return h(
-    "table.records",
-    h("tr", ...["Offset", "Written", "Key", "Value and headers"].map((title) => h("th", title))),
-    ...rows,
+    recordTable(records, search ? "No record in this range matches." : "No records from here on."),
   );
 }
 
-/** @param {Content} source @param {"key" | "value"} field */
-function content(source, field) {
-  const base64 = source[`${field}Base64`];
-  const text = base64 ?? source[field];
-  if (text == null) return badge("null", "muted");
-  return h(
-    "span",
-    base64 && badge("Base64", "muted"),
-    h("code", text.slice(0, MAX_CHARACTERS)),
-    text.length > MAX_CHARACTERS && badge("Shortened", "muted"),
+/** @param {RecordPage} page @param {number} skipped */
+function tailCard({ records, highWatermark }, skipped) {
+  return card(
+    "",
+    h(
+      "div.row",
+      h(
+        "small",
+        `Live, newest first · HW ${number(highWatermark)}`,
+        skipped > 0 && ` · skipped ${plural(skipped, "offset")} to keep up`,
+      ),
+      h("div.actions", tailSwitch("Stop live tail", { offset: records.slice(-PAGE_SIZE)[0]?.offset ?? "" })),
+    ),
+    recordTable(records.toReversed(), "Waiting for records…"),
   );
 }

@@ -103,7 +103,7 @@ export class Stage {
   }
 
   async partition() {
-    return (await fetchState(`${TOPIC}-0`, 0)).cluster.partitions.find((one) => one.topic === TOPIC);
+    return (await fetchState({ topic: TOPIC })).cluster.partitions.at(0);
   }
 
   /** @param {string} what @param {(partition: Partition | undefined) => unknown} condition */

@@ -67,7 +67,7 @@ export const TOURS = [
           await stage.expectIsr(3, 2);
           await stage.expect(2, { hw: 1, leo: 1 });
         },
-        text: "Broker 2 truncated offset 1 and rejoined. It keeps the record as a lost tail: see the timeline, or run tidemark lost-tail list.",
+        text: "Broker 2 truncated offset 1 and rejoined. It keeps the record as a lost tail: see the page Lost tails, or run tidemark lost-tail list.",
       },
     ],
   },

@@ -10,12 +10,24 @@ interface State {
 interface Cluster {
   brokerId: number;
   totals: Record<"topics" | "partitions" | "offline" | "underReplicated" | "warnings", number>;
+  users: Tally;
+  internal: Tally;
   brokers: Broker[];
   page: number;
   pages: number;
   partitions: Partition[];
   events: ReplicationEvent[];
-  warnings: Record<"severity" | "subject" | "problem" | "remedy" | "command", string>[];
+}
+
+type Tally = Record<"topics" | "partitions" | "offline" | "underReplicated", number>;
+
+type Finding = Record<"check" | "severity" | "subject" | "message" | "remedy" | "command", string> & {
+  consequences: string[];
+};
+
+interface Diagnosis {
+  findings: Finding[];
+  unknown: string[];
 }
 
 interface Broker {
@@ -65,16 +77,98 @@ interface Group {
   state: string;
   topics: string[];
   lag: number | null;
+  members: number | null;
+}
+
+interface Topic {
+  counts: { name: string; internal: boolean; replicationFactor: number } & Omit<Tally, "topics">;
+  sizeBytes: number;
+  rules: { minIsr: number; slack: number } | null;
+}
+
+interface Contract extends Record<"ordering" | "freshness" | "singleWriter", { statement: string }> {
+  durability: { statement: string }[];
+  warnings: { severity: string; problem: string }[];
+}
+
+interface PartitionLag extends Record<"committed" | "endOffset" | "lag", number | null> {
+  topic: string;
+  partition: number;
+  memberId: string | null;
+}
+
+interface Transaction extends Record<"producerId" | "producerEpoch" | "coordinator" | "timeoutMs", number> {
+  id: string;
+  state: string;
+  openMs: number | null;
+  partitions: string[];
+}
+
+interface LostTail {
+  id: string;
+  entry: { state: "UNCONFIRMED" | "GONE" | "EXACT" } & Record<
+    "ofBroker" | "startOffset" | "endOffset" | "records" | "committedRecords" | "bytes" | "keptBytes" | "atMs",
+    number
+  >;
+}
+
+interface LogDir {
+  path: string;
+  online: boolean;
+  totalBytes: number;
+  usableBytes: number;
+}
+
+interface Quorum extends Record<"leaderId" | "leaderEpoch" | "highWatermark", number> {
+  members: { id: number; voter: boolean; lagOffsets: number | null; lagMs: number | null }[];
+}
+
+interface Page<Row> {
+  rows: Row[];
+  page: number;
+  pages: number;
+  total: number;
+}
+
+interface Envelope {
+  gaps: string[];
+  stale: boolean;
+  partitions: number;
+}
+
+/** The data in each route's envelope. */
+interface PageData {
+  topics: Page<Topic>;
+  topic: { topic: Topic; contract: Contract | null; configs: Record<string, string> | null };
+  "group-list": Page<Group>;
+  group: {
+    state: string;
+    protocol: string;
+    coordinator: number;
+    lag: number | null;
+    members: Page<{ id: string; clientId: string; host: string; partitions: number }>;
+    partitions: Page<PartitionLag>;
+  };
+  nodes: {
+    reports: Record<number, { version: string; logDirs: LogDir[] }>;
+    controllers: number[];
+    quorum: Quorum | null;
+  };
+  transactions: Page<Transaction>;
+  "lost-tails": { tails: Page<LostTail>; folded: number };
 }
 
 type Content = Partial<Record<"key" | "keyBase64" | "value" | "valueBase64", string | null>>;
 
+type LogRecord = Content & { offset: number; leaderEpoch: number; timestamp: number; headers: Content[] };
+
 interface RecordPage {
-  records: (Content & { offset: number; leaderEpoch: number; timestamp: number; headers: Content[] })[];
+  records: LogRecord[];
+  offset: number;
   nextOffset: number;
   logStartOffset: number;
   highWatermark: number;
-  broker: number;
+  partitions: number;
 }
 
 interface Relayed {
@@ -83,6 +177,9 @@ interface Relayed {
 }
 
 type Query = Record<string, string | number>;
+type Route = { path: string[]; query: Record<string, string> };
+/** Builds a page, which polls until the signal aborts. */
+type View = (signal: AbortSignal, name: string) => HTMLElement[];
 type Child = Node | string | false | null | undefined;
 
 interface Tour {

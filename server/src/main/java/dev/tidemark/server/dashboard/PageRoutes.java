@@ -1,0 +1,162 @@
+package dev.tidemark.server.dashboard;
+
+import static dev.tidemark.server.http.Route.Access.LOOPBACK;
+import static dev.tidemark.server.http.Route.Access.SAME_ORIGIN;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+
+import dev.tidemark.server.http.HttpCall;
+import dev.tidemark.server.http.HttpReply;
+import dev.tidemark.server.http.LocalBroker;
+import dev.tidemark.server.http.Parameters;
+import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.RouteRule;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The routes that each page but the overview gets its data from. They keep no state. */
+record PageRoutes(LocalBroker local, LayoutCache layouts, Executor workers, Executor callers) {
+  private static final String API = "/dashboard/api/";
+  private static final RouteRule VIEW = RouteRule.cluster(DESCRIBE);
+  private static final int DEFAULT_RECORDS = 25;
+  private static final int MAX_RECORDS = 1_000;
+
+  /**
+   * A page's data.
+   *
+   * @param gaps the reasons why it is incomplete
+   * @param partitions the size of the cluster, which sets how often the page polls
+   */
+  record Envelope(Object data, List<String> gaps, boolean stale, int partitions) {}
+
+  private record Request(
+      Parameters parameters,
+      ClusterLayout layout,
+      boolean stale,
+      BrokerCalls calls,
+      Viewer viewer) {
+    String filter() {
+      return parameters.text("filter", "");
+    }
+
+    int page() {
+      return page("page");
+    }
+
+    int page(String name) {
+      return parameters.number(name, 0, Integer.MAX_VALUE, 0);
+    }
+
+    int maxRecords() {
+      return parameters.number("max-records", 1, MAX_RECORDS, DEFAULT_RECORDS);
+    }
+
+    TopicPages topics() {
+      return new TopicPages(layout, calls, viewer);
+    }
+
+    GroupPages groups() {
+      return new GroupPages(layout, calls, viewer);
+    }
+
+    LostTailPages lostTails() {
+      return new LostTailPages(layout, calls);
+    }
+
+    HttpReply reply(Object data) {
+      return JsonReply.of(new Envelope(data, calls.gaps(), stale, layout.totals().partitions()));
+    }
+  }
+
+  List<Route> routes() {
+    return List.of(
+        page("topics", in -> in.topics().list(in.filter(), in.page()), "filter", "page"),
+        page("topic", in -> in.topics().describe(in.parameters().text("name")), "name"),
+        page("group-list", PageRoutes::groups, "filter", "page", "sort"),
+        page(
+            "group",
+            in ->
+                in.groups().describe(in.parameters().text("id"), in.page(), in.page("member-page")),
+            "id",
+            "page",
+            "member-page"),
+        Route.get(
+            API + "groups", SAME_ORIGIN, VIEW, onWorker(in -> JsonReply.of(in.groups().byLag("")))),
+        page("nodes", in -> new NodesPage(in.layout(), in.calls(), callers).describe()),
+        page(
+            "transactions",
+            in ->
+                new TransactionsPage(in.layout(), in.calls(), in.viewer())
+                    .list(in.filter(), in.page()),
+            "filter",
+            "page"),
+        page("lost-tails", in -> in.lostTails().list(in.filter(), in.page()), "filter", "page"),
+        Route.get(
+            API + "lost-records",
+            LOOPBACK,
+            VIEW,
+            onWorker(PageRoutes::lostRecords),
+            "broker",
+            "topic",
+            "partition",
+            "name",
+            "offset",
+            "max-records"),
+        Route.get(
+            API + "records",
+            LOOPBACK,
+            VIEW,
+            onWorker(PageRoutes::records),
+            "topic",
+            "partition",
+            "offset",
+            "timestamp",
+            "max-records"));
+  }
+
+  private static Page<GroupPages.Row> groups(Request in) {
+    return in.parameters().choice("sort", "name", "lag").equals("lag")
+        ? Page.of(in.groups().byLag(in.filter()), in.page())
+        : in.groups().byName(in.filter(), in.page());
+  }
+
+  private static HttpReply records(Request in) {
+    in.viewer().require(READ, ResourceType.TOPIC, in.parameters().partition().topic());
+    return new RecordsPage(in.layout(), in.calls()).read(in.parameters(), in.maxRecords());
+  }
+
+  private static HttpReply lostRecords(Request in) {
+    Parameters parameters = in.parameters();
+    in.viewer().require(READ, ResourceType.TOPIC, parameters.partition().topic());
+    return in.lostTails()
+        .records(
+            (int) parameters.number("broker", 0, Integer.MAX_VALUE),
+            parameters.partition(),
+            parameters.text("name"),
+            parameters.number("offset", 0, Long.MAX_VALUE),
+            in.maxRecords());
+  }
+
+  private Route page(String name, Function<Request, Object> data, String... query) {
+    return Route.get(
+        API + name, SAME_ORIGIN, VIEW, onWorker(in -> in.reply(data.apply(in))), query);
+  }
+
+  private Route.Handler onWorker(Function<Request, HttpReply> handler) {
+    return (call, parameters) ->
+        CompletableFuture.supplyAsync(() -> handler.apply(request(call, parameters)), workers);
+  }
+
+  private Request request(HttpCall call, Parameters parameters) {
+    LayoutCache.Current current = layouts.get();
+    return new Request(
+        parameters,
+        current.layout(),
+        current.stale(),
+        new BrokerCalls(local, call, current.layout(), callers),
+        new Viewer(local, call));
+  }
+}

@@ -1,0 +1,102 @@
+package dev.tidemark.server.dashboard;
+
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+
+import dev.tidemark.server.contract.Contract;
+import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.contract.TopicRules;
+import dev.tidemark.server.dashboard.ClusterLayout.TopicLayout;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.jspecify.annotations.Nullable;
+
+/** The list of topics, and one topic's contract and configs. */
+record TopicPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
+  /**
+   * A topic in the list.
+   *
+   * @param sizeBytes the sum of the replicas on the brokers that responded
+   * @param rules null without DescribeConfigs on the topic
+   */
+  record Row(ClusterLayout.TopicCounts counts, long sizeBytes, @Nullable TopicRules rules) {}
+
+  /** {@code contract} and {@code configs} are null without DescribeConfigs on the topic. */
+  record Detail(Row topic, @Nullable Contract contract, @Nullable Map<String, String> configs) {}
+
+  /** Lists users' topics before internal ones, each with the worst first. */
+  Page<Row> list(String filter, int requestedPage) {
+    Page<TopicLayout> page =
+        Page.of(
+            layout.topics().stream()
+                .filter(topic -> topic.name().contains(filter))
+                .sorted(
+                    Comparator.comparing(
+                        TopicLayout::counts,
+                        Comparator.comparing(ClusterLayout.TopicCounts::internal)
+                            .thenComparing(counts -> counts.offline() == 0)
+                            .thenComparing(counts -> counts.underReplicated() == 0)))
+                .toList(),
+            requestedPage);
+    return page.withRows(rows(page.rows()));
+  }
+
+  Detail describe(String name) {
+    TopicLayout topic = layout.requireTopic(name);
+    Row row = rows(List.of(topic)).get(0);
+    if (row.rules() == null) {
+      return new Detail(row, null, null);
+    }
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    return new Detail(
+        row,
+        topic.contract(),
+        new TreeMap<>(layout.image().configs().configMapForResource(resource)));
+  }
+
+  private List<Row> rows(List<TopicLayout> topics) {
+    Set<String> configurable =
+        viewer.allowed(DESCRIBE_CONFIGS, TOPIC, topics.stream().map(TopicLayout::name).toList());
+    Map<String, Long> sizes = sizes(topics);
+    return topics.stream()
+        .map(
+            topic ->
+                new Row(
+                    topic.counts(),
+                    sizes.getOrDefault(topic.name(), 0L),
+                    configurable.contains(topic.name()) ? topic.rules() : null))
+        .toList();
+  }
+
+  private Map<String, Long> sizes(List<TopicLayout> topics) {
+    var request = new DescribeLogDirsRequestData();
+    Set<Integer> brokers = new HashSet<>();
+    for (TopicLayout topic : topics) {
+      request
+          .topics()
+          .add(
+              new DescribableLogDirTopic()
+                  .setTopic(topic.name())
+                  .setPartitions(
+                      topic.partitions().stream().map(PartitionFacts::partition).toList()));
+      topic.partitions().forEach(partition -> brokers.addAll(partition.replicas()));
+    }
+    Map<String, Long> sizes = new HashMap<>();
+    for (var directory : calls.askAll(brokers, peer -> NodesPage.logDirs(peer, request))) {
+      for (var topic : directory.topics()) {
+        topic
+            .partitions()
+            .forEach(one -> sizes.merge(topic.name(), one.partitionSize(), Long::sum));
+      }
+    }
+    return sizes;
+  }
+}

@@ -1,0 +1,37 @@
+package dev.tidemark.server.records;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.tidemark.freshness.RecordResult.Served;
+import dev.tidemark.freshness.StableRange;
+import dev.tidemark.protocol.StoredRecords;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Writes batches from a Fetch response or a lost tail as JSON, in the format and within the limits
+ * of a read.
+ */
+public final class FetchedRecords {
+  private static final int UNKNOWN = -1;
+
+  private FetchedRecords() {}
+
+  /** Writes the fields {@code records} and {@code nextOffset}. Ignores an incomplete last batch. */
+  public static void write(JsonGenerator json, ByteBuffer batches, long startOffset, int maxRecords)
+      throws IOException {
+    long next = Math.max(startOffset, StoredRecords.nextOffset(batches));
+    Served served =
+        new Served(
+            batches,
+            startOffset,
+            next,
+            UNKNOWN,
+            UNKNOWN,
+            UNKNOWN,
+            new StableRange(next, List.of()),
+            null,
+            UNKNOWN);
+    new RecordsJson(json, served, maxRecords, false, null).writeRecords();
+  }
+}

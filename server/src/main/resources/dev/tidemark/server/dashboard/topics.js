@@ -1,0 +1,103 @@
+// The list of topics, and one topic's partitions, contract and configs.
+
+import { fetchState } from "./api.js";
+import { badge, bytes, h, number } from "./dom.js";
+import { partitionBars } from "./partitions.js";
+import { paced } from "./poll.js";
+import { currentRoute, link } from "./router.js";
+import { card, filterBox, heading, known, live, liveData, pager, table, tile } from "./widgets.js";
+
+const BARS_POLL_MS = 1000;
+const DETAIL_POLL_MS = 10_000;
+
+/** @type {View} */
+export const topicsPage = (signal) => [
+  heading("Topics", filterBox("topics")),
+  liveData(signal, "topics", (page, { stale }) => [
+    card(
+      "",
+      table(
+        ["Topic", "State", "Commit", "#Partitions", "#Replicas", "#Min ISR", "#Size of all replicas"],
+        page.rows.map((topic) => row(topic, stale)),
+        "No topics to show.",
+      ),
+      pager(page, "topics"),
+    ),
+  ]),
+];
+
+/** @param {Topic} topic @param {boolean} stale */
+function row(topic, stale) {
+  const { counts, rules, sizeBytes } = topic;
+  return [
+    h("span", link(counts.name, ["topics", counts.name]), counts.internal && h("small", " internal")),
+    stale ? badge("Unknown", "warn") : state(topic),
+    rules?.slack ? badge(commitRule(topic), "accent") : commitRule(topic),
+    number(counts.partitions),
+    number(counts.replicationFactor),
+    known(rules?.minIsr ?? null),
+    bytes(sizeBytes),
+  ];
+}
+
+/** @param {Topic} topic */
+function state({ counts: { offline, underReplicated } }) {
+  if (offline) return badge(`${number(offline)} offline`, "bad");
+  return underReplicated ? badge(`${number(underReplicated)} under-replicated`, "warn") : badge("Full ISR", "good");
+}
+
+/** The name that `topic create --commit` uses. @param {Topic} topic */
+function commitRule({ rules, counts: { replicationFactor } }) {
+  if (!rules) return "–";
+  if (!rules.slack) return "isr";
+  const copies = replicationFactor - rules.slack;
+  return copies === Math.floor(replicationFactor / 2) + 1 ? "majority" : `any:${copies - 1}`;
+}
+
+/** @type {View} */
+export const topicPage = (signal, name) => [
+  heading(name, link("Browse records", ["topics", name, "records"])),
+  liveData(signal, "topic", detail, { query: () => ({ name }), intervalMs: () => DETAIL_POLL_MS }),
+  live(signal, async () => {
+    const state = await fetchState({ topic: name, page: currentRoute().query.page ?? 0 });
+    return {
+      content: [state.cluster.partitions.length > 0 && card("Partitions", ...partitionBars(state))],
+      intervalMs: paced(BARS_POLL_MS, state.cluster.totals.partitions),
+    };
+  }),
+];
+
+/** @param {PageData["topic"]} detail */
+function detail({ topic, contract, configs }) {
+  const tiles = h(
+    "div.tiles",
+    tile("Partitions", number(topic.counts.partitions)),
+    tile("Replicas", number(topic.counts.replicationFactor)),
+    tile("Min ISR", known(topic.rules?.minIsr ?? null)),
+    tile("Commit", commitRule(topic)),
+    tile("Size of all replicas", bytes(topic.sizeBytes)),
+  );
+  if (!contract || !configs)
+    return [tiles, h("p.notice.muted", "The contract and configs need DescribeConfigs permission on this topic.")];
+  const promises = Object.entries({
+    "acks=all": contract.durability.at(-1),
+    Ordering: contract.ordering,
+    Freshness: contract.freshness,
+    "Single writer": contract.singleWriter,
+  }).flatMap(([title, promise]) => [h("dt.muted", title), h("dd", promise?.statement)]);
+  const warnings = contract.warnings
+    .filter(({ severity }) => severity !== "INFO")
+    .map(({ problem }) => h("p.warn", problem));
+  const overrides = Object.entries(configs).map(([key, value]) => `${key}=${value}`);
+  return [
+    tiles,
+    h(
+      "div.cards",
+      card("Contract", h("dl", ...promises), ...warnings),
+      card(
+        "Configs",
+        overrides.length ? h("pre", overrides.join("\n")) : h("p.muted", "All are the brokers' defaults."),
+      ),
+    ),
+  ];
+}
