@@ -187,8 +187,10 @@ final class GeneratedHttpRun {
     if (!documented.isEmpty() && !GENERAL_STATUSES.contains(status)) {
       assertThat(documented).as(what).contains("" + status);
     }
-    // The controls of a development cluster are absent here, which their handler reports as 404.
-    if (status < 400 || (status == 404 && request.operation().path().contains("/dev/"))) {
+    // This node has no development controls, groups or lost tails, so those handlers only reject.
+    boolean onlyRejects =
+        request.operation().path().matches("/dashboard/api/(dev/.*|group|lost-records)");
+    if (status < 400 || (onlyRejects && (status == 404 || status == 503))) {
       reached.add(request.operation());
     }
     if (status >= 400 && !response.body().isEmpty()) {

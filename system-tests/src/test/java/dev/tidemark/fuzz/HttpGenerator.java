@@ -81,6 +81,17 @@ final class HttpGenerator {
           "Authorization",
           "Upgrade");
 
+  /**
+   * Valid values for the required query parameters of routes that the document does not describe.
+   */
+  private static final Map<String, Map<String, String>> REQUIRED =
+      Map.of(
+          "/dashboard/api/topic", Map.of("name", "a"),
+          "/dashboard/api/group", Map.of("id", "a"),
+          "/dashboard/api/records", Map.of("topic", "a", "partition", "0"),
+          "/dashboard/api/lost-records",
+              Map.of("topic", "a", "partition", "0", "broker", "1", "name", "0-1", "offset", "0"));
+
   /** {@code statuses} are those that the document lists; empty if it allows any. */
   record Operation(
       String method, String path, List<JsonNode> parameters, JsonNode body, Set<String> statuses) {}
@@ -166,6 +177,13 @@ final class HttpGenerator {
             name
                 + "="
                 + (twists() ? pick(List.of("0", "-1", "", "600001")) : 1 + random.nextInt(10)));
+      } else if (REQUIRED.getOrDefault(operation.path(), Map.of()).containsKey(name)) {
+        query.add(
+            name
+                + "="
+                + (twistPercent == 0
+                    ? REQUIRED.get(operation.path()).get(name)
+                    : value(name, parameter.get("schema"))));
       } else {
         for (int i = twists() ? 2 : random.nextInt(4) / 3; i > 0; i--) {
           query.add(name + "=" + value(name, parameter.get("schema")));
