@@ -60,7 +60,10 @@ final class RunOptions {
   @Option(names = "--warm-up", paramLabel = "S", description = "Longest warm-up for each load.")
   @Nullable Double warmUpSeconds;
 
-  @Option(names = "--partitions", paramLabel = "N", description = "For the partitions workloads.")
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description = "For the partitions and console workloads.")
   @Nullable Integer partitions;
 
   @Option(names = "--scale", paramLabel = "X", description = "Multiplies durations and volumes.")

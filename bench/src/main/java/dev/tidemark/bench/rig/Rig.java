@@ -64,7 +64,7 @@ public final class Rig implements AutoCloseable {
   }
 
   /** Starts a process that appends its output to {@code output}. */
-  synchronized Process start(List<String> command, Path output) throws IOException {
+  public synchronized Process start(List<String> command, Path output) throws IOException {
     if (closed) {
       throw new IOException("The benchmark is shutting down");
     }

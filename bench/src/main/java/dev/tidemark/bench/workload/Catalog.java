@@ -35,6 +35,7 @@ public final class Catalog {
           new TestkitStart(),
           new ReadLevels(),
           new Scrape(),
+          new Console(),
           new ManyPartitions("partitions", Workload.Subject.TIDEMARK, 20_000),
           new Simulator(),
           new ManyPartitions("partitions-2000", Workload.Subject.ANY_BROKER, 2_000),
