@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.acl.Denial;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
@@ -84,11 +85,17 @@ public final class Tidemark {
           return ExitCodes.USAGE;
         });
     line.setExecutionExceptionHandler(
-        (failure, unused, alsoUnused) ->
-            failure instanceof CommandException known
-                ? report(known)
-                : report(CommandException.failed(FailureText.of(failure))));
+        (failure, command, unused) -> report(explained(command, failure)));
     return line.execute(args.toArray(new String[0]));
+  }
+
+  private static CommandException explained(CommandLine command, Exception failure) {
+    return Denial.explain(command.getCommandSpec(), failure)
+        .map(remedy -> CommandException.failed(FailureText.clause(failure) + "; " + remedy))
+        .orElse(
+            failure instanceof CommandException known
+                ? known
+                : CommandException.failed(FailureText.of(failure)));
   }
 
   private static String usageErrorText(CommandLine.ParameterException error) {

@@ -85,6 +85,8 @@ final class Training {
     }
     roundTrip("127.0.0.1:" + cluster.get(0).port(), BROKERS, load);
     pollDashboard(cluster.get(0).httpPort());
+    int unusedVerdict =
+        Tidemark.execute(List.of("doctor", "-b", "127.0.0.1:" + cluster.get(0).port()));
     for (BrokerProcess broker : cluster) {
       broker.stop();
     }

@@ -88,7 +88,7 @@ class AbsentNodesTest {
     long beganNs = System.nanoTime();
     CommandUnderTest listed = run(asked, "broker", "list", "--format", "json").requireSuccess();
     assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(Duration.ofSeconds(6));
-    assertThat(listed.err())
+    assertThat(listed.errWithoutWaits())
         .startsWith("No active controller responded,")
         .contains("metadata may be stale", "start the controllers");
     assertThat(states(listed)).contains("unknown").doesNotContain("serves");
@@ -130,5 +130,21 @@ class AbsentNodesTest {
     CommandUnderTest json = run(asked, "lost-tail", "list", "--format", "json");
     assertThat(new ObjectMapper().readTree(json.out()).at("/missing/0/why").asText())
         .contains("tides-0/lost-tails is damaged");
+  }
+
+  @Test
+  void aTopicThatGetsFewerReplicasIsReportedToItsCreator() throws Exception {
+    BrokerProcess asked = running.get(0);
+    assertThat(run(asked, "topic", "create", "strong").requireSuccess().err())
+        .doesNotContain("Warning");
+    stop(2);
+    run(asked, "topic", "delete", "strong").requireSuccess();
+    Await.until(
+        "the unregistration", () -> run(asked, "broker", "unregister", "3").exitCode() == 0);
+
+    CommandUnderTest weak = run(asked, "topic", "create", "weak").requireSuccess();
+
+    assertThat(weak.out()).contains("Replicas: 2. Min ISR: 2.");
+    assertThat(weak.err()).contains("only 2", "any restart stops acks=all");
   }
 }

@@ -124,6 +124,7 @@ class CommandConfigTest {
     Map<String, String> missingStore = Map.of("ssl.truststore.location", "/no/such/store");
 
     list("").requireRejected(1, "--command-config");
+    assertThat(list("").err()).doesNotContain("tidemark dev");
     list(" --command-config /no/such/file").requireRejected(1, "/no/such/file", "does not exist");
     list(" --command-config " + file(configs(alice(), alice())))
         .requireRejected(1, "not trusted", "ssl.truststore.location");

@@ -178,4 +178,16 @@ class CommandMistakesTest {
     run("topic", "delete", "__consumer_offsets", "--internal").requireSuccess();
     assertThat(run("topic", "list", "--internal").out()).doesNotContain("__consumer_offsets");
   }
+
+  @Test
+  void aMistypedTopicConfigGetsASuggestion() {
+    run("config", "set", "--topic", "tides", "retension.ms=1")
+        .requireRejected(1, "did you mean retention.ms?");
+  }
+
+  @Test
+  void aMetRequirementTakesOneLine() {
+    assertThat(run("contract", "tides", "--require", "ordering").requireSuccess().out())
+        .isEqualTo("tides promises ordering.\n");
+  }
 }

@@ -52,10 +52,18 @@ public record CommandUnderTest(int exitCode, String out, String err, long tookMs
         (command + " --bootstrap-server " + servers).split(" "));
   }
 
+  /** Standard error without the notices that depend on how long the command took. */
+  public String errWithoutWaits() {
+    return err.replaceAll("(?m)^Waiting: .*\n", "");
+  }
+
   /** Requires a quick failure, with one line that contains all of the parts. */
   public void requireRejected(int expectedExitCode, String... parts) {
     assertThat(err).contains(parts);
-    assertThat(err.strip()).as("one line").doesNotContain("\n").startsWith("tidemark: ");
+    assertThat(errWithoutWaits().strip())
+        .as("one line")
+        .doesNotContain("\n")
+        .startsWith("tidemark: ");
     assertThat(exitCode).as(err).isEqualTo(expectedExitCode);
     assertThat(tookMs).as("how long this took: %s", err).isLessThan(SOON_MS);
   }

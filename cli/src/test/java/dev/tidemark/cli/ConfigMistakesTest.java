@@ -106,4 +106,11 @@ class ConfigMistakesTest {
           .requireRejected(1, "sasl.mechanism is not set");
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CLUSTER", "<id>", "$CLUSTER_ID"})
+  void aPlaceholderIsNotUsedAsTheClusterId(String id) throws IOException {
+    format("", "--cluster-id", id).requireRejected(1, "placeholder", "random-uuid");
+    assertThat(directory.resolve("data/meta.properties")).doesNotExist();
+  }
 }

@@ -166,6 +166,11 @@ public final class Authorization {
     }
 
     @Override
+    public KafkaPrincipal principal() {
+      return principal;
+    }
+
+    @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
       // Reject a null name, which Check would treat as "any resource".
       return audited(new Check(principal, address, operation, type, requireNonNull(name)));

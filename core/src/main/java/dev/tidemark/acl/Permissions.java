@@ -5,6 +5,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
@@ -13,6 +14,8 @@ import org.apache.kafka.image.TopicsImage;
  * checks throw {@code AuthorizerNotReadyException} except for super users.
  */
 public interface Permissions {
+  KafkaPrincipal principal();
+
   /** Checks an operation that the caller requested; a denial is logged. */
   boolean allows(AclOperation operation, ResourceType type, String name);
 

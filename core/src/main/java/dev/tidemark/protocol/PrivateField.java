@@ -209,7 +209,13 @@ public enum PrivateField {
       Release.THIRD,
       "ApiVersionsRequest ApiVersionsResponse",
       "request: int64 1; response: UTF-8 text",
-      "The node's release.");
+      "The node's release."),
+  PRINCIPAL(
+      10_201,
+      Release.THIRD,
+      "ApiVersionsRequest ApiVersionsResponse",
+      "request: int64 1; response: UTF-8 text",
+      "The caller's own principal.");
 
   private static final int UUID_BYTES = 2 * Long.BYTES;
 

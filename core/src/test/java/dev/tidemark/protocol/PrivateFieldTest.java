@@ -63,6 +63,7 @@ class PrivateFieldTest {
             ELECTION_TARGET 10080 SECOND
             FILTERED 10100 THIRD
             SOFTWARE_VERSION 10200 THIRD
+            PRINCIPAL 10201 THIRD
             """
                 .lines()
                 .toList());

@@ -27,4 +27,9 @@ public final class SuggestedCommand {
         ? command + options
         : command.substring(0, end) + options + command.substring(end);
   }
+
+  /** Quotes a word for a shell, if it needs that. */
+  public static String quote(String word) {
+    return word.matches("[A-Za-z0-9_./:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
 }

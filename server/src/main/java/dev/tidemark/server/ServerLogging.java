@@ -37,6 +37,8 @@ public final class ServerLogging {
     // kafka-raft dumps its whole state at each transition; RaftMetadataLog logs the outcome.
     if (level(Level.INFO).equals(Level.INFO)) {
       limit("org.apache.kafka.raft", Level.WARNING);
+      // It warns about each slow peer whose connection it closes; TlsHandshake reports the cause.
+      limit("io.netty.handler.ssl.SslHandler", Level.SEVERE);
       // This class logs a stack trace for each JoinGroup with an unparsable subscription, which any
       // client can send.
       limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);

@@ -203,7 +203,11 @@ class HttpAuthorizationTest {
     nodes.allow(node, "alice", "--topic orders --operation create");
 
     assertThat(denied.body())
-        .contains("TOPIC_AUTHORIZATION_FAILED", "CREATE permission on topic orders");
+        .contains(
+            "TOPIC_AUTHORIZATION_FAILED",
+            "CREATE permission on topic orders",
+            "acl add --principal User:",
+            "--operation create --topic=orders");
     assertThat(status(node, "GET " + RECORDS, "admin")).isEqualTo(404);
     assertThat(status(node, "POST " + RECORDS, "alice")).isEqualTo(200);
   }

@@ -102,10 +102,10 @@ class BrokersOfAClusterIT {
               .toList();
       for (Ran ran : Together.call(commands)) {
         assertThat(ran.exitCode()).as(ran.err()).isEqualTo(1);
-        assertThat(ran.err().strip())
-            .startsWith("tidemark: no controller became active within 8 s")
-            .contains("start those that are down")
-            .doesNotContain("\n");
+        assertThat(ran.err())
+            .startsWith("Waiting: ")
+            .contains(
+                "tidemark: no controller became active within 8 s", "start those that are down");
       }
       cluster.run("broker", "list").requireSuccess();
       cluster.node(2).start();

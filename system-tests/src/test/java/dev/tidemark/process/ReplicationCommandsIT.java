@@ -199,6 +199,8 @@ class ReplicationCommandsIT {
         .content()
         .contains(
             "planned move",
+            "PASSED",
+            "request.timeout.ms=30000",
             "<polyline",
             "writer gap " + report.at("/results/1/writerGapMs") + " ms");
     cluster.await(

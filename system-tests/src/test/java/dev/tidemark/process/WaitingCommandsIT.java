@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.testing.Await;
+import dev.tidemark.testing.Http;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +53,29 @@ class WaitingCommandsIT {
       String consume = "consume single --timeout-ms 1";
       assertThat(CommandUnderTest.against(cluster.node(1).bootstrap(), "", consume).err())
           .contains("Waiting: single-0 has no leader");
+    }
+  }
+
+  @Test
+  void withMostBrokersFrozenCommandsNameThemAndDoNotWaitForThem() throws Exception {
+    try (NodeCluster cluster = NodeCluster.start(3, "tidemark.http.listener=127.0.0.1:0")) {
+      cluster.awaitBrokers();
+      cluster.createTopic("orders", List.of(1, 2, 3), Map.of());
+      cluster.node(1).freeze();
+      cluster.node(2).freeze();
+      String metrics = "http://" + cluster.node(3).httpAddress().orElseThrow() + "/metrics";
+      Await.until(
+          "the lease to expire",
+          () -> Http.get(metrics).body().contains("kafkaserver_brokerstate 2"));
+
+      for (String line :
+          List.of("topic describe orders", "topic create more", "broker list", "group list")) {
+        CommandUnderTest command = CommandUnderTest.against(cluster.bootstrap(), "", line);
+        assertThat(command.err())
+            .as(line)
+            .contains("Waiting: no active controller responds, and brokers 1, 2 do not respond.");
+        assertThat(command.tookMs()).as(line).isLessThan(30_000);
+      }
     }
   }
 }

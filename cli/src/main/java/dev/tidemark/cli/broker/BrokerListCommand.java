@@ -5,10 +5,10 @@ import dev.tidemark.cli.cluster.NodeVersions;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.Controllers;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.Reachability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,11 +26,13 @@ import picocli.CommandLine.Mixin;
     description =
         "Lists the brokers with their state and their numbers of leaders, replicas and out-of-sync replicas.")
 final class BrokerListCommand extends AdminCommand {
+  private static final int CONTROLLER_TIMEOUT_MS = 1_500;
+
   @Mixin OutputOptions output = new OutputOptions();
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
-    boolean hasController = Controllers.hasActive(admin);
+    boolean hasController = Reachability.hasController(bootstrap.calls(), CONTROLLER_TIMEOUT_MS);
     ClusterState state = ClusterState.fetch(admin);
     NodeVersions versions = new NodeVersions(bootstrap.caller(), state.brokers(), List.of());
     List<Map<String, @Nullable Object>> documents =

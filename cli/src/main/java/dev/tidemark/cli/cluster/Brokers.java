@@ -10,6 +10,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Broker lookups and checks that several commands use. */
 public final class Brokers {
@@ -32,7 +33,15 @@ public final class Brokers {
     }
     ConfigResource broker =
         new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(serving.get(0)));
-    Config config = AdminCommand.await(admin.describeConfigs(List.of(broker)).all()).get(broker);
+    Config config;
+    try {
+      config = AdminCommand.await(admin.describeConfigs(List.of(broker)).all()).get(broker);
+    } catch (CommandException e) {
+      if (e.getCause() instanceof AuthorizationException) {
+        return true; // the default; writing needs no permission on the cluster
+      }
+      throw e;
+    }
     ConfigEntry entry = config == null ? null : config.get("auto.create.topics.enable");
     return entry == null || Boolean.parseBoolean(entry.value());
   }

@@ -2,6 +2,7 @@ package dev.tidemark.cli.common;
 
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.Placeholders;
+import dev.tidemark.protocol.PrincipalField;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.config.ConfigFile;
 import dev.tidemark.server.config.ConfigProviders;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -37,6 +39,7 @@ public final class BootstrapOptions {
 
   private @Nullable Map<String, String> configs;
   private @Nullable Caller caller;
+  private @Nullable ServerAddress responding;
 
   private static String variable(String name, String defaultValue) {
     String value = System.getenv(name);
@@ -92,12 +95,12 @@ public final class BootstrapOptions {
    * responded, because a hung server would block the client for 30 seconds.
    */
   public Properties clientProperties() throws CommandException {
-    return properties(requireBroker(caller()).toString());
+    return properties(requireBroker().toString());
   }
 
   /**
    * Returns the configs of a long-running client, with all bootstrap servers and the user's
-   * overrides.
+   * overrides, which from now on also apply to {@link #caller}.
    */
   public Properties clientProperties(Properties overrides) throws CommandException {
     Properties properties =
@@ -106,9 +109,11 @@ public final class BootstrapOptions {
     properties.putAll(overrides);
     Map<String, String> all = new HashMap<>();
     properties.forEach((key, value) -> all.put(key.toString(), value.toString()));
-    try (Caller withOverrides = Caller.of(all)) {
-      ServerAddress unused = requireBroker(withOverrides);
+    if (!overrides.isEmpty()) {
+      caller = Caller.of(all);
+      responding = null;
     }
+    ServerAddress unused = requireBroker();
     return properties;
   }
 
@@ -117,7 +122,7 @@ public final class BootstrapOptions {
    * bootstrap server that responds.
    */
   public ClusterCalls calls() throws CommandException {
-    ServerAddress address = requireBroker(caller());
+    ServerAddress address = requireBroker();
     return new ClusterCalls(caller(), address.host(), address.port());
   }
 
@@ -150,19 +155,27 @@ public final class BootstrapOptions {
   }
 
   /** Returns the first bootstrap server that responds. */
-  private ServerAddress requireBroker(Caller probeCaller) throws CommandException {
-    List<String> reasons = new ArrayList<>();
-    for (ServerAddress address : addresses()) {
-      try {
-        BootstrapProbe.check(address, probeCaller);
-        return address;
-      } catch (IOException e) {
-        reasons.add(address + " (" + FailureText.of(e) + ")");
-      }
+  private ServerAddress requireBroker() throws CommandException {
+    if (responding == null) {
+      responding = BootstrapChoice.first(addresses(), caller());
     }
-    throw CommandException.failed(
-        "no broker responds at "
-            + String.join(", or at ", reasons)
-            + "; start one with 'tidemark dev' or give --bootstrap-server");
+    return responding;
+  }
+
+  /** Returns the principal as which the brokers know this user; empty if they do not report it. */
+  public Optional<String> principal() {
+    try {
+      ServerAddress broker = requireBroker();
+      return PrincipalField.get(
+          caller()
+              .call(
+                  broker.host(),
+                  broker.port(),
+                  PrincipalField.request(),
+                  PrincipalField.VERSION,
+                  ClusterCalls.TIMEOUT_MS));
+    } catch (CommandException | IOException e) {
+      return Optional.empty(); // the failure that is being explained matters more
+    }
   }
 }

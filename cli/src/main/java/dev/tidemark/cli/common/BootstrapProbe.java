@@ -8,6 +8,7 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -126,7 +127,7 @@ final class BootstrapProbe {
   }
 
   private static IOException notKafka(String detail) {
-    return new IOException("no Kafka response from the server: " + detail);
+    return new ProtocolException("no Kafka response from the server: " + detail);
   }
 
   private static List<ServerAddress> brokers(ByteBuffer response) throws IOException {

@@ -1,5 +1,7 @@
 package dev.tidemark.cli.common;
 
+import dev.tidemark.config.NearestName;
+import dev.tidemark.metadata.EffectiveTopicConfig;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +33,19 @@ public final class CommandException extends Exception {
     String text = FailureText.of(cause);
     return failed(
         cause instanceof TimeoutException
-            ? "the broker did not respond in time (" + text + "); see its log"
-            : text,
+            ? "a broker did not respond in time (" + text + "); see 'tidemark doctor'"
+            : text + suggestion(text),
         cause);
+  }
+
+  /** The broker's own message stays as Kafka words it. */
+  private static String suggestion(String error) {
+    String prefix = "Unknown topic config name: ";
+    String nearest =
+        error.startsWith(prefix)
+            ? NearestName.find(error.substring(prefix.length()), EffectiveTopicConfig.keys())
+            : null;
+    return nearest == null ? "" : "; did you mean " + nearest + "?";
   }
 
   /** The arguments are invalid. */

@@ -1,5 +1,7 @@
 package dev.tidemark.cli.common;
 
+import dev.tidemark.env.SuggestedCommand;
+
 /** Formats the commands that messages suggest. */
 public final class CommandText {
   private static final String COMMAND = System.getProperty("tidemark.command", "bin/tidemark");
@@ -12,6 +14,6 @@ public final class CommandText {
   }
 
   public static String quote(String word) {
-    return word.matches("[A-Za-z0-9_./:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return SuggestedCommand.quote(word);
   }
 }

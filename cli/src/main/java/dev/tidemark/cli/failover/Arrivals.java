@@ -17,13 +17,17 @@ final class Arrivals {
   private final Map<Long, Integer> buckets = new HashMap<>();
   private long lastMs;
   private long longestGapMs;
+  private long gapStartMs;
   private int duplicates;
 
   synchronized void add(int sequence, long nowMs) {
     duplicates += sequences.get(sequence) ? 1 : 0;
     sequences.set(sequence);
     buckets.merge(nowMs / BUCKET_MS, 1, Integer::sum);
-    longestGapMs = Math.max(longestGapMs, nowMs - lastMs);
+    if (nowMs - lastMs > longestGapMs) {
+      longestGapMs = nowMs - lastMs;
+      gapStartMs = lastMs;
+    }
     lastMs = nowMs;
   }
 
@@ -34,6 +38,11 @@ final class Arrivals {
 
   synchronized long longestGapMs() {
     return longestGapMs;
+  }
+
+  /** Returns how much of the longest gap lies before this time. */
+  synchronized long gapBeforeMs(long timeMs) {
+    return Math.max(0, Math.min(longestGapMs, timeMs - gapStartMs));
   }
 
   synchronized int duplicates() {

@@ -90,6 +90,10 @@ final class CanaryLoad implements AutoCloseable {
     return Math.max(acknowledged.longestGapMs(), read.longestGapMs());
   }
 
+  long writerGapBeforeMs(long timeMs) {
+    return acknowledged.gapBeforeMs(timeMs);
+  }
+
   RehearsalReport.Result result(long fromMs, long toMs) {
     return RehearsalReport.Result.of(acks, sent.get(), acknowledged, read, fromMs, toMs);
   }

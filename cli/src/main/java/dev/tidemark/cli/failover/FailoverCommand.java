@@ -7,6 +7,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.failover.MoveProgress.Outcome;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.survey.ClusterCalls;
@@ -83,7 +84,7 @@ public final class FailoverCommand implements Callable<Integer> {
     validate();
     TopicPartition only = partition == null ? null : parse(partition);
     ClusterCalls calls = bootstrap.calls();
-    Survey survey = Survey.take(calls);
+    Survey survey = WaitNotice.survey(calls);
     survey.requireSnapshots("failover");
     Integer target = to == null ? null : survey.broker(to).id();
     FailoverPlan plan =

@@ -7,6 +7,8 @@ import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -121,6 +123,10 @@ public final class Rehearsal {
         Math.max(warmMs + Arrivals.BUCKET_MS, electedMs - gapMs - options.steady().toMillis())
             / Arrivals.BUCKET_MS
             * Arrivals.BUCKET_MS;
+    List<RehearsalReport.Result> results =
+        loads.stream().map(load -> load.result(fromMs, endMs)).toList();
+    long clusterGapMs =
+        loads.stream().mapToLong(load -> load.writerGapBeforeMs(electedMs)).max().orElseThrow();
     return new RehearsalReport(
         crashed ? "crash" : "planned-move",
         topic.name(),
@@ -129,7 +135,10 @@ public final class Rehearsal {
         options.recordsPerSecond(),
         electedMs - fromMs,
         Arrivals.BUCKET_MS,
-        loads.stream().map(load -> load.result(fromMs, endMs)).toList());
+        results,
+        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+        options.clientConfigs().getProperty("bootstrap.servers", ""),
+        RehearsalVerdict.of(results, clusterGapMs, options.clientConfigs()));
   }
 
   /** Runs a planned failover, and returns the time at which the new leader was observed. */

@@ -19,7 +19,10 @@ public record RehearsalReport(
     int recordsPerSecond,
     long electedAtMs,
     int bucketMs,
-    List<Result> results) {
+    List<Result> results,
+    String endedAt,
+    String bootstrapServers,
+    RehearsalVerdict verdict) {
   /**
    * The result for one acks value.
    *

@@ -6,6 +6,7 @@ import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.LostTailCalls;
 import dev.tidemark.server.survey.Survey;
@@ -86,7 +87,7 @@ public final class RehearseCommand implements Callable<Integer> {
   public Integer call() throws CommandException, IOException, InterruptedException {
     validate();
     ClusterCalls calls = bootstrap.calls();
-    Survey survey = Survey.take(calls);
+    Survey survey = WaitNotice.survey(calls);
     survey.requireSnapshots("rehearse");
     List<Integer> replicas = replicas(survey);
     calls.prefer(survey.broker(replicas.get(1)));
@@ -116,12 +117,12 @@ public final class RehearseCommand implements Callable<Integer> {
           report.results().forEach(result -> table.add(result.cells().toArray()));
           table.print();
           System.out.println(report.summary());
+          System.out.println(report.verdict().text());
         });
     if (html != null) {
       Files.writeString(html, RehearsalPage.render(report));
     }
-    if (report.results().stream()
-        .anyMatch(result -> result.acks().equals("all") && result.lost() > 0)) {
+    if (!report.verdict().passed()) {
       throw CommandException.failed(
           "acks=all lost acknowledged records; keep the brokers' logs, and run 'tidemark doctor'");
     }

@@ -9,6 +9,7 @@ import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
@@ -106,7 +107,7 @@ public final class CatchUpCommand implements Callable<Integer> {
       throw CommandException.usage("--sample must be from 100ms to 10m");
     }
     ClusterCalls calls = bootstrap.calls();
-    Survey first = Survey.take(calls);
+    Survey first = WaitNotice.survey(calls);
     first.requireSnapshots("catch-up without --write-rate");
     Node only = broker == null ? null : first.broker(broker);
     if (topic != null && !first.topicConfigs().containsKey(topic)) {

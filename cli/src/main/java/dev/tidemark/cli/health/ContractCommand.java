@@ -7,6 +7,7 @@ import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.survey.HiddenTopics;
@@ -67,7 +68,7 @@ public final class ContractCommand implements Callable<Integer> {
     for (String text : required) {
       requirements.put(text, parse(text));
     }
-    Survey survey = Survey.take(bootstrap.calls());
+    Survey survey = WaitNotice.survey(bootstrap.calls());
     List<Contract> contracts =
         survey.contracts().stream()
             .filter(

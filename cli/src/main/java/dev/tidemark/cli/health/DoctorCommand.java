@@ -5,6 +5,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.diagnosis.Cause;
 import dev.tidemark.server.diagnosis.Diagnosis;
@@ -37,7 +38,11 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException {
-    Diagnosis everything = Doctor.diagnose(bootstrap.calls()).withOptions(bootstrap.asOption());
+    Diagnosis everything;
+    WaitNotice notice = WaitNotice.start(bootstrap.calls());
+    try (notice) {
+      everything = Doctor.diagnose(bootstrap.calls()).withOptions(bootstrap.asOption());
+    }
     Diagnosis shown = all || failOn == Severity.INFO ? everything : everything.withoutInfo();
     output.print(shown, () -> printText(shown, everything.causes().size() - shown.causes().size()));
     return shown.causes().stream().anyMatch(one -> one.severity().compareTo(failOn) <= 0)

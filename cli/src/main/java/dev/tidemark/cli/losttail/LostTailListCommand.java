@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,7 +84,7 @@ public final class LostTailListCommand extends AdminCommand {
    * Lists one broker's lost tails. A failure is only recorded, so that the lost tails of the other
    * brokers are still shown.
    */
-  private void collect(Node broker) {
+  private void collect(Node broker) throws CommandException {
     int id = broker.id();
     try {
       LostTailCalls.Listed listed = new LostTailCalls(bootstrap.caller()).list(broker, topic);
@@ -97,6 +98,9 @@ public final class LostTailListCommand extends AdminCommand {
         missing.add(new Missing(id, "broker " + id + " cannot read " + unreadable, false));
       }
     } catch (CommandException | IOException e) {
+      if (e.getCause() instanceof AuthorizationException) {
+        throw CommandException.failed(e);
+      }
       missing.add(new Missing(id, String.valueOf(e.getMessage()), false));
     }
   }

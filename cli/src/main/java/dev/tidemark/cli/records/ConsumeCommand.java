@@ -5,6 +5,7 @@ import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.client.TidemarkClient;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -102,8 +103,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(configs, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       closeOnExit(consumer, closed);
-      subscribeOrAssign(consumer);
-      printAll(consumer, new BufferedOutputStream(System.out));
+      try (WaitNotice notice = WaitNotice.start(bootstrap.calls())) {
+        subscribeOrAssign(consumer);
+        printAll(consumer, new BufferedOutputStream(System.out), notice);
+      }
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
     } catch (TimeoutException e) {
@@ -111,7 +114,7 @@ public final class ConsumeCommand implements Callable<Integer> {
           "reading %s failed: a partition has no leader, or its leader does not respond (%s); see 'tidemark doctor'"
               .formatted(topic, FailureText.clause(e)));
     } catch (KafkaException e) {
-      throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e));
+      throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e), e);
     } catch (IOException e) {
       return ExitCodes.OK; // standard output was closed, as by '| head'
     } finally {
@@ -134,13 +137,16 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (timeoutMs != Long.MAX_VALUE) {
       configs.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
     }
-    try (TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(configs))) {
+    WaitNotice notice = WaitNotice.start(bootstrap.calls());
+    try (notice;
+        TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(configs))) {
       OutputStream out = new BufferedOutputStream(System.out);
       consistent.run(
           client,
           topic,
           maxMessages,
           record -> {
+            notice.close();
             lines.print(record, out);
             flush(out);
           });
@@ -233,7 +239,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     start.assign(consumer, partitions, resetsItself);
   }
 
-  private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out)
+  private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out, WaitNotice notice)
       throws IOException, CommandException {
     EndOffsets ends =
         exitAtEnd ? new EndOffsets(consumer, consumer.endOffsets(consumer.assignment())) : null;
@@ -256,6 +262,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       flush(out);
       long nowNs = System.nanoTime();
       if (!records.isEmpty()) {
+        notice.close();
         idleSinceNs = nowNs;
       } else if ((nowNs - idleSinceNs) / 1_000_000 >= timeoutMs) {
         break;

@@ -2,10 +2,12 @@ package dev.tidemark.cli.records;
 
 import dev.tidemark.cli.cluster.Brokers;
 import dev.tidemark.cli.cluster.Topics;
+import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.env.SuggestedCommand;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,8 +81,12 @@ public final class ProduceCommand implements Callable<Integer> {
     Admin admin = Admin.create(adminConfigs(configs));
     boolean waitsForIsr = configs.getProperty("acks", "").matches("all|-1");
     try (WriteProgress progress =
-        new WriteProgress(new WriteStall(admin, topic, partition, waitsForIsr))) {
-      requireTopic(admin);
+        new WriteProgress(
+            new WriteStall(admin, bootstrap.calls(), topic, partition, waitsForIsr))) {
+      WaitNotice notice = WaitNotice.start(bootstrap.calls());
+      try (notice) {
+        requireTopic(admin);
+      }
       progress.startWatching();
       write(configs, admin, progress);
       System.err.println(records(progress) + " written to " + topic + ".");
@@ -97,7 +103,7 @@ public final class ProduceCommand implements Callable<Integer> {
       sendAll(sink, admin, progress);
     } catch (KafkaException e) {
       if (progress.lastLine() == 0) {
-        throw CommandException.failed(failurePrefix(progress) + FailureText.of(e));
+        throw CommandException.failed(failurePrefix(progress) + FailureText.of(e), e);
       }
       progress.failed().add(progress.lastLine(), e);
     }
@@ -125,6 +131,7 @@ public final class ProduceCommand implements Callable<Integer> {
             connection.put(key, value);
           }
         });
+    AdminCommand.avoidSilentBrokers(connection, true);
     return connection;
   }
 
@@ -187,7 +194,8 @@ public final class ProduceCommand implements Callable<Integer> {
                 failurePrefix(progress),
                 stall == null ? reason : stall + " (" + reason + ")",
                 progress.failed().ranges(),
-                progress.lastLine()));
+                progress.lastLine()),
+        failure.exception());
   }
 
   private void sendAll(RecordSink sink, Admin admin, WriteProgress progress)

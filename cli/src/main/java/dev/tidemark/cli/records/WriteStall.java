@@ -5,11 +5,14 @@ import dev.tidemark.cli.cluster.Reassignments;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.Controllers;
+import dev.tidemark.cli.common.WaitNotice;
+import dev.tidemark.server.survey.ClusterCalls;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -24,7 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param partition null if the writes may go to any partition
  */
-record WriteStall(Admin admin, String topic, @Nullable Integer partition, boolean waitsForIsr) {
+record WriteStall(
+    Admin admin,
+    ClusterCalls calls,
+    String topic,
+    @Nullable Integer partition,
+    boolean waitsForIsr) {
   static final String NO_RESPONSE = "a broker does not respond; see 'tidemark doctor'";
 
   private static final int TIMEOUT_MS = 1_500;
@@ -32,21 +40,21 @@ record WriteStall(Admin admin, String topic, @Nullable Integer partition, boolea
   /** Returns the cause with its remedy, or null if the cluster shows none. */
   @Nullable String cause() throws InterruptedException {
     try {
+      Optional<String> silence = WaitNotice.silence(calls);
+      if (silence.isPresent()) {
+        return silence.get() + "; see 'tidemark doctor'";
+      }
+    } catch (IOException e) {
+      return NO_RESPONSE;
+    }
+    try {
       var options = new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS);
       Map<String, TopicDescription> topics =
           AdminCommand.await(admin.describeTopics(List.of(topic), options).allTopicNames());
-      String cause = causeIn(Objects.requireNonNull(topics.get(topic)).partitions());
-      if (cause != null) {
-        return cause;
-      }
+      return causeIn(Objects.requireNonNull(topics.get(topic)).partitions());
     } catch (CommandException e) {
-      if (e.getCause() instanceof TimeoutException) {
-        return NO_RESPONSE;
-      }
+      return e.getCause() instanceof TimeoutException ? NO_RESPONSE : null;
     }
-    return Controllers.hasActive(admin)
-        ? null
-        : "no controller is active, so leaders cannot serve; start the controllers that are down";
   }
 
   private @Nullable String causeIn(List<TopicPartitionInfo> partitions)

@@ -5,7 +5,9 @@ import dev.tidemark.cli.cluster.ConfigWarnings;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.metadata.CommitConfig;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,6 +26,8 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic create}. */
 @Command(name = "create", description = "Creates a topic.")
 final class TopicCreateCommand extends AdminCommand {
+  private static final int USUAL_REPLICAS = 3;
+
   @Parameters(paramLabel = "NAME", description = "The topic's name.")
   String name = "";
 
@@ -74,7 +79,7 @@ final class TopicCreateCommand extends AdminCommand {
   }
 
   @Override
-  protected void run(Admin admin) throws CommandException, InterruptedException {
+  protected void run(Admin admin) throws CommandException, IOException, InterruptedException {
     NewTopic topic =
         new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor))
             .configs(configs);
@@ -92,15 +97,41 @@ final class TopicCreateCommand extends AdminCommand {
     }
     CreateTopicsResult created = admin.createTopics(List.of(topic));
     await(created.all());
-    System.out.println("Created topic " + name + ".");
     try {
-      ConfigWarnings.ofTopic(configs, await(created.replicationFactor(name)))
-          .forEach(System.err::println);
+      int replicas = await(created.replicationFactor(name));
+      int minIsr =
+          Math.min(
+              replicas,
+              Integer.parseInt(await(created.config(name)).get(CommitRule.MIN_ISR).value()));
+      System.out.printf(
+          "Created topic %s. Partitions: %d. Replicas: %d. Min ISR: %d.%n",
+          name, await(created.numPartitions(name)), replicas, minIsr);
+      ConfigWarnings.ofTopic(configs, replicas).forEach(System.err::println);
+      if (replicationFactor == null) {
+        warnIfWeakened(replicas, minIsr);
+      }
     } catch (CommandException e) {
+      System.out.println("Created topic " + name + ".");
       // The response has the replication factor only for a user who may describe configs.
       if (!(e.getCause() instanceof TopicAuthorizationException)) {
         throw e;
       }
+    }
+  }
+
+  /**
+   * The controller lowers the default replication factor to the number of brokers that it can use.
+   */
+  private void warnIfWeakened(int replicas, int minIsr) throws CommandException, IOException {
+    List<Node> brokers = bootstrap.calls().brokers();
+    long running = brokers.stream().filter(one -> !one.isFenced()).count();
+    if (brokers.size() > 1 && replicas < USUAL_REPLICAS && replicas >= running) {
+      System.err.printf(
+          "Warning: the replication factor is only %d, the number of running brokers%s. Once more run, raise it with '%s'.%n",
+          replicas,
+          minIsr == replicas ? ", so any restart stops acks=all writes" : "",
+          SuggestedCommand.of(
+              "topic reassign", name, "--brokers IDS --replication-factor " + USUAL_REPLICAS));
     }
   }
 }

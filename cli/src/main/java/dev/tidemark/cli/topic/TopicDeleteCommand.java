@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,6 +49,7 @@ final class TopicDeleteCommand extends AdminCommand {
   protected void run(Admin admin) throws CommandException, InterruptedException {
     Map<String, KafkaFuture<Void>> results = admin.deleteTopics(names).topicNameValues();
     List<String> deleted = new ArrayList<>();
+    Set<String> denied = new TreeSet<>();
     List<String> errors = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
       KafkaFuture<Void> result = results.get(name);
@@ -57,6 +61,9 @@ final class TopicDeleteCommand extends AdminCommand {
         await(result);
         deleted.add(name);
       } catch (CommandException e) {
+        if (e.getCause() instanceof TopicAuthorizationException) {
+          denied.add(name);
+        }
         errors.add(name + ": " + Topics.withRemedy(e, name).getMessage());
       }
     }
@@ -64,7 +71,9 @@ final class TopicDeleteCommand extends AdminCommand {
       System.out.println("Deleted " + String.join(", ", deleted) + ".");
     }
     if (!errors.isEmpty()) {
-      throw CommandException.failed("not deleted: " + String.join("; ", errors));
+      throw CommandException.failed(
+          "not deleted: " + String.join("; ", errors),
+          denied.isEmpty() ? null : new TopicAuthorizationException(denied));
     }
   }
 }

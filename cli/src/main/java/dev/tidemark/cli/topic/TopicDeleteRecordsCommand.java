@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -106,7 +107,7 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
 
   /** Returns the partitions in which the deletion succeeded. */
   private static List<Resolved> delete(Admin admin, List<Resolved> targets, List<String> failures)
-      throws InterruptedException {
+      throws CommandException, InterruptedException {
     Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
     targets.forEach(
         one -> request.put(one.partition(), RecordsToDelete.beforeOffset(one.nearest())));
@@ -117,6 +118,9 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
         var unused = await(Objects.requireNonNull(results.get(one.partition())));
         done.add(one);
       } catch (CommandException e) {
+        if (e.getCause() instanceof TopicAuthorizationException) {
+          throw e;
+        }
         failures.add(one.partition() + ": " + e.getMessage());
       }
     }

@@ -10,6 +10,7 @@ import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.server.survey.HiddenTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,6 +49,7 @@ final class TopicDescribeCommand extends AdminCommand {
   boolean underReplicated;
 
   private final Map<TopicPartition, Figures> figures = new HashMap<>();
+  private final Set<String> hiddenConfigs = new HashSet<>();
 
   @Override
   protected void validateArguments() throws CommandException {
@@ -61,7 +64,7 @@ final class TopicDescribeCommand extends AdminCommand {
     for (TopicDescription topic :
         name == null ? Topics.describeAll(admin) : List.of(Topics.describe(admin, name))) {
       if (name != null || !selected(topic).isEmpty()) {
-        topics.put(topic, Topics.ownConfigs(admin, topic.name()));
+        topics.put(topic, visibleConfigs(admin, topic.name()));
       }
     }
     queryLeaders(admin, topics.keySet());
@@ -87,6 +90,21 @@ final class TopicDescribeCommand extends AdminCommand {
     }
     if (isPartial) {
       System.err.println(HiddenTopics.CAUSE + "; they are left out.");
+    }
+  }
+
+  private Map<String, String> visibleConfigs(Admin admin, String topic)
+      throws CommandException, InterruptedException {
+    try {
+      return Topics.ownConfigs(admin, topic);
+    } catch (CommandException e) {
+      if (!(e.getCause() instanceof TopicAuthorizationException)) {
+        throw e;
+      }
+      hiddenConfigs.add(topic);
+      System.err.println(
+          "The configs of " + topic + " are left out; they need describe-configs on the topic.");
+      return Map.of();
     }
   }
 
@@ -124,8 +142,10 @@ final class TopicDescribeCommand extends AdminCommand {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("name", topic.name());
     document.put("id", topic.topicId().toString());
-    document.put("configs", configs);
-    document.put("commit", commitRule(topic, configs).name());
+    if (!hiddenConfigs.contains(topic.name())) {
+      document.put("configs", configs);
+      document.put("commit", commitRule(topic, configs).name());
+    }
     document.put(
         "partitions",
         selected(topic).stream().map(one -> document(one, figuresOf(topic, one))).toList());

@@ -58,11 +58,12 @@ final class TransactionAbortHangingCommand extends AdminCommand {
     try {
       ClusterCalls calls = bootstrap.calls();
       Survey survey = Survey.take(calls);
+      survey.requireAuthorized();
       survey.requireSnapshots("transaction abort-hanging");
       return HangingTransaction.findAll(calls, survey);
     } catch (IOException e) {
       throw CommandException.failed(
-          "cannot determine which transactions are hanging: " + FailureText.of(e));
+          "cannot determine which transactions are hanging: " + FailureText.of(e), e);
     }
   }
 }

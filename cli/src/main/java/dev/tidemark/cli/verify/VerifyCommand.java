@@ -7,6 +7,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.health.SizeConverter;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
 import dev.tidemark.compare.ReplicaDifference;
@@ -16,8 +17,11 @@ import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,7 +77,7 @@ public final class VerifyCommand implements Callable<Integer> {
     if (bytesPerSecond <= 0) {
       throw CommandException.usage("--max-rate must be above 0, such as 20MB/s");
     }
-    Survey survey = Survey.take(bootstrap.calls());
+    Survey survey = WaitNotice.survey(bootstrap.calls());
     survey.requireSnapshots("verify");
     if (topics.isEmpty() && survey.hidesTopics()) {
       throw CommandException.failed(
@@ -94,6 +98,17 @@ public final class VerifyCommand implements Callable<Integer> {
                 .filter(one -> selected.contains(new TopicPartition(one.topic(), one.partition())))
                 .toList());
     output.print(report, () -> printText(report));
+    Set<String> denied =
+        verdicts.stream()
+            .filter(
+                one ->
+                    one.problems().stream()
+                        .anyMatch(problem -> problem.detail().contains("not authorized")))
+            .map(PartitionVerdict::topic)
+            .collect(Collectors.toSet());
+    if (!denied.isEmpty()) {
+      throw new TopicAuthorizationException(denied);
+    }
     return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 

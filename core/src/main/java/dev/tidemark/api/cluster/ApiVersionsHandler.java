@@ -3,6 +3,7 @@ package dev.tidemark.api.cluster;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.PrincipalField;
 import dev.tidemark.protocol.SoftwareVersionField;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -66,6 +67,7 @@ public final class ApiVersionsHandler implements RequestHandler {
       response.supportedFeatures().removeIf(feature -> feature.minVersion() == 0);
     }
     SoftwareVersionField.respond(data, response);
+    PrincipalField.respond(data, response, request.client().principal());
     request.respond(response);
   }
 }

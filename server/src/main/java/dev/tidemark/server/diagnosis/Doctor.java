@@ -51,7 +51,8 @@ public final class Doctor {
       List<HangingTransaction> hanging,
       List<String> unknown) {
     List<Observation> found = new ArrayList<>();
-    NodeChecks.run(survey, found);
+    List<Observation> risks = new ArrayList<>();
+    NodeChecks.run(survey, found, risks);
     if (survey.hidesTopics()) {
       found.add(
           Observation.of(
@@ -59,14 +60,16 @@ public final class Doctor {
               "topics-hidden",
               "cluster",
               HiddenTopics.CAUSE + ", so their partitions may be offline or under-replicated.",
-              "Grant this user Describe and DescribeConfigs on all topics; see its ACLs.",
+              "Have an administrator run: tidemark acl add --principal USER --operation describe,describe-configs --topic '*'. Also look for deny ACLs.",
               "tidemark acl list"));
     }
     survey.snapshots().forEach(snapshot -> ReplicationChecks.checkRecords(snapshot, found));
     LostTailChecks.run(lostTails, found);
     hanging.forEach(one -> found.add(Observation.of(hanging(one)).in(one.topic()).grouped()));
     TopicChecks.checkIsrs(survey, found);
+    found.addAll(risks);
     survey.snapshots().forEach(snapshot -> ReplicationChecks.checkProgress(snapshot, found));
+
     TopicChecks.checkContracts(survey, found);
     List<CauseGroup> groups = CauseGroup.of(found);
     return new Diagnosis(

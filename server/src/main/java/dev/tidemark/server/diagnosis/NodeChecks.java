@@ -19,7 +19,8 @@ final class NodeChecks {
 
   private NodeChecks() {}
 
-  static void run(Survey survey, List<Observation> found) {
+  /** Adds to {@code risks} what has done no harm yet, and so ranks lower. */
+  static void run(Survey survey, List<Observation> found, List<Observation> risks) {
     ControllerReport controller = survey.controller();
     if (controller == null) {
       found.add(noController(survey));
@@ -56,8 +57,8 @@ final class NodeChecks {
         found.add(unresponsive(survey, node));
       } else {
         checkFailures(report, subject, found);
-        checkLease(survey, report, subject, found);
-        checkDisks(report, subject, found);
+        checkLease(survey, report, subject, found, risks);
+        checkDisks(report, subject, found, risks);
       }
     }
   }
@@ -123,7 +124,11 @@ final class NodeChecks {
   }
 
   private static void checkLease(
-      Survey survey, BrokerReport report, String subject, List<Observation> found) {
+      Survey survey,
+      BrokerReport report,
+      String subject,
+      List<Observation> found,
+      List<Observation> risks) {
     int id = report.node().id();
     if (!survey.isServing(id)) {
       found.add(
@@ -138,7 +143,7 @@ final class NodeChecks {
               .causedBy(new Fault.NoController()));
     }
     if (report.isLeaseOff()) {
-      found.add(
+      risks.add(
           Observation.of(
               Severity.WARNING,
               "lease-off",
@@ -149,7 +154,8 @@ final class NodeChecks {
     }
   }
 
-  private static void checkDisks(BrokerReport report, String subject, List<Observation> found) {
+  private static void checkDisks(
+      BrokerReport report, String subject, List<Observation> found, List<Observation> risks) {
     String command = "tidemark log-dirs --broker " + report.node().id();
     for (var dir : report.logDirs()) {
       double usedPercent =
@@ -177,10 +183,11 @@ final class NodeChecks {
                         Phrases.megabytes((double) dir.usableBytes())),
                 "Add space, or lower retention.bytes of the largest topics.",
                 command);
-        found.add(
-            usedPercent >= DISK_CRITICAL_PERCENT
-                ? full.proving(new Fault.Broker(report.node().id()))
-                : full);
+        if (usedPercent >= DISK_CRITICAL_PERCENT) {
+          found.add(full.proving(new Fault.Broker(report.node().id())));
+        } else {
+          risks.add(full);
+        }
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.tidemark.server.http;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.env.SuggestedCommand;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Locale;
 import java.util.function.Function;
@@ -58,15 +59,24 @@ public final class RouteRule {
       Permissions caller, AclOperation operation, ResourceType type, String name) {
     Errors error = caller.check(operation, type, name);
     if (error != Errors.NONE) {
+      boolean isCluster = type == ResourceType.CLUSTER;
       throw new HttpException(
           HttpResponseStatus.FORBIDDEN,
           error.name(),
-          "This needs %s permission on %s. See 'tidemark acl add'."
+          "%s needs %s permission on %s. To grant it: tidemark acl add --principal %s --operation %s %s"
               .formatted(
+                  caller.principal(),
                   operation,
-                  type == ResourceType.CLUSTER
-                      ? "the cluster"
-                      : type.name().toLowerCase(Locale.ROOT) + " " + name));
+                  isCluster ? "the cluster" : option(type) + " " + name,
+                  SuggestedCommand.quote(caller.principal().toString()),
+                  option(operation),
+                  isCluster
+                      ? "--cluster"
+                      : "--" + option(type) + "=" + SuggestedCommand.quote(name)));
     }
+  }
+
+  private static String option(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

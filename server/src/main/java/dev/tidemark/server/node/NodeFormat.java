@@ -19,11 +19,18 @@ import dev.tidemark.server.sasl.ScramArguments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a node's log directories, after choosing the cluster id and the initial voters. */
 final class NodeFormat {
+  /**
+   * What manuals and unexpanded scripts have in place of an id. As in Kafka, any other text is
+   * valid.
+   */
+  private static final Pattern PLACEHOLDER = Pattern.compile("CLUSTER([-_]ID)?|ID|<.*>|\\$.*");
+
   private static final String MISSING_VOTERS_OPTION =
       "specify how this controller joins: --no-initial-controllers if the cluster exists (after a disk loss, "
           + QuorumBootstrap.SEE_RUNBOOK
@@ -65,6 +72,11 @@ final class NodeFormat {
       } else if (id == null) {
         id = identity.clusterId();
       }
+    }
+    if (id != null && PLACEHOLDER.matcher(id).matches() && LogDirectories.areUnformatted(logDirs)) {
+      throw new IllegalArgumentException(
+          "the cluster id '%s' is a placeholder; 'tidemark cluster-id' prints the id of a running cluster, and 'tidemark random-uuid' generates a new one"
+              .formatted(id));
     }
     if (id == null) {
       requireNewCluster(voters);

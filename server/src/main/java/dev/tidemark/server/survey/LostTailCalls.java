@@ -14,12 +14,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the lost tail requests, which Kafka's admin client does not support. */
@@ -104,9 +107,19 @@ public final class LostTailCalls {
               + " does not support lost tails: it runs Apache Kafka or another Tidemark release");
     }
     if (!response.succeeded()) {
-      throw new IOException(response.text());
+      throw new IOException(response.text(), denialIn(response.text()));
     }
     return response;
+  }
+
+  /** These responses have a text instead of an error code. */
+  private static @Nullable Exception denialIn(String error) {
+    if (!error.startsWith("not authorized")) {
+      return null;
+    }
+    return error.endsWith("on the cluster")
+        ? Errors.CLUSTER_AUTHORIZATION_FAILED.exception()
+        : new TopicAuthorizationException(Set.of(error.substring(error.lastIndexOf(' ') + 1)));
   }
 
   private static IOException requestFailed(Node broker, String reason, IOException cause) {
