@@ -7,7 +7,7 @@ package dev.tidemark.metadata;
 public final class MetadataApplyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  MetadataApplyException(MetadataListener listener, long offset, RuntimeException cause) {
+  MetadataApplyException(MetadataListener listener, long offset, Throwable cause) {
     super(
         "%s failed to apply the metadata up to offset %d: %s"
             .formatted(listener.getClass().getSimpleName(), offset, cause),

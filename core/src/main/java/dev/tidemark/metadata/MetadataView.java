@@ -92,9 +92,11 @@ public final class MetadataView {
     for (MetadataListener listener : listeners) {
       try {
         listener.onMetadataUpdate(delta, newImage);
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         image = applied; // heartbeats go on while the node stops, and must not acknowledge this
-
+        if (e instanceof Error && !(e instanceof StackOverflowError)) {
+          throw e; // already fatal
+        }
         throw new MetadataApplyException(listener, newImage.provenance().lastContainedOffset(), e);
       }
     }

@@ -3,6 +3,7 @@ package dev.tidemark.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -81,5 +82,23 @@ class MetadataViewTest {
         .isInstanceOf(MetadataApplyException.class);
 
     assertThat(view.image().offset()).isZero();
+  }
+
+  @Test
+  void anErrorDoesNotCountAsAppliedEitherAndAStackOverflowStopsTheNode() {
+    for (Error error : List.of(new NoClassDefFoundError(), new StackOverflowError())) {
+      MetadataView view = new MetadataView();
+      view.addListener(
+          (delta, image) -> {
+            throw error;
+          });
+
+      assertThatThrownBy(
+              () -> change(view, new TopicRecord().setName("t").setTopicId(new Uuid(1, 1))))
+          .isInstanceOf(
+              error instanceof StackOverflowError ? MetadataApplyException.class : Error.class);
+
+      assertThat(view.image().offset()).isEqualTo(-1);
+    }
   }
 }
