@@ -168,6 +168,8 @@ class EverydayUseTest {
 
     assertThat(output("consume ledger --last 3 -e --isolation-level read_committed"))
         .isEqualTo("b\nc\nd\n");
+    assertThat(output("consume ledger --consistency linearizable --isolation-level read_committed"))
+        .isEqualTo("a\nb\nc\nd\n");
     assertThat(output("consume ledger --last 2 -e")).isEqualTo("d\naborted\n");
   }
 

@@ -125,15 +125,11 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private int readConsistently() throws CommandException {
     consistent.validate();
-    if (isolation == IsolationLevel.READ_COMMITTED) {
-      throw CommandException.usage(
-          "--isolation-level read_committed cannot be combined with a consistency level; use the HTTP API, or the topic config tidemark.read.max.staleness.ms");
-    }
     if (group != null) {
       throw CommandException.usage(
           "--group cannot be combined with a consistency level; for groups, set the topic config tidemark.read.max.staleness.ms");
     }
-    Properties configs = bootstrap.clientProperties(properties);
+    Properties configs = clientConfigs();
     if (timeoutMs != Long.MAX_VALUE) {
       configs.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
     }
@@ -156,17 +152,22 @@ public final class ConsumeCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private Properties consumerConfigs() throws CommandException {
+  private Properties clientConfigs() throws CommandException {
     Properties configs = bootstrap.clientProperties(properties);
+    if (isolation != null) {
+      configs.put("isolation.level", isolation.toString());
+    }
+    return configs;
+  }
+
+  private Properties consumerConfigs() throws CommandException {
+    Properties configs = clientConfigs();
     String reset = start.fromBeginning || start.seeks() ? "earliest" : "latest";
     resetsItself =
         group == null
             && !configs.containsKey("group.id")
             && !configs.containsKey("auto.offset.reset");
     configs.putIfAbsent("auto.offset.reset", resetsItself ? "none" : reset);
-    if (isolation != null) {
-      configs.put("isolation.level", isolation.toString());
-    }
     configs.putIfAbsent("default.api.timeout.ms", "30000");
     configs.putIfAbsent("allow.auto.create.topics", "false");
     if (group == null) {
