@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -185,9 +188,63 @@ class BackupTest {
     }
     Files.write(segment(work, "one", "two"), new byte[3]);
 
-    assertThatThrownBy(() -> start(work)).hasMessageContaining("meta.properties");
+    assertThatThrownBy(() -> start(work)).hasMessageContaining("'tidemark restore' again");
     restore().requireSuccess();
 
     requireRecords();
+  }
+
+  @Test
+  void aCopiedIdentityDoesNotMakeAnInterruptedRestoreStart() throws Exception {
+    restore().requireSuccess();
+    for (String dir : List.of("one", "two")) {
+      Files.createFile(work.resolve(dir + "/meta.properties.restoring"));
+    }
+    Files.write(segment(work, "one", "two"), new byte[0]);
+
+    assertThatThrownBy(() -> start(work).kill()).hasMessageContaining("'tidemark restore' again");
+    restore().requireSuccess();
+
+    requireRecords();
+  }
+
+  @Test
+  void aRestoreThatCompletedOnlyOneDirectoryCanBeRunAgainUnlessThatHasChanged() throws Exception {
+    restore().requireSuccess();
+    Files.move(work.resolve("one/meta.properties"), work.resolve("one/meta.properties.restoring"));
+    Path identity = work.resolve("two/meta.properties");
+    String text = Files.readString(identity);
+    Files.writeString(identity, text + "#");
+    assertThat(restore().err()).contains("not empty");
+    Files.writeString(identity, text);
+
+    restore().requireSuccess();
+
+    requireRecords();
+  }
+
+  @Test
+  void aBackupWithoutTheMetadataLogIsRejected() throws Exception {
+    run(
+            "backup",
+            "--config",
+            config(original),
+            "--to",
+            work.resolve("part"),
+            "--override",
+            "log.dirs=" + original.resolve("two"))
+        .requireRejected(1, "no metadata log");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aBackupIsAsPrivateAsItsLogDirectory() throws Exception {
+    var ownerOnly = PosixFilePermissions.fromString("rwx------");
+    Files.setPosixFilePermissions(original.resolve("one"), ownerOnly);
+
+    run("backup", "--config", config(original), "--to", work.resolve("private")).requireSuccess();
+
+    assertThat(Files.getPosixFilePermissions(work.resolve("private/log-dir-0")))
+        .isEqualTo(ownerOnly);
   }
 }

@@ -23,6 +23,9 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
 
   public static final String FILE = "meta.properties";
 
+  /** The name of {@link #FILE} until a restore is complete. */
+  public static final String RESTORING_FILE = FILE + ".restoring";
+
   private static final String WRITER = "Written by Tidemark";
   private static final String FORMAT_KEY = "tidemark.format.version";
 
@@ -50,6 +53,15 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
             "%s has no %s but is not empty (it contains %s). Nothing was changed; choose an empty directory."
                 .formatted(dir.path(), FILE, name));
       }
+    }
+  }
+
+  /** Throws {@link LogDirRejectedException} if the directory holds only part of a backup. */
+  static void requireNoInterruptedRestore(Directory dir) throws IOException {
+    if (dir.exists(RESTORING_FILE)) {
+      throw new LogDirRejectedException(
+          "%s is incomplete, because a restore was interrupted (it contains %s): run 'tidemark restore' again."
+              .formatted(dir.path(), RESTORING_FILE));
     }
   }
 

@@ -65,6 +65,7 @@ public final class LogDirectories {
     List<Optional<LogDirIdentity>> found = new ArrayList<>();
     for (Directory dir : dirs) {
       dir.create();
+      LogDirIdentity.requireNoInterruptedRestore(dir);
       Optional<LogDirIdentity> identity = LogDirIdentity.read(dir);
       if (identity.isPresent()) {
         requireOwnedBy(dir, identity.get(), clusterId, nodeId);
@@ -144,6 +145,7 @@ public final class LogDirectories {
   public static List<LogDirIdentity> load(List<Directory> dirs, int nodeId) throws IOException {
     List<LogDirIdentity> identities = new ArrayList<>();
     for (Directory dir : dirs) {
+      LogDirIdentity.requireNoInterruptedRestore(dir);
       LogDirIdentity identity = LogDirIdentity.read(dir).orElse(null);
       if (identity == null) {
         throw new LogDirRejectedException(

@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -30,6 +31,8 @@ import picocli.CommandLine.Option;
     name = "backup",
     description = "Copies the log directories of a stopped node, and verifies the copy.")
 public final class BackupCommand implements Callable<Integer> {
+  private static final String METADATA_LOG = Topic.CLUSTER_METADATA_TOPIC_PARTITION.toString();
+
   @ArgGroup(exclusive = false)
   @Nullable ConfigOptions options;
 
@@ -79,6 +82,12 @@ public final class BackupCommand implements Callable<Integer> {
     List<LogDirTree> trees = new ArrayList<>();
     for (Path logDir : node.logDirs()) {
       trees.add(LogDirTree.of(logDir));
+    }
+    if (node.config().cluster().isController()
+        && !trees.get(0).directories().contains(METADATA_LOG)) {
+      throw CommandException.failed(
+          trees.get(0).root()
+              + " has no metadata log, so the node could not start from this backup; use the log.dirs that it runs with, in the same order");
     }
     long bytes = trees.stream().mapToLong(LogDirTree::bytes).sum();
     prepareTarget(node, backup, bytes);
@@ -160,6 +169,7 @@ public final class BackupCommand implements Callable<Integer> {
   private static BackupManifest.LogDir copy(LogDirTree tree, Path target, FileCopier copier)
       throws IOException {
     new FileDirectory(target).create();
+    restrictLike(tree.root(), target);
     for (String directory : tree.directories()) {
       new FileDirectory(target.resolve(directory)).create();
     }
@@ -175,5 +185,16 @@ public final class BackupCommand implements Callable<Integer> {
               copier.copy(source, target.resolve(path), modifiedMs)));
     }
     return new BackupManifest.LogDir(tree.root().toString(), tree.directories(), files);
+  }
+
+  /** Keeps records and SCRAM keys from users who cannot read the log directory. */
+  private static void restrictLike(Path logDir, Path copy) {
+    try {
+      Files.setPosixFilePermissions(copy, Files.getPosixFilePermissions(logDir));
+    } catch (IOException | UnsupportedOperationException e) {
+      System.err.println(
+          "Could not give %s the permissions of %s; check who can read it."
+              .formatted(copy, logDir));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.cli.backup;
 
+import static dev.tidemark.logdir.LogDirIdentity.RESTORING_FILE;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.backup.BackupManifest.StoredFile;
@@ -32,8 +33,6 @@ import picocli.CommandLine.Option;
     description =
         "Verifies a backup, and copies it into the empty log directories of a stopped node.")
 public final class RestoreCommand implements Callable<Integer> {
-  private static final String PENDING_IDENTITY = LogDirIdentity.FILE + ".restoring";
-
   /** The node usually runs as another user, who must own the files. */
   private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
@@ -56,8 +55,9 @@ public final class RestoreCommand implements Callable<Integer> {
         createLikeParent(logDir);
       }
       node.lock();
+      boolean wasInterrupted = Files.exists(logDirs.get(0).resolve(RESTORING_FILE));
       for (int i = 0; i < logDirs.size(); i++) {
-        requireEmptyOrInterrupted(logDirs.get(i), manifest.logDirs().get(i));
+        requireEmptyOrInterrupted(logDirs.get(i), manifest.logDirs().get(i), wasInterrupted);
       }
       FileCopier.verifyBackup(from, manifest);
       restore(manifest, logDirs);
@@ -103,12 +103,14 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static void requireEmptyOrInterrupted(Path logDir, BackupManifest.LogDir expected)
+  private static void requireEmptyOrInterrupted(
+      Path logDir, BackupManifest.LogDir expected, boolean wasInterrupted)
       throws IOException, CommandException {
     Set<String> found = new TreeSet<>(LogDirTree.of(logDir).paths());
-    if (found.contains(PENDING_IDENTITY)) {
+    if (found.remove(RESTORING_FILE)
+        || (wasInterrupted && !found.isEmpty() && isRestored(logDir, expected))) {
       expected.directories().forEach(found::remove);
-      expected.files().forEach(file -> found.remove(pendingPath(file)));
+      expected.files().forEach(file -> found.remove(file.path()));
     }
     if (!found.isEmpty()) {
       throw CommandException.failed(
@@ -117,13 +119,35 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
+  /**
+   * Whether the directory has all files of the backup, so that copying them again loses nothing.
+   */
+  private static boolean isRestored(Path logDir, BackupManifest.LogDir expected) {
+    FileCopier pass =
+        new FileCopier(
+            "Verifying " + logDir, expected.files().stream().mapToLong(StoredFile::bytes).sum());
+    try {
+      for (StoredFile file : expected.files()) {
+        pass.verify(logDir.resolve(file.path()), file);
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private static String pendingPath(StoredFile file) {
-    return file.path().equals(LogDirIdentity.FILE) ? PENDING_IDENTITY : file.path();
+    return file.path().equals(LogDirIdentity.FILE) ? RESTORING_FILE : file.path();
   }
 
   private void restore(BackupManifest manifest, List<Path> logDirs) throws IOException {
     for (Path logDir : logDirs) {
-      new FileDirectory(logDir).open(PENDING_IDENTITY, OpenMode.READ_WRITE).close();
+      FileDirectory directory = new FileDirectory(logDir);
+      if (directory.exists(LogDirIdentity.FILE)) {
+        directory.rename(LogDirIdentity.FILE, RESTORING_FILE);
+      }
+      directory.open(RESTORING_FILE, OpenMode.READ_WRITE).close();
+      directory.sync();
     }
     FileCopier copier = new FileCopier("Copying and verifying", 2 * manifest.totalBytes());
     for (int i = 0; i < logDirs.size(); i++) {
@@ -132,7 +156,7 @@ public final class RestoreCommand implements Callable<Integer> {
     // The first directory comes last, since the node does not start without its metadata log.
     for (int i = logDirs.size() - 1; i >= 0; i--) {
       FileDirectory logDir = new FileDirectory(logDirs.get(i));
-      logDir.rename(PENDING_IDENTITY, LogDirIdentity.FILE);
+      logDir.rename(RESTORING_FILE, LogDirIdentity.FILE);
       logDir.sync();
     }
   }
