@@ -156,7 +156,7 @@ final class KeyedProduce {
             : new HttpException(
                 HttpResponseStatus.GATEWAY_TIMEOUT,
                 "PARTIAL_WRITE",
-                "The write failed in %d of %d partitions. See 'partitions', and send only the failed records again."
+                "The write failed in %d of %d partitions. See 'partitions': records marked retriable were not written, but other failed ones may have been."
                     .formatted(failed.size(), indexes.size()));
     return error.reply(this::writePartitions);
   }

@@ -15,6 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -26,6 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends batches to their leader in a Produce request. It uses this node's credentials, so the HTTP
@@ -68,7 +73,7 @@ final class ProduceForwarder {
     CompletableFuture<Map<Integer, PartitionProduceResponse>> responses =
         leader == null
             ? CompletableFuture.failedFuture(notSent(leaderId, "it has no inter-broker listener"))
-            : CompletableFuture.supplyAsync(() -> call(produce, leader, batches), threads);
+            : withinDeadline(produce, leaderId, () -> call(produce, leader, batches));
     Map<Integer, CompletableFuture<Written>> results = new HashMap<>();
     for (int partition : batches.keySet()) {
       results.put(
@@ -78,11 +83,39 @@ final class ProduceForwarder {
     return results;
   }
 
+  /**
+   * Runs a call, and keeps the request's deadline even if a frozen leader blocks this thread or all
+   * of them. A call that is still queued then is dropped with its batches.
+   */
+  private <T> CompletableFuture<T> withinDeadline(
+      ProduceCall produce, int leaderId, Supplier<T> call) {
+    AtomicReference<@Nullable Supplier<T>> queued = new AtomicReference<>(call);
+    CompletableFuture<T> result =
+        CompletableFuture.supplyAsync(
+            () -> {
+              Supplier<T> taken = queued.getAndSet(null);
+              if (taken == null) {
+                throw expired(leaderId);
+              }
+              return taken.get();
+            },
+            threads);
+    Runnable expire =
+        () ->
+            result.completeExceptionally(
+                queued.getAndSet(null) == null
+                    ? notAcknowledged(leaderId, "no response in time")
+                    : expired(leaderId));
+    long delayMs = produce.deadline().remainingMs() + RecordRoutes.GRACE_MS;
+    Future<?> timer = produce.call().loop().schedule(expire, delayMs, TimeUnit.MILLISECONDS);
+    return result.whenComplete((value, failure) -> timer.cancel(false));
+  }
+
   private static Map<Integer, PartitionProduceResponse> call(
       ProduceCall produce, Node leader, Map<Integer, ByteBuffer> batches) {
     int timeoutMs = produce.deadline().remainingMs();
     if (timeoutMs == 0) {
-      throw notSent(leader.id(), "timeout-ms passed first");
+      throw expired(leader.id());
     }
     TopicProduceData topic = new TopicProduceData().setName(produce.topic());
     batches.forEach(
@@ -115,11 +148,19 @@ final class ProduceForwarder {
     } catch (ConnectException e) {
       throw notSent(leader.id(), "it accepts no connection");
     } catch (IOException e) {
-      throw HttpException.unknownOutcome(
-          Errors.NETWORK_EXCEPTION,
-          "Broker %d did not acknowledge the records (%s), but may still commit them. A retry can duplicate them."
-              .formatted(leader.id(), e.getMessage()));
+      throw notAcknowledged(leader.id(), String.valueOf(e.getMessage()));
     }
+  }
+
+  private static HttpException notAcknowledged(int leaderId, String cause) {
+    return HttpException.unknownOutcome(
+        Errors.NETWORK_EXCEPTION,
+        "Broker %d did not acknowledge the records (%s), but may still commit them. A retry can duplicate them."
+            .formatted(leaderId, cause));
+  }
+
+  private static HttpException expired(int leaderId) {
+    return notSent(leaderId, "timeout-ms passed first");
   }
 
   private static HttpException notSent(int leaderId, String cause) {

@@ -8,6 +8,10 @@ import dev.tidemark.testing.Http;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -165,6 +169,41 @@ class TopicRoutesTest extends HttpCluster {
       get(base(1) + "/v1/topics", 429);
     } finally {
       quota("request_percentage", null);
+    }
+  }
+
+  @Test
+  void aWriteKeepsItsTimeoutWhileAFrozenLeaderOccupiesAllForwardingThreads() throws Exception {
+    String url = spread("frozen") + "/records";
+    String body = keyed(i -> "v");
+    int localRecords = postJson(url, body, 200).at("/partitions/0/indexes").size();
+    CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+    CompletableFuture<Boolean> thawed = new CompletableFuture<>();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      var unused =
+          threads.submit(
+              () -> BROKERS.get(2).query(node -> frozen.complete(true) && thawed.join()));
+      frozen.get();
+      for (int i = 0; i < 20; i++) {
+        var unusedWrite = threads.submit(() -> postJson(url + "?timeout-ms=60000", body, 200));
+      }
+      Await.until(
+          "the local writes",
+          () ->
+              get(records(1, "frozen") + "?offset=latest", 200).get("highWatermark").asInt()
+                  > 21 * localRecords);
+
+      JsonNode partial =
+          threads
+              .submit(() -> postJson(url + "?timeout-ms=300", body, 504))
+              .get(10, TimeUnit.SECONDS);
+
+      assertThat(partial.at("/partitions/2/retriable").asBoolean()).isTrue();
+    } finally {
+      thawed.complete(true);
+      threads.shutdown();
+      assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
     }
   }
 }
