@@ -11,15 +11,19 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A partition as server-sent events. Each event is the response of one read, and its id is the
- * offset at which a client resumes.
+ * offset at which a client resumes, with the token that identifies the log that it has read.
  */
 final class EventStream implements HttpReply.Parts {
   /** The longest silence, well below the idle timeout of common proxies. */
   private static final int HEARTBEAT_MS = 15_000;
+
+  private static final Pattern ID = Pattern.compile("([0-9]{1,18})(?:\\.(.+))?");
 
   private final HttpCall call;
   private final IntFunction<RecordPoll> newPoll;
@@ -55,11 +59,16 @@ final class EventStream implements HttpReply.Parts {
 
   private ReadRequest resumed(ReadRequest request) {
     String id = call.header("Last-Event-ID");
-    if (!id.matches("[0-9]{0,18}")) {
-      throw HttpException.invalid(
-          "Last-Event-ID is not an offset. Send the id of the last event, or omit the header.");
+    if (id.isEmpty()) {
+      return request;
     }
-    return id.isEmpty() ? request : request.from(Long.parseLong(id), request.read().token());
+    Matcher parts = ID.matcher(id);
+    if (!parts.matches()) {
+      throw HttpException.invalid(
+          "Last-Event-ID does not start with an offset. Send the id of the last event, or omit the header.");
+    }
+    String token = parts.group(2);
+    return request.from(Long.parseLong(parts.group(1)), token == null ? null : Tokens.parse(token));
   }
 
   @Override
@@ -91,7 +100,9 @@ final class EventStream implements HttpReply.Parts {
 
   private byte[] event(RecordPage page) {
     next = page.next();
-    return frame("id: " + page.next().read().offset(), page.reply());
+    String token = Tokens.text(page.next().reached());
+    return frame(
+        "id: " + page.next().read().offset() + (token == null ? "" : "." + token), page.reply());
   }
 
   /** A JSON reply is one line with its line break, so a record's content cannot start a field. */

@@ -2,6 +2,8 @@ package dev.tidemark.server.records;
 
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Position;
+import dev.tidemark.freshness.RecordResult.TokenRejected;
+import dev.tidemark.freshness.TokenVerdict;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.Parameters;
 import java.util.List;
@@ -12,8 +14,14 @@ import org.jspecify.annotations.Nullable;
  * The validated parameters of a read.
  *
  * @param base64 whether keys and values are returned in Base64 even if they are valid text
+ * @param reached the position of the earlier page that this read continues, if any
  */
-record ReadRequest(ContractRead read, String consistency, int maxRecords, boolean base64) {
+record ReadRequest(
+    ContractRead read,
+    String consistency,
+    int maxRecords,
+    boolean base64,
+    @Nullable Position reached) {
   private static final int DEFAULT_BYTES = 256 << 10;
   private static final int MAX_BYTES = 1 << 20;
   private static final int DEFAULT_RECORDS = 500;
@@ -52,18 +60,36 @@ record ReadRequest(ContractRead read, String consistency, int maxRecords, boolea
         read,
         level,
         parameters.number("max-records", 1, RecordRoutes.MAX_RECORDS, DEFAULT_RECORDS),
-        parameters.choice("encoding", "auto", "base64").equals("base64"));
+        parameters.choice("encoding", "auto", "base64").equals("base64"),
+        null);
+  }
+
+  /** The same read after a page that reached {@code position}, which replaces an older token. */
+  ReadRequest from(long offset, @Nullable Position position) {
+    Position token = read.token();
+    if (token != null
+        && position != null
+        && position.topicId().equals(token.topicId())
+        && position.leaderEpoch() >= token.leaderEpoch()
+        && position.offset() > token.offset()) {
+      token = position;
+    }
+    return new ReadRequest(
+        copy(offset, token, read.maxBytes(), 0),
+        consistency,
+        maxRecords,
+        base64,
+        position == null ? reached : position);
   }
 
   /**
-   * The same read from another offset. A read with a token goes on with the newer {@code token}.
+   * Throws a 409 error if the offset belongs to an earlier topic, where going on would skip
+   * records.
    */
-  ReadRequest from(long offset, @Nullable Position token) {
-    return new ReadRequest(
-        copy(offset, read.token() == null ? null : token, read.maxBytes(), 0),
-        consistency,
-        maxRecords,
-        base64);
+  void requireSameTopic(@Nullable Position served) {
+    if (reached != null && served != null && !reached.topicId().equals(served.topicId())) {
+      throw RecordErrors.of(new TokenRejected(TokenVerdict.TOPIC_REPLACED, null));
+    }
   }
 
   /** The read with at most {@code maxBytes}, waiting up to {@code waitMs} for a batch. */

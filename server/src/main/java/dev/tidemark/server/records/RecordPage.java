@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  */
 record RecordPage(HttpReply reply, boolean isEmpty, ReadRequest next) {
   static RecordPage of(ReadRequest request, Served served, int brokerId) {
+    request.requireSameTopic(served.position());
     RecordsJson[] records = new RecordsJson[1];
     HttpReply reply =
         HttpReply.json(

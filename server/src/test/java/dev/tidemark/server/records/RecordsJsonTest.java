@@ -25,7 +25,7 @@ class RecordsJsonTest {
   private static String decode(ByteBuffer batches) {
     ReadRequest request =
         new ReadRequest(
-            new ContractRead("t", 0, 0, 1, -1, null, false, false, 1), "eventual", 10, false);
+            new ContractRead("t", 0, 0, 1, -1, null, false, false, 1), "eventual", 10, false, null);
     Served served = new Served(batches, 0, 1, 0, 0, 1, new StableRange(1, List.of()), null, 0);
     return new String(
         HttpReply.json(

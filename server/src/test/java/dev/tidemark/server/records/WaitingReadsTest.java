@@ -16,12 +16,16 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
@@ -108,9 +112,9 @@ class WaitingReadsTest extends HttpCluster {
     post(url, "old", 200);
     try (Stream<String> stream = open(events(url) + "?offset=latest&duration-ms=60000")) {
       Iterator<String> lines = stream.iterator();
-      assertThat(nextEvent(lines)).startsWith("id: 1\ndata: {\"records\":[]");
+      assertThat(nextEvent(lines)).startsWith("id: 1.").contains("\ndata: {\"records\":[]");
       post(url, "new\r\n\nid: 7" + "x".repeat(100_000), 200);
-      assertThat(nextEvent(lines)).startsWith("id: 2\n").contains("new");
+      assertThat(nextEvent(lines)).startsWith("id: 2.").contains("new");
       assertThat(
               Http.send("GET", events(url) + "?duration-ms=1", new byte[0], "Last-Event-ID", "1")
                   .body())
@@ -150,5 +154,47 @@ class WaitingReadsTest extends HttpCluster {
       }
     }
     Await.until("a free slot", () -> Http.get(url + "?wait-ms=1").statusCode() == 200);
+  }
+
+  private static HttpResponse<String> reconnect(String url, String stream) throws Exception {
+    String id = stream.lines().findFirst().orElseThrow().substring("id: ".length());
+    return Http.send("GET", url, new byte[0], "Last-Event-ID", id);
+  }
+
+  @Test
+  void aStreamDoesNotResumeInARecreatedTopic() throws Exception {
+    String url = create("recreated", 1);
+    post(url, "old", 200);
+    String events = events(url) + "?duration-ms=1";
+    String stream = Http.get(events).body();
+    assertThat(reconnect(events, stream).body()).startsWith("id: 1").doesNotContain("\"old\"");
+    admin.deleteTopics(List.of("recreated")).all().get();
+    Await.until("the deletion", () -> Http.get(url).statusCode() == 404);
+    create("recreated", 1);
+    post(url, "skipped", 200);
+    post(url, "second", 200);
+
+    assertThat(OpenApi.check(reconnect(events, stream), 409).get("error").asText())
+        .isEqualTo("TOPIC_REPLACED");
+  }
+
+  @Test
+  void aSessionResumesWithItsLatestTokenAfterTheFirstHasExpired() throws Exception {
+    String url = create("session", 1);
+    String token = post(url, "old", 200).get("token").asText();
+    TopicPartition partition = new TopicPartition("session", 0);
+    admin
+        .alterPartitionReassignments(
+            Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(2)))))
+        .all()
+        .get();
+    String moved = records(2, "session");
+    Await.until("the new leader", () -> post(moved, "seen").statusCode() == 200);
+    String events = events(moved) + "?duration-ms=1&token=" + token;
+    String stream = Http.get(events).body();
+    admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1))).all().get();
+    post(moved, "missed", 200);
+
+    assertThat(reconnect(events, stream).body()).contains("missed").doesNotContain("\"seen\"");
   }
 }
