@@ -34,7 +34,7 @@ final class Console extends Workload {
         Three idle nodes with 2,000 partitions in topics of 20, and half as many groups, each with
         offsets in one topic. `doctor` runs 5 times, including its JVM's start. Headless Chromium
         loads each page 5 times without a cache, until its data is drawn, and then keeps it open for
-        30 s. CPU is the sum of the nodes, without JIT compilation and without the browser.
+        60 s. CPU is the sum of the nodes, without JIT compilation and without the browser.
         """);
   }
 
@@ -145,7 +145,7 @@ final class Console extends Workload {
   }
 
   private static double openSeconds(Trial trial) {
-    return trial.sizing.seconds(30);
+    return trial.sizing.seconds(60);
   }
 
   private static void recordCpu(Trial trial, Cluster cluster, String page) throws Exception {
