@@ -262,8 +262,14 @@ tests:
   - name: Finding, once for all brokers that report it
     interval: 1m
     input_series:
-      - { series: 'tidemark_finding_rank{instance="b1", check="disk-full", severity="critical", subject="broker 3"}', values: _x10 1x10 }
-      - { series: 'tidemark_finding_rank{instance="b2", check="disk-full", severity="critical", subject="broker 3"}', values: _x10 1x10 }
+      - {
+          series: 'tidemark_finding_rank{instance="b1", check="disk-full", severity="critical", subject="broker 3"}',
+          values: _x10 1x10,
+        }
+      - {
+          series: 'tidemark_finding_rank{instance="b2", check="disk-full", severity="critical", subject="broker 3"}',
+          values: _x10 1x10,
+        }
     alert_rule_test:
       - { alertname: TidemarkFinding, eval_time: 8m }
       - alertname: TidemarkFinding
