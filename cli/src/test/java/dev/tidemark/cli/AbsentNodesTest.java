@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +114,45 @@ class AbsentNodesTest {
               assertThat(one.get("why").asText()).startsWith("broker 3 at ");
             });
     assertThat(json.err()).contains("Incomplete list: broker 3 at ");
+  }
+
+  @Test
+  void adviceFitsAStoppedBrokerAndThenAStoppedController() throws Exception {
+    BrokerProcess asked = running.get(1);
+    run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
+    Await.until("all replicas", () -> run(asked, "verify", "tides").exitCode() == 0);
+    SoftAssertions softly = new SoftAssertions();
+
+    stop(2);
+    Await.until("the fencing", () -> run(asked, "doctor").out().contains("broker-fenced"));
+    softly.assertThat(run(asked, "doctor").out()).contains("add a broker, then use 'broker drain'");
+    softly
+        .assertThat(run(asked, "verify").out())
+        .contains("'tidemark doctor'")
+        .doesNotContain("repair damage");
+
+    stop(0);
+    Await.until("the lease's end", () -> run(asked, "doctor").out().contains("lease-expired"));
+    softly
+        .assertThat(run(asked, "catch-up", "--sample", "100ms").out())
+        .contains("'tidemark doctor'")
+        .doesNotContain("There are no followers");
+    softly.assertAll();
+  }
+
+  @Test
+  void aContractDoesNotCountOnALeaderThatDoesNotServe() throws Exception {
+    BrokerProcess asked = running.get(1);
+    run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
+    Await.until("a full ISR", () -> run(asked, "contract", "tides").out().contains("waits for 3"));
+
+    running.remove(0).kill();
+    Await.until(
+        "the leases' end", () -> run(asked, "doctor").out().contains("no partition serves"));
+
+    assertThat(run(asked, "contract", "tides").requireSuccess().out())
+        .startsWith("tides: writes may fail now")
+        .contains("The leader of tides-0 does not respond or has no lease");
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -94,6 +95,15 @@ public final class Topics {
       throws CommandException, InterruptedException {
     for (String name : names) {
       TopicDescription unused = describe(admin, name);
+    }
+  }
+
+  /** Fails unless the survey has this topic. A survey also lacks the topics that ACLs hide. */
+  public static void requireSurveyed(ClusterCalls calls, Survey survey, String name)
+      throws CommandException, IOException {
+    if (!survey.topicConfigs().containsKey(name)) {
+      HiddenTopics.requireDescribeAllowed(calls, name);
+      throw unknown(name);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.failover.MoveProgress.Outcome;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.HiddenTopics;
 import dev.tidemark.server.survey.LostTailCalls;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
@@ -86,6 +87,9 @@ public final class FailoverCommand implements Callable<Integer> {
     ClusterCalls calls = bootstrap.calls();
     Survey survey = WaitNotice.survey(calls);
     survey.requireSnapshots("failover");
+    if (only != null && !survey.partitions().containsKey(only)) {
+      HiddenTopics.requireDescribeAllowed(calls, only.topic());
+    }
     Integer target = to == null ? null : survey.broker(to).id();
     FailoverPlan plan =
         only == null

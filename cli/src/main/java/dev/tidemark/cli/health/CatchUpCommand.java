@@ -110,8 +110,8 @@ public final class CatchUpCommand implements Callable<Integer> {
     Survey first = WaitNotice.survey(calls);
     first.requireSnapshots("catch-up without --write-rate");
     Node only = broker == null ? null : first.broker(broker);
-    if (topic != null && !first.topicConfigs().containsKey(topic)) {
-      throw Topics.unknown(topic);
+    if (topic != null) {
+      Topics.requireSurveyed(calls, first, topic);
     }
     System.err.println("Measuring for " + Phrases.number(sample.toMillis() / 1e3) + " s...");
     Thread.sleep(sample.toMillis());
@@ -133,7 +133,10 @@ public final class CatchUpCommand implements Callable<Integer> {
             .count();
     List<String> unknown = new ArrayList<>();
     if (missing > 0) {
-      unknown.add("Partitions left out for lack of a responsive leader: " + missing + ".");
+      unknown.add(
+          "Partitions left out for lack of a responsive leader: "
+              + missing
+              + ". See 'tidemark doctor'.");
     }
     if (topic == null && last.hidesTopics()) {
       unknown.add(HiddenTopics.CAUSE + "; they are left out.");
@@ -154,7 +157,10 @@ public final class CatchUpCommand implements Callable<Integer> {
           one.basis());
     }
     if (report.followers().isEmpty()) {
-      System.out.println("There are no followers to measure.");
+      System.out.println(
+          report.unknown().isEmpty()
+              ? "There are no followers to measure."
+              : "No follower could be measured.");
     } else {
       table.print();
     }

@@ -10,6 +10,8 @@ import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.Finding;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
@@ -19,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -68,15 +72,13 @@ public final class ContractCommand implements Callable<Integer> {
     for (String text : required) {
       requirements.put(text, parse(text));
     }
-    Survey survey = WaitNotice.survey(bootstrap.calls());
-    List<Contract> contracts =
-        survey.contracts().stream()
-            .filter(
-                one -> topic == null ? !Topic.isInternal(one.topic()) : one.topic().equals(topic))
-            .toList();
-    if (contracts.isEmpty() && topic != null) {
-      throw Topics.unknown(topic);
+    ClusterCalls calls = bootstrap.calls();
+    Survey survey = WaitNotice.survey(calls);
+    if (topic != null) {
+      Topics.requireSurveyed(calls, survey, topic);
     }
+    List<Contract> contracts =
+        survey.contracts().stream().filter(one -> isSelected(one.topic())).toList();
     List<String> unmet = new ArrayList<>();
     requirements.forEach(
         (text, isMet) ->
@@ -84,6 +86,12 @@ public final class ContractCommand implements Callable<Integer> {
                 .filter(isMet.negate())
                 .forEach(one -> unmet.add(one.topic() + " does not promise " + text)));
     List<String> unknown = unknown(survey);
+    List<TopicPartition> unserved = unserved(survey);
+    if (!unserved.isEmpty()) {
+      unknown.add(
+          "The leader of %s does not respond or has no lease, so the ISR may be stale."
+              .formatted(Phrases.firstAndCount(unserved)));
+    }
     if (topic == null && survey.hidesTopics()) {
       unknown.add(HiddenTopics.CAUSE + ".");
       requirements
@@ -102,7 +110,7 @@ public final class ContractCommand implements Callable<Integer> {
               System.out.println(
                   contract.topic() + " promises " + String.join(", ", required) + ".");
             } else {
-              print(contract);
+              print(contract, unserved);
             }
           }
           unknown.forEach(line -> System.out.println("Not known: " + line));
@@ -150,15 +158,39 @@ public final class ContractCommand implements Callable<Integer> {
     return unknown;
   }
 
-  private void print(Contract contract) {
-    System.out.println(
-        contract.topic()
-            + ": "
-            + (contract.copiesNow() == 0
-                ? "acks=all is rejected now"
-                : "acks=all now waits for "
-                    + contract.copiesNow()
-                    + (contract.copiesNow() == 1 ? " replica" : " replicas")));
+  private boolean isSelected(String name) {
+    return topic == null ? !Topic.isInternal(name) : name.equals(topic);
+  }
+
+  /** The selected partitions whose leader does not serve, although the metadata still names it. */
+  private List<TopicPartition> unserved(Survey survey) {
+    return survey.partitions().entrySet().stream()
+        .filter(one -> isSelected(one.getKey().topic()))
+        .filter(one -> isOutOfService(survey, one.getValue().leader()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** A broker that denied its report may well be serving. */
+  private static boolean isOutOfService(Survey survey, int leader) {
+    Throwable failure = survey.unresponsive().get(leader);
+    boolean isDenied = failure != null && failure.getCause() instanceof AuthorizationException;
+    return leader >= 0 && !survey.isServing(leader) && !isDenied;
+  }
+
+  private static String availability(Contract contract, List<TopicPartition> unserved) {
+    int copies = contract.copiesNow();
+    if (copies == 0) {
+      return "acks=all is rejected now";
+    }
+    if (unserved.stream().anyMatch(one -> one.topic().equals(contract.topic()))) {
+      return "writes may fail now, because a leader does not serve; see 'tidemark doctor'";
+    }
+    return "acks=all now waits for " + copies + (copies == 1 ? " replica" : " replicas");
+  }
+
+  private void print(Contract contract, List<TopicPartition> unserved) {
+    System.out.println(contract.topic() + ": " + availability(contract, unserved));
     TextTable table = new TextTable("PROMISE", "STATE", "ENFORCED-BY");
     contract
         .durability()

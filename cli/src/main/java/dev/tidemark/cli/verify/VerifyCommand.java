@@ -12,6 +12,7 @@ import dev.tidemark.cli.health.SizeConverter;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
@@ -77,13 +78,14 @@ public final class VerifyCommand implements Callable<Integer> {
     if (bytesPerSecond <= 0) {
       throw CommandException.usage("--max-rate must be above 0, such as 20MB/s");
     }
-    Survey survey = WaitNotice.survey(bootstrap.calls());
+    ClusterCalls calls = bootstrap.calls();
+    Survey survey = WaitNotice.survey(calls);
     survey.requireSnapshots("verify");
     if (topics.isEmpty() && survey.hidesTopics()) {
       throw CommandException.failed(
           HiddenTopics.CAUSE + "; name the topics, or " + HiddenTopics.REMEDY);
     }
-    List<TopicPartition> selected = select(survey);
+    List<TopicPartition> selected = select(calls, survey);
     List<PartitionVerdict> verdicts =
         new ClusterVerification(
                 bootstrap.caller(), survey, selected, bytesPerSecond, System.err::println)
@@ -112,11 +114,10 @@ public final class VerifyCommand implements Callable<Integer> {
     return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 
-  private List<TopicPartition> select(Survey survey) throws CommandException {
+  private List<TopicPartition> select(ClusterCalls calls, Survey survey)
+      throws CommandException, IOException {
     for (String topic : topics) {
-      if (!survey.topicConfigs().containsKey(topic)) {
-        throw Topics.unknown(topic);
-      }
+      Topics.requireSurveyed(calls, survey, topic);
     }
     List<TopicPartition> all =
         survey.partitions().keySet().stream()
@@ -170,7 +171,13 @@ public final class VerifyCommand implements Callable<Integer> {
         empty,
         report.partitions().stream().filter(one -> one.status() != Status.OK).count(),
         Phrases.megabytes((double) report.bytesRead()));
-    if (!report.ok()) {
+    Set<Status> found =
+        report.partitions().stream().map(PartitionVerdict::status).collect(Collectors.toSet());
+    if (found.contains(Status.INCOMPLETE)) {
+      System.out.println(
+          "Some replicas could not be read; see 'tidemark doctor', then run this again.");
+    }
+    if (found.contains(Status.DAMAGED) || found.contains(Status.DIFFERENT)) {
       System.out.println(
           "Brokers repair damage from another replica unless their scrubber is off; run this again. If a problem persists, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");
     }

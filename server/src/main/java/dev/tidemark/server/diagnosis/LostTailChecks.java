@@ -44,7 +44,7 @@ final class LostTailChecks {
               subject,
               "Broker %d truncated %d records, %d of them committed."
                   .formatted(tail.ofBroker(), tail.records(), tail.committedRecords()),
-              "Write what is needed again with 'lost-tail replay', then use 'lost-tail drop'.",
+              "Write what is needed again with 'lost-tail replay' and --all or --offsets, then use 'lost-tail drop'.",
               "tidemark lost-tail show " + id);
       case UNCONFIRMED ->
           new Finding(

@@ -49,7 +49,8 @@ final class NodeChecks {
                     "broker-fenced",
                     subject,
                     "It is down, frozen or cut off from the controllers.",
-                    "Start it, or restart it if it hangs. If it is gone for good, use 'broker drain'.",
+                    "Start it, or restart it if it hangs. If it is gone for good, %suse 'broker drain'."
+                        .formatted(canDrain(survey, node.id()) ? "" : "add a broker, then "),
                     "tidemark broker list")
                 .proving(new Fault.Broker(node.id()))
                 .causedBy(new Fault.NoController()));
@@ -61,6 +62,13 @@ final class NodeChecks {
         checkDisks(report, subject, found, risks);
       }
     }
+  }
+
+  /** Whether the unfenced brokers suffice for every replication factor on this fenced one. */
+  private static boolean canDrain(Survey survey, int id) {
+    long unfenced = survey.brokers().stream().filter(node -> !node.isFenced()).count();
+    return survey.partitions().values().stream()
+        .noneMatch(one -> one.replicas().contains(id) && one.replicas().size() > unfenced);
   }
 
   private static Observation noController(Survey survey) {

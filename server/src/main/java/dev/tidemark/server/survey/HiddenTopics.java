@@ -4,7 +4,9 @@ import dev.tidemark.protocol.FilteredField;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
@@ -39,7 +41,18 @@ public final class HiddenTopics {
             .flatMap(dir -> dir.topics().stream())
             .map(topic -> topic.name())
             .toList();
-    return metadata(calls, ClusterCalls.metadataRequest(hosted)).topics().stream()
+    return isAnyDenied(calls, hosted);
+  }
+
+  /** Fails if ACLs hide this name from the caller, whether or not the topic exists. */
+  public static void requireDescribeAllowed(ClusterCalls calls, String name) throws IOException {
+    if (isAnyDenied(calls, List.of(name))) {
+      throw new TopicAuthorizationException(Set.of(name));
+    }
+  }
+
+  private static boolean isAnyDenied(ClusterCalls calls, List<String> topics) throws IOException {
+    return metadata(calls, ClusterCalls.metadataRequest(topics)).topics().stream()
         .anyMatch(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code());
   }
 

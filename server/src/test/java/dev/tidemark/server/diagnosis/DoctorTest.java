@@ -68,4 +68,11 @@ class DoctorTest {
         .extracting(Cause::subject)
         .containsExactly("broker 2", "orders-1", "broker 1");
   }
+
+  @Test
+  void theRemedyForALostTailNamesTheOptionsThatReplayRequires() {
+    addTail("orders", 0, LostTailEntry.State.EXACT, 1);
+
+    assertThat(diagnose().causes().get(1).remedy()).contains("--all or --offsets");
+  }
 }
