@@ -1,10 +1,10 @@
 package dev.tidemark.api;
 
 import dev.tidemark.config.InternalTopicConfig;
+import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.shard.Join;
-import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.tidemark.api;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
-import dev.tidemark.shard.Reply;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Completes a request with the controller's reply. */

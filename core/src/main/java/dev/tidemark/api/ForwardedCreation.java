@@ -1,10 +1,10 @@
 package dev.tidemark.api;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.membership.Forwarder;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;

@@ -1,9 +1,9 @@
 package dev.tidemark.api;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.membership.Forwarder;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.shard.Reply;
 
 /** Forwards a request to the active controller, and relays its response. */
 public final class ForwardingHandler implements RequestHandler {

@@ -1,5 +1,6 @@
 package dev.tidemark.api;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.logdir.LogDirProbe;
 import dev.tidemark.logdir.LogDirStatus;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
                 LogDirProbe.requireFreeSpace(dir.directory());
                 return dir;
               },
-              (found, failure) -> results.add(failure));
+              Reply.whenDone(failure -> results.add(failure)));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.tidemark.api;
 
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 

@@ -2,6 +2,7 @@ package dev.tidemark.compare;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.DigestScan;
 import dev.tidemark.log.LogId;
@@ -53,15 +54,17 @@ final class LocalDigests {
         .run(
             QUEUE,
             scan::step,
-            (result, failure) -> {
-              if (result == null || !scan.isCurrent() || !isValid(key.replica, key.query)) {
-                finish(key, RangeDigest.of(RangeDigest.Status.UNAVAILABLE));
-              } else if (result.isEmpty()) {
-                step(key, scan);
-              } else {
-                finish(key, result.get());
-              }
-            });
+            Reply.of(
+                result -> {
+                  if (!scan.isCurrent() || !isValid(key.replica, key.query)) {
+                    finish(key, RangeDigest.of(RangeDigest.Status.UNAVAILABLE));
+                  } else if (result.isEmpty()) {
+                    step(key, scan);
+                  } else {
+                    finish(key, result.get());
+                  }
+                },
+                failure -> finish(key, RangeDigest.of(RangeDigest.Status.UNAVAILABLE))));
   }
 
   /** False if the replica has stopped or failed, or compaction has passed the query's horizon. */

@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.SessionTimeoutField;
-import dev.tidemark.shard.Reply;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;

@@ -1,6 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.ConfigRules;
@@ -10,7 +11,6 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumState;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -341,7 +341,7 @@ public final class Controller {
             logging.run();
             return true;
           };
-      control.background().run("metadata-lines", work, (done, failure) -> {});
+      control.background().run("metadata-lines", work, Reply.whenDone(failure -> {}));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.shard.Reply;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.KafkaStorageException;

@@ -1,11 +1,11 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashSet;

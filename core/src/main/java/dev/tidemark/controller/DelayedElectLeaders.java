@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
-import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Clock;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerControlConfig;
-import dev.tidemark.shard.Reply;
 import java.util.List;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;

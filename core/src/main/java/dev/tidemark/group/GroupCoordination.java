@@ -2,6 +2,7 @@ package dev.tidemark.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
@@ -127,7 +128,10 @@ public final class GroupCoordination implements MetadataListener {
     if (awaitingStart.isEmpty()) {
       shard
           .background()
-          .run(Background.GROUP_EVENTS, this::create, (created, failure) -> onCreated(created));
+          .run(
+              Background.GROUP_EVENTS,
+              this::create,
+              Reply.of(this::onCreated, failure -> onCreated(null)));
     }
     awaitingStart.add(action);
   }

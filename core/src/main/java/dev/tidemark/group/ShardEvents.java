@@ -1,13 +1,13 @@
 package dev.tidemark.group;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -253,13 +253,13 @@ final class ShardEvents implements CoordinatorEventProcessor {
           .run(
               Background.GROUP_EVENTS,
               () -> Detour.record(() -> batch.forEach(ShardEvents::run)),
-              (effects, failure) -> {
-                if (failure != null) {
-                  listener.onDetourFailed(partition, failure);
-                  batch.forEach(event -> event.complete(failure));
-                }
-                apply(partition, new ArrayDeque<>(Objects.requireNonNullElse(effects, List.of())));
-              });
+              Reply.of(
+                  effects -> apply(partition, new ArrayDeque<>(effects)),
+                  failure -> {
+                    listener.onDetourFailed(partition, failure);
+                    batch.forEach(event -> event.complete(failure));
+                    apply(partition, new ArrayDeque<>());
+                  }));
       parked.put(partition.partition(), new ArrayDeque<>());
     } catch (RuntimeException e) {
       batch.forEach(event -> event.complete(e));

@@ -1,5 +1,6 @@
 package dev.tidemark.group;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
@@ -39,11 +40,11 @@ final class ShardExecutor extends AbstractExecutorService {
               }
               return task;
             },
-            (done, failure) -> {
-              if (failure != null) {
-                throw new IllegalStateException("A task of the group coordinator failed", failure);
-              }
-            });
+            Reply.onFailure(
+                failure -> {
+                  throw new IllegalStateException(
+                      "A task of the group coordinator failed", failure);
+                }));
   }
 
   @Override

@@ -1,15 +1,16 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A flush to pass to {@link Background#run}: {@link #run()} syncs the files on any thread, and
- * {@link #onDone} updates the log on its shard. After a failed sync the log rejects appends until
+ * {@link #complete} updates the log on its shard. After a failed sync the log rejects appends until
  * it is reopened, because the kernel may have dropped the unsynced pages.
  */
-public final class FlushTask implements Background.Work<Boolean>, Background.Completion<Boolean> {
+public final class FlushTask implements Background.Work<Boolean>, Reply<Boolean> {
   private final Flushes flushes;
   private final LogStatus status;
   private final LogFlush flush;
@@ -37,7 +38,17 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
   }
 
   @Override
-  public void onDone(@Nullable Boolean result, @Nullable Throwable failure) {
+  public void succeed(Boolean result) {
+    complete(null);
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    complete(cause);
+  }
+
+  /** Updates the log after the sync. {@code failure} is null if it succeeded. */
+  public void complete(@Nullable Throwable failure) {
     if (flush.isDone()) {
       return;
     }
@@ -60,9 +71,9 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
     try {
       run();
     } catch (IOException e) {
-      onDone(null, e);
+      fail(e);
       throw e;
     }
-    onDone(true, null);
+    succeed(true);
   }
 }

@@ -5,6 +5,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -230,14 +231,15 @@ public final class Prefetch {
         "read " + queue + " in " + logDir,
         () -> loadAndRelease(slices),
         () -> slices.forEach(FileSlice::release),
-        (unused, failure) -> {
-          if (failure != null) {
-            LOG.warn("Prefetching in {} failed", logDir, failure);
-          }
-          if (--running == 0) {
-            done.run();
-          }
-        });
+        Reply.whenDone(
+            failure -> {
+              if (failure != null) {
+                LOG.warn("Prefetching in {} failed", logDir, failure);
+              }
+              if (--running == 0) {
+                done.run();
+              }
+            }));
   }
 
   private static boolean loadAndRelease(List<FileSlice> slices) {

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -80,12 +81,13 @@ public final class Scrubbing {
           state.dir.syncFile(name);
           return name;
         },
-        (synced, failure) -> {
-          if (failure != null && isCurrent(scan)) {
-            status.fail("repair failed, " + failure.getMessage());
-          }
-          onSynced.run();
-        });
+        Reply.whenDone(
+            failure -> {
+              if (failure != null && isCurrent(scan)) {
+                status.fail("repair failed, " + failure.getMessage());
+              }
+              onSynced.run();
+            }));
     return true;
   }
 

@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,17 +37,23 @@ public final class TimestampSearch {
     background.run(
         "search in " + Prefetch.logDirOf(log.dir()),
         () -> Optional.ofNullable(view.read(search)),
-        (result, failure) -> {
-          try {
-            if (result != null && result.isPresent() && view.isCurrent()) {
-              onResult.accept(result.get().found());
-            } else {
-              onOutdated.run();
-            }
-          } catch (RuntimeException e) {
-            onFailure.accept(e);
-          }
-        });
+        Reply.<Optional<Result>>of(
+                result -> {
+                  if (result.isPresent() && view.isCurrent()) {
+                    onResult.accept(result.get().found());
+                  } else {
+                    onOutdated.run();
+                  }
+                },
+                failure -> onOutdated.run())
+            .via(
+                callback -> {
+                  try {
+                    callback.run();
+                  } catch (RuntimeException e) {
+                    onFailure.accept(e);
+                  }
+                }));
   }
 
   private record Result(@Nullable TimestampedOffset found) {}

@@ -1,6 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.LostTails;
@@ -130,17 +131,15 @@ public final class DirectoryDeletion {
     work.run(
         LogDirWork.NAMES,
         () -> rename(batch),
-        (namesByDelay, failure) -> {
-          if (namesByDelay == null) {
-            LOG.error(
-                "Cannot rename the directories of deleted partitions in {}",
-                logDir.directory().path(),
-                failure);
-          } else {
-            namesByDelay.forEach((ms, names) -> timers.schedule(ms, () -> remove(names)));
-          }
-          onRenamed(batch);
-        });
+        Reply.of(
+            namesByDelay ->
+                namesByDelay.forEach((ms, names) -> timers.schedule(ms, () -> remove(names))),
+            failure ->
+                LOG.error(
+                    "Cannot rename the directories of deleted partitions in {}",
+                    logDir.directory().path(),
+                    failure),
+            () -> onRenamed(batch)));
   }
 
   /** Runs in the background. */
@@ -189,14 +188,12 @@ public final class DirectoryDeletion {
           names.forEach(name -> remove(logDir.directory(), name));
           return names;
         },
-        (done, failure) -> {
-          if (failure != null) {
-            LOG.error(
-                "Cannot remove the directories of deleted partitions in {}",
-                logDir.directory().path(),
-                failure);
-          }
-        });
+        Reply.onFailure(
+            failure ->
+                LOG.error(
+                    "Cannot remove the directories of deleted partitions in {}",
+                    logDir.directory().path(),
+                    failure)));
   }
 
   private static void remove(Directory directory, String name) {
@@ -222,10 +219,9 @@ public final class DirectoryDeletion {
                       LostTailDirectory.deleteAllOf(topicIds, directory);
                       return directory;
                     },
-                    (done, failure) -> {
-                      if (failure != null) {
-                        LOG.error("Lost tails in {} cannot be deleted", directory.path(), failure);
-                      }
-                    }));
+                    Reply.onFailure(
+                        failure ->
+                            LOG.error(
+                                "Lost tails in {} cannot be deleted", directory.path(), failure))));
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.shard.Join;
@@ -90,8 +91,7 @@ public final class LogCloser {
               }
               return synced;
             },
-            (synced, syncFailure) ->
-                closeEach(all, syncFailure == null && synced != null && synced));
+            Reply.of(synced -> closeEach(all, synced), syncFailure -> closeEach(all, false)));
   }
 
   private void closeEach(List<PartitionLog> logs, boolean synced) {
@@ -120,10 +120,7 @@ public final class LogCloser {
           .run(
               "stop " + chunk % QUEUES,
               () -> runEach(chunkLogs, step),
-              (outcome, thrown) -> {
-                onChunkDone(outcome, thrown);
-                join.arrive();
-              });
+              Reply.of(this::onChunkDone, this::addFailure, join::arrive));
     }
   }
 
@@ -146,11 +143,12 @@ public final class LogCloser {
     return new Outcome(needSync, first);
   }
 
-  private void onChunkDone(@Nullable Outcome outcome, @Nullable Throwable thrown) {
-    Throwable error = outcome == null ? thrown : outcome.failure();
-    if (outcome != null) {
-      unsynced.addAll(outcome.needSync());
-    }
+  private void onChunkDone(Outcome outcome) {
+    unsynced.addAll(outcome.needSync());
+    addFailure(outcome.failure());
+  }
+
+  private void addFailure(@Nullable Throwable error) {
     if (failure == null) {
       failure = error;
     } else if (error != null) {

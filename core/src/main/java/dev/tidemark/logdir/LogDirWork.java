@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.replica.PartitionLeader;
 
@@ -49,7 +50,7 @@ public final class LogDirWork implements Background {
    * completed.
    */
   public void afterQueued(String queue, Runnable action) {
-    run(queue, () -> queue, (done, none) -> action.run());
+    run(queue, () -> queue, Reply.whenDone(none -> action.run()));
   }
 
   /** The queues for files that other shards write too. */
@@ -58,21 +59,22 @@ public final class LogDirWork implements Background {
   }
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     if (queue.equals(PartitionLeader.SYNCS)) {
-      background.run(queue + suffix, work, watched(syncs, completion));
+      background.run(queue + suffix, work, watched(syncs, reply));
     } else if (queue.equals(PROBES)) {
-      shared.run(queue, work, watched(probes, completion));
+      shared.run(queue, work, watched(probes, reply));
     } else {
-      background.run(queue + suffix, work, completion);
+      background.run(queue + suffix, work, reply);
     }
   }
 
-  private static <T> Completion<T> watched(IoWatchdog watchdog, Completion<T> completion) {
+  private static <T> Reply<T> watched(IoWatchdog watchdog, Reply<T> reply) {
     watchdog.onQueued();
-    return (result, failure) -> {
-      watchdog.onCompleted();
-      completion.onDone(result, failure);
-    };
+    return reply.via(
+        callback -> {
+          watchdog.onCompleted();
+          callback.run();
+        });
   }
 }

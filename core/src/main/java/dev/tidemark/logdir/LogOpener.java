@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.ExpectedEndMarker;
@@ -152,15 +153,12 @@ public final class LogOpener {
           .run(
               "open " + chunk % QUEUES,
               () -> chunkLogs.stream().map(pending -> open(pending, clock)).toList(),
-              (opened, failure) -> {
-                if (opened != null) {
-                  opened.forEach(one -> lowerAndNotify(one, join));
-                } else {
-                  chunkLogs.forEach(
-                      pending -> listener.onOpened(pending.assigned(), null, failure));
-                }
-                join.arrive();
-              });
+              Reply.of(
+                  opened -> opened.forEach(one -> lowerAndNotify(one, join)),
+                  failure ->
+                      chunkLogs.forEach(
+                          pending -> listener.onOpened(pending.assigned(), null, failure)),
+                  join::arrive));
     }
   }
 

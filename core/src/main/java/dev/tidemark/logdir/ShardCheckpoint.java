@@ -1,6 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
@@ -168,6 +169,6 @@ public final class ShardCheckpoint {
           write.run(limits);
           return limits;
         },
-        (written, failure) -> done.accept(failure));
+        Reply.whenDone(done));
   }
 }

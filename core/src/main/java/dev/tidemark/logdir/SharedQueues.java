@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 
 /**
@@ -10,18 +11,16 @@ import dev.tidemark.env.Shard;
  * run in order.
  *
  * @param first data shard 0
- * @param caller the shard that submits the work and runs its completion
+ * @param caller the shard that submits the work and runs its reply
  */
 public record SharedQueues(Shard first, Shard caller, Directory directory) implements Background {
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     String name = queue + " " + directory.path();
     if (first.equals(caller)) {
-      first.background().run(name, work, completion);
+      first.background().run(name, work, reply);
     } else {
-      Completion<T> onCaller =
-          (result, failure) -> caller.execute(() -> completion.onDone(result, failure));
-      first.execute(() -> first.background().run(name, work, onCaller));
+      first.execute(() -> first.background().run(name, work, reply.via(caller::execute)));
     }
   }
 }

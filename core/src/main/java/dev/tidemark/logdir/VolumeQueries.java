@@ -1,6 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import java.io.IOException;
 import java.util.List;
@@ -46,16 +47,18 @@ public final class VolumeQueries {
         .run(
             "room",
             () -> Volume.of(dir.directory()),
-            (volume, failure) -> {
-              if (volume != null && !done) {
-                result
-                    .setErrorCode(Errors.NONE.code())
-                    .setTopics(topics)
-                    .setTotalBytes(volume.totalBytes())
-                    .setUsableBytes(volume.usableBytes());
-              }
-              onQueryDone();
-            });
+            Reply.of(
+                volume -> {
+                  if (!done) {
+                    result
+                        .setErrorCode(Errors.NONE.code())
+                        .setTopics(topics)
+                        .setTotalBytes(volume.totalBytes())
+                        .setUsableBytes(volume.usableBytes());
+                  }
+                },
+                failure -> {},
+                this::onQueryDone));
   }
 
   public void onAllStarted() {

@@ -2,6 +2,7 @@ package dev.tidemark.maintenance;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.logdir.LogDirWork;
@@ -80,13 +81,14 @@ public final class BrokerEpochWriter {
               BrokerEpochFiles.write(logDir.directory(), stored);
               return stored;
             },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug("The broker epoch is not stored yet: {}", failure.getMessage());
-                writtenByDirectory.remove(logDir.directoryId());
-                retryLater();
-              }
-            });
+            Reply.whenDone(
+                failure -> {
+                  if (failure != null) {
+                    LOG.debug("The broker epoch is not stored yet: {}", failure.getMessage());
+                    writtenByDirectory.remove(logDir.directoryId());
+                    retryLater();
+                  }
+                }));
   }
 
   private void retryLater() {

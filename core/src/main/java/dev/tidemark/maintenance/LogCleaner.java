@@ -2,6 +2,7 @@ package dev.tidemark.maintenance;
 
 import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.CleanedSegment;
@@ -97,12 +98,10 @@ public final class LogCleaner {
         .run(
             QUEUE,
             () -> CleanerOffsets.read(logDirs),
-            (read, failure) -> {
-              if (read != null) {
-                offsets.restore(read, logs.logDirs(), opened);
-              }
-              scheduleNext(config.backoffMs());
-            });
+            Reply.of(
+                read -> offsets.restore(read, logs.logDirs(), opened),
+                failure -> LOG.debug("Cannot read the cleaner checkpoint", failure),
+                () -> scheduleNext(config.backoffMs())));
   }
 
   /** Applies a changed config. A running pass keeps its memory limits. */
@@ -321,26 +320,32 @@ public final class LogCleaner {
         .run(
             QUEUE,
             () -> cleaner.step(STEP_BYTES),
-            (progress, failure) -> {
-              if (!stopped) {
-                onStep(candidate, cleaner, progress, failure, startMs);
-              }
-            });
+            Reply.of(
+                progress -> onStep(candidate, cleaner, progress, startMs),
+                failure -> onStepFailed(candidate, cleaner, failure)));
   }
 
-  private void onStep(
-      Candidate candidate,
-      Cleaner cleaner,
-      Cleaner.@Nullable Progress progress,
-      @Nullable Throwable failure,
-      long startMs) {
+  private void onStepFailed(Candidate candidate, Cleaner cleaner, Throwable failure) {
+    if (stopped) {
+      return;
+    }
     PartitionLog log = candidate.replica().log();
     if (!isCurrent(candidate.replica())) {
       abortPass(cleaner, 0);
-    } else if (progress == null && !log.compaction().hasSourcesOf(cleaner)) {
+    } else if (!log.compaction().hasSourcesOf(cleaner)) {
       abortChanged(log, cleaner); // retention has renamed a source segment
-    } else if (progress == null) {
-      quarantine(log.id(), failure == null ? new IOException("no result") : failure);
+    } else {
+      quarantine(log.id(), failure);
+      abortPass(cleaner, 0);
+    }
+  }
+
+  private void onStep(
+      Candidate candidate, Cleaner cleaner, Cleaner.Progress progress, long startMs) {
+    if (stopped) {
+      return;
+    }
+    if (!isCurrent(candidate.replica())) {
       abortPass(cleaner, 0);
     } else if (progress == Cleaner.Progress.DONE) {
       finish(candidate, cleaner);
@@ -438,12 +443,10 @@ public final class LogCleaner {
               cleaner.abandon();
               return cleaner;
             },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug(
-                    "The files of an abandoned compaction remain until the next start: {}",
-                    failure.getMessage());
-              }
-            });
+            Reply.onFailure(
+                failure ->
+                    LOG.debug(
+                        "The files of an abandoned compaction remain until the next start: {}",
+                        failure.getMessage())));
   }
 }

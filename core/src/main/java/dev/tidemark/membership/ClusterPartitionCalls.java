@@ -2,12 +2,12 @@ package dev.tidemark.membership;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.RenewedLeadership;
-import dev.tidemark.shard.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.env.Clock;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.ForwardedPrincipal;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.PrivateField;
-import dev.tidemark.shard.Reply;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;

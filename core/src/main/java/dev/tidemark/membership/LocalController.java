@@ -1,8 +1,8 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.shard.Reply;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;

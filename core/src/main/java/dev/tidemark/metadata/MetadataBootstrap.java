@@ -1,8 +1,8 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.PrivateName;
 import dev.tidemark.quorum.MetadataLog;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

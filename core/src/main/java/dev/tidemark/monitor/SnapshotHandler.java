@@ -1,9 +1,9 @@
 package dev.tidemark.monitor;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import java.util.Objects;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 
 /**
@@ -35,13 +35,6 @@ public final class SnapshotHandler implements RequestHandler {
     background.run(
         "snapshots",
         () -> SnapshotField.response(page),
-        (response, failure) -> {
-          if (response == null) {
-            request.fail(Objects.requireNonNull(failure));
-          } else {
-            request.respond(response);
-          }
-          request.endSuspension();
-        });
+        Reply.of(request::respond, request::fail, request::endSuspension));
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.ErrorText;
@@ -211,22 +212,28 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
         handlers
             .queueFor(client, LargeRequests.clientIdOf(bytes))
             .add(
-                bytes, shard.background(), (received, failure) -> onRead(frame, received, failure));
+                bytes,
+                shard.background(),
+                Reply.of(
+                    received -> onRead(frame, received),
+                    failure -> onReadFailed(frame, failure),
+                    () -> drainOnce(true)));
     reading = new LargeFrame(frame, task);
   }
 
-  private void onRead(
-      InboundFrame frame, @Nullable ReceivedRequest received, @Nullable Throwable failure) {
+  private void onRead(InboundFrame frame, ReceivedRequest received) {
     reading = null;
-    if (received != null && !closed && (!peerClosed || outlivesPeer(frame))) {
+    if (!closed && (!peerClosed || outlivesPeer(frame))) {
       start(frame, received, metrics.nowNs());
     } else {
       frame.release();
-      if (failure != null) {
-        reject(failure);
-      }
     }
-    drainOnce(true);
+  }
+
+  private void onReadFailed(InboundFrame frame, Throwable failure) {
+    reading = null;
+    frame.release();
+    reject(failure);
   }
 
   private void cancelReading() {

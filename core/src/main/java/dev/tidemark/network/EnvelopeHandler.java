@@ -1,5 +1,6 @@
 package dev.tidemark.network;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.PrivateField;
@@ -12,7 +13,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
 /** Envelope: a client's request that a broker has forwarded to the controller (KIP-590). */
 public final class EnvelopeHandler implements RequestHandler {
@@ -37,24 +37,23 @@ public final class EnvelopeHandler implements RequestHandler {
           .run(
               LargeRequests.QUEUE,
               () -> LargeRequests.read(ByteBuffer.allocate(frame.remaining()).put(frame).flip()),
-              (received, failure) -> envelope.resume(() -> start(envelope, received)));
+              Reply.of(
+                  received -> envelope.resume(() -> start(envelope, received)),
+                  failure -> envelope.resume(() -> reject(envelope, Errors.INVALID_REQUEST))));
       return;
     }
     ReceivedRequest received;
     try {
       received = ReceivedRequest.parse(frame);
     } catch (InvalidRequestException | UnsupportedVersionException e) {
-      received = null;
+      reject(envelope, Errors.INVALID_REQUEST);
+      return;
     }
     start(envelope, received);
   }
 
   /** {@code received} is null if the enclosed request is malformed or exceeds a limit. */
-  private void start(Request envelope, @Nullable ReceivedRequest received) {
-    if (received == null) {
-      reject(envelope, Errors.INVALID_REQUEST);
-      return;
-    }
+  private void start(Request envelope, ReceivedRequest received) {
     EnvelopeRequestData data = envelope.data(EnvelopeRequestData.class);
     ClientContext client;
     try {

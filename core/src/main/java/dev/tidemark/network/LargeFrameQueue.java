@@ -1,6 +1,7 @@
 package dev.tidemark.network;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.nio.ByteBuffer;
@@ -24,9 +25,8 @@ final class LargeFrameQueue {
     return queue;
   }
 
-  Task add(
-      ByteBuffer frame, Background background, Background.Completion<ReceivedRequest> completion) {
-    Task task = new Task(frame, background, completion);
+  Task add(ByteBuffer frame, Background background, Reply<ReceivedRequest> reply) {
+    Task task = new Task(frame, background, reply);
     if (busy) {
       waiting.add(task);
     } else {
@@ -39,11 +39,12 @@ final class LargeFrameQueue {
     task.background.run(
         queue,
         () -> LargeRequests.read(task.frame),
-        (received, failure) -> {
-          busy = false;
-          readNext();
-          task.completion.onDone(received, failure);
-        });
+        task.reply.via(
+            callback -> {
+              busy = false;
+              readNext();
+              callback.run();
+            }));
     busy = true;
   }
 
@@ -54,7 +55,7 @@ final class LargeFrameQueue {
       try {
         read(next);
       } catch (RuntimeException e) {
-        next.completion.onDone(null, e);
+        next.reply.fail(e);
       }
     }
   }
@@ -62,15 +63,12 @@ final class LargeFrameQueue {
   final class Task {
     private final ByteBuffer frame;
     private final Background background;
-    private final Background.Completion<ReceivedRequest> completion;
+    private final Reply<ReceivedRequest> reply;
 
-    private Task(
-        ByteBuffer frame,
-        Background background,
-        Background.Completion<ReceivedRequest> completion) {
+    private Task(ByteBuffer frame, Background background, Reply<ReceivedRequest> reply) {
       this.frame = frame;
       this.background = background;
-      this.completion = completion;
+      this.reply = reply;
     }
 
     /** The number of waiting frames, including this one unless it is being parsed. */
@@ -78,9 +76,7 @@ final class LargeFrameQueue {
       return waiting.size();
     }
 
-    /**
-     * Withdraws the frame, whose completion then never runs. Returns false if parsing has started.
-     */
+    /** Withdraws the frame, whose reply then never runs. Returns false if parsing has started. */
     boolean cancel() {
       return waiting.remove(this);
     }

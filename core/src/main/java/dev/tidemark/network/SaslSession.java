@@ -2,6 +2,7 @@ package dev.tidemark.network;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -173,17 +174,14 @@ final class SaslSession {
           .run(
               current.mechanism(),
               () -> current.evaluate(token),
-              (step, failure) ->
-                  request.runContinuation(() -> onEvaluated(request, step, failure)));
+              Reply.of(
+                  step -> request.runContinuation(() -> onEvaluated(request, step)),
+                  failure -> request.runContinuation(() -> onEvaluationFailed(request, failure))));
     }
   }
 
-  private void onEvaluated(
-      Request request, SaslExchange.@Nullable Step step, @Nullable Throwable failure) {
-    if (state == State.ENDED) {
-      return;
-    }
-    if (step == null) {
+  private void onEvaluationFailed(Request request, Throwable failure) {
+    if (state != State.ENDED) {
       // Other exceptions may quote the client's token, or reveal whether the user exists.
       reject(
           request,
@@ -191,6 +189,11 @@ final class SaslSession {
               ? String.valueOf(failure.getMessage())
               : "Authentication failed during %sauthentication due to invalid credentials with SASL mechanism %s"
                   .formatted(hasUser() ? "re-" : "", requireNonNull(exchange).mechanism()));
+    }
+  }
+
+  private void onEvaluated(Request request, SaslExchange.Step step) {
+    if (state == State.ENDED) {
       return;
     }
     String name = step.user();

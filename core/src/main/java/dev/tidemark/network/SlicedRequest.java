@@ -2,6 +2,7 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.JoinedResponse;
 import dev.tidemark.protocol.LargeRequests;
@@ -108,14 +109,19 @@ final class SlicedRequest implements RequestOwner {
         .run(
             queue,
             work,
-            (result, failure) -> {
-              if (result != null && !ended && !whole.isAbandoned()) {
-                then.accept(result);
-              } else {
-                otherwise.run();
-                end(() -> fail(failure));
-              }
-            });
+            Reply.of(
+                result -> {
+                  if (!ended && !whole.isAbandoned()) {
+                    then.accept(result);
+                  } else {
+                    otherwise.run();
+                    end(() -> fail(null));
+                  }
+                },
+                failure -> {
+                  otherwise.run();
+                  end(() -> fail(failure));
+                }));
   }
 
   /** {@code failure} is null if the client has disconnected. */

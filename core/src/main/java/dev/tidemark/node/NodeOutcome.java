@@ -1,6 +1,6 @@
 package dev.tidemark.node;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package dev.tidemark.node;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.logdir.AssignedLog;
@@ -92,14 +93,12 @@ final class NodeStorage {
             () ->
                 strays.run(
                     image, AssignedLog.allOf(image, config.nodeId(), Share.ALL, topic -> unused)),
-            (deleted, failure) -> {
-              if (deleted == null) {
-                onFailure.accept(requireNonNull(failure));
-              } else {
-                prepared = new Prepared(image, deleted);
-                done.run();
-              }
-            });
+            Reply.of(
+                deleted -> {
+                  prepared = new Prepared(image, deleted);
+                  done.run();
+                },
+                onFailure));
   }
 
   /**
@@ -133,12 +132,14 @@ final class NodeStorage {
                 BrokerEpochFiles.writeCleanMarker(logDir.directory(), brokerEpoch);
                 return logDir;
               },
-              (marked, failure) -> {
-                if (failure != null) {
-                  LOG.error("Failed to write the clean shutdown marker: {}", failure.getMessage());
-                }
-                join.arrive();
-              });
+              Reply.whenDone(
+                  failure -> {
+                    if (failure != null) {
+                      LOG.error(
+                          "Failed to write the clean shutdown marker: {}", failure.getMessage());
+                    }
+                    join.arrive();
+                  }));
     }
   }
 

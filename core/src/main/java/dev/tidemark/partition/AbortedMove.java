@@ -1,10 +1,10 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.FutureLog;
 import dev.tidemark.logdir.LogDirectory;
-import dev.tidemark.shard.Reply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,13 +93,11 @@ final class AbortedMove {
               copy.abandon();
               return copy;
             },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug(
-                    "Failed to delete the copy of an aborted move; it stays until the next startup: {}",
-                    failure.getMessage());
-              }
-            });
+            Reply.onFailure(
+                failure ->
+                    LOG.debug(
+                        "Failed to delete the copy of an aborted move; it stays until the next startup: {}",
+                        failure.getMessage())));
   }
 
   /** Closes the copy without deleting its files. */
@@ -112,10 +110,9 @@ final class AbortedMove {
               copy.close();
               return copy;
             },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug("Failed to close the copy of an aborted move: {}", failure.getMessage());
-              }
-            });
+            Reply.onFailure(
+                failure ->
+                    LOG.debug(
+                        "Failed to close the copy of an aborted move: {}", failure.getMessage())));
   }
 }

@@ -1,11 +1,11 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
-import dev.tidemark.shard.Reply;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;
 import org.slf4j.Logger;

@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.shard.ShardCalls;
 import java.nio.charset.StandardCharsets;
@@ -23,11 +24,11 @@ public final class BrokerLostTails implements LostTailAccess {
   }
 
   @Override
-  public void list(@Nullable String topic, Callback callback) {
+  public void list(@Nullable String topic, Reply<byte[]> reply) {
     shards.<HostedLostTails.Found>gather(
         (tails, done) -> tails.find(topic, done),
-        found -> callback.onDone(lines(found), null),
-        failure -> callback.onDone(null, failure.toString()));
+        found -> reply.succeed(lines(found)),
+        reply::fail);
   }
 
   private static byte[] lines(List<HostedLostTails.Found> found) {
@@ -50,23 +51,21 @@ public final class BrokerLostTails implements LostTailAccess {
   }
 
   @Override
-  public void read(TailId tailId, long position, Callback callback) {
-    onOwner(tailId, (tails, relay) -> tails.read(tailId, position, relay), callback);
+  public void read(TailId tailId, long position, Reply<byte[]> reply) {
+    onOwner(tailId, (tails, relay) -> tails.read(tailId, position, relay), reply);
   }
 
   @Override
-  public void drop(TailId tailId, Callback callback) {
-    onOwner(tailId, (tails, relay) -> tails.drop(tailId, relay), callback);
+  public void drop(TailId tailId, Reply<byte[]> reply) {
+    onOwner(tailId, (tails, relay) -> tails.drop(tailId, relay), reply);
   }
 
   private void onOwner(
-      TailId tailId, BiConsumer<HostedLostTails, Callback> call, Callback callback) {
+      TailId tailId, BiConsumer<HostedLostTails, Reply<byte[]>> call, Reply<byte[]> reply) {
     shards.<Runnable>call(
         shards.placement().ownerOf(tailId.topic(), tailId.partition()),
-        (tails, done) ->
-            call.accept(
-                tails, (content, error) -> done.accept(() -> callback.onDone(content, error))),
+        (tails, done) -> call.accept(tails, reply.via(done::accept)),
         Runnable::run,
-        failure -> callback.onDone(null, failure.toString()));
+        reply::fail);
   }
 }

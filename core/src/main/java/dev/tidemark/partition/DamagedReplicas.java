@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirWork;
@@ -147,13 +148,7 @@ final class DamagedReplicas {
               logDir.setAsideDamaged(id);
               return id;
             },
-            (done, failure) -> {
-              if (failure == null) {
-                forget(id, logDir, next);
-              } else {
-                finish(id, failure);
-              }
-            });
+            Reply.of(done -> forget(id, logDir, next), failure -> finish(id, failure)));
   }
 
   private void forget(LogId id, LogDirectory logDir, Consumer<@Nullable Throwable> next) {

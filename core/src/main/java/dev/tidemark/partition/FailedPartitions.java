@@ -1,6 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.CorruptLogException;
@@ -16,7 +17,6 @@ import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.partition.LogDirHealth.Attempt;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -145,7 +145,7 @@ public final class FailedPartitions {
       if (entry.expectedEndOffset() > 0) {
         // Writes the marker now in case the process is killed. If the write fails, it is repeated
         // before the log is reopened.
-        work.run(QUEUE, () -> markExpectedEnd(entry), (done, failure) -> {});
+        work.run(QUEUE, () -> markExpectedEnd(entry), Reply.whenDone(failure -> {}));
       }
     }
   }
@@ -306,7 +306,7 @@ public final class FailedPartitions {
           logs.forEach(LogCloser::closeQuietly);
           return logs;
         },
-        (closed, failure) -> done.run());
+        Reply.whenDone(failure -> done.run()));
   }
 
   /** Tries once to reopen each failed partition, and then finishes the attempt. */
@@ -384,24 +384,26 @@ public final class FailedPartitions {
           }
           return opener.open();
         },
-        (log, failure) -> {
-          if (log == null) {
-            onReopenFailed(entry, String.valueOf(failure == null ? "" : failure.getMessage()));
-            if (failure instanceof CorruptLogException) {
-              LOG.error("{} stays offline: {}", entry.id(), failure.getMessage());
-              if (failed.remove(entry.id().dirName(), entry)) {
-                withdrawOffline(entry);
-                port.onDamaged(entry.id());
+        Reply.of(
+            log -> {
+              if (health.isStopped() || attempt.isAborted() || !failed.containsValue(entry)) {
+                LogCloser.closeQuietly(log);
+                next.run();
+              } else {
+                admitAndServe(attempt, entry, log, next);
               }
-            }
-            next.run();
-          } else if (health.isStopped() || attempt.isAborted() || !failed.containsValue(entry)) {
-            LogCloser.closeQuietly(log);
-            next.run();
-          } else {
-            admitAndServe(attempt, entry, log, next);
-          }
-        });
+            },
+            failure -> {
+              onReopenFailed(entry, String.valueOf(failure.getMessage()));
+              if (failure instanceof CorruptLogException) {
+                LOG.error("{} stays offline: {}", entry.id(), failure.getMessage());
+                if (failed.remove(entry.id().dirName(), entry)) {
+                  withdrawOffline(entry);
+                  port.onDamaged(entry.id());
+                }
+              }
+              next.run();
+            }));
   }
 
   private void withdrawOffline(Failed entry) {

@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.LostTailDirectory;
@@ -93,19 +94,11 @@ public final class HostedLostTails {
           .run(
               LostTails.QUEUE,
               () -> listedIn(dir, hosted, topic),
-              (found, failure) -> {
-                if (found != null) {
-                  all.add(found);
-                } else {
-                  all.unread.add(dir.directory().path() + ": " + text(failure));
-                }
-                join.arrive();
-              });
+              Reply.of(
+                  all::add,
+                  failure -> all.unread.add(dir.directory().path() + ": " + failure.getMessage()),
+                  join::arrive));
     }
-  }
-
-  private static String text(@Nullable Throwable failure) {
-    return String.valueOf(failure == null ? null : failure.getMessage());
   }
 
   /** The partition directories in a log directory, including those of offline partitions. */
@@ -155,18 +148,17 @@ public final class HostedLostTails {
     byte[] apply(LostTailDirectory tailDir, LostTail tail) throws IOException;
   }
 
-  void read(TailId tailId, long position, LostTailAccess.Callback callback) {
-    applyToFirst(
-        tailId, (tailDir, tail) -> readKept(tailDir, tail, position), onlineDirs(), callback);
+  void read(TailId tailId, long position, Reply<byte[]> reply) {
+    applyToFirst(tailId, (tailDir, tail) -> readKept(tailDir, tail, position), onlineDirs(), reply);
   }
 
-  void drop(TailId tailId, LostTailAccess.Callback callback) {
-    whenLoaded(() -> dropNow(tailId, callback));
+  void drop(TailId tailId, Reply<byte[]> reply) {
+    whenLoaded(() -> dropNow(tailId, reply));
   }
 
-  private void dropNow(TailId tailId, LostTailAccess.Callback callback) {
+  private void dropNow(TailId tailId, Reply<byte[]> reply) {
     if (losses != null && losses.drop(tailId.topic(), tailId.partition(), tailId.name())) {
-      callback.onDone(new byte[0], null);
+      reply.succeed(new byte[0]);
       return;
     }
     Operation drop =
@@ -174,7 +166,7 @@ public final class HostedLostTails {
           tailDir.drop(tail);
           return new byte[0];
         };
-    applyToFirst(tailId, drop, onlineDirs(), callback);
+    applyToFirst(tailId, drop, onlineDirs(), reply);
   }
 
   private List<LogDirStatus> onlineDirs() {
@@ -183,12 +175,9 @@ public final class HostedLostTails {
 
   /** Searches the log directories in turn until one lists the tail. */
   private void applyToFirst(
-      TailId tailId,
-      Operation operation,
-      List<LogDirStatus> left,
-      LostTailAccess.Callback callback) {
+      TailId tailId, Operation operation, List<LogDirStatus> left, Reply<byte[]> reply) {
     if (left.isEmpty()) {
-      callback.onDone(null, "broker %d lists no lost tail %s".formatted(nodeId, tailId));
+      reply.fail(new IOException("broker %d lists no lost tail %s".formatted(nodeId, tailId)));
       return;
     }
     LogDirStatus dir = left.get(0);
@@ -197,15 +186,15 @@ public final class HostedLostTails {
         .run(
             LostTails.QUEUE,
             () -> applyIn(withLeftBehind(dir, hosted), tailId, operation),
-            (result, failure) -> {
-              if (result == null) {
-                callback.onDone(null, tailId + " cannot be accessed: " + text(failure));
-              } else if (result.isEmpty()) {
-                applyToFirst(tailId, operation, left.subList(1, left.size()), callback);
-              } else {
-                callback.onDone(result.get(), null);
-              }
-            });
+            Reply.of(
+                result ->
+                    result.ifPresentOrElse(
+                        reply::succeed,
+                        () -> applyToFirst(tailId, operation, left.subList(1, left.size()), reply)),
+                failure ->
+                    reply.fail(
+                        new IOException(
+                            tailId + " cannot be accessed: " + failure.getMessage(), failure))));
   }
 
   /** Returns empty if no directory lists the tail. */

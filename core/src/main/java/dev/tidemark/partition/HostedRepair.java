@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
@@ -12,7 +13,6 @@ import dev.tidemark.logdir.LogOpener;
 import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.shard.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** Gives {@link FailedPartitions} access to the hosted logs. */

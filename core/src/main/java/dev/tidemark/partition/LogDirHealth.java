@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.logdir.LogDirProbe;
@@ -167,11 +168,12 @@ final class LogDirHealth {
               LogDirProbe.run(logDir.directory(), logDir.directoryId());
               return logDir;
             },
-            (probed, failure) -> {
-              if (!started.isAborted() && !isStopped()) {
-                onProbed(started, failure);
-              }
-            });
+            Reply.whenDone(
+                failure -> {
+                  if (!started.isAborted() && !isStopped()) {
+                    onProbed(started, failure);
+                  }
+                }));
   }
 
   private void onProbed(Attempt current, @Nullable Throwable failure) {

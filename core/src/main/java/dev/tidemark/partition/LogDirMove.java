@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.CopySource;
 import dev.tidemark.log.LogConfig;
@@ -16,7 +17,6 @@ import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -149,8 +149,8 @@ final class LogDirMove {
     return isReplacing();
   }
 
-  private <T> void inBackground(Background.Work<T> work, Background.Completion<T> completion) {
-    shard.background().run(LogDirMoves.QUEUE, work, completion);
+  private <T> void inBackground(Background.Work<T> work, Reply<T> reply) {
+    shard.background().run(LogDirMoves.QUEUE, work, reply);
   }
 
   // --- copying ---
@@ -168,16 +168,22 @@ final class LogDirMove {
           return FutureLog.create(
               id, to.directory(), config, start, shard.inApplicationTime().clock());
         },
-        (created, failure) -> {
-          copy = created;
-          if (ended) {
-            restore();
-          } else if (created == null) {
-            fail(failure);
-          } else {
-            startOver(created);
-          }
-        });
+        Reply.of(
+            created -> {
+              copy = created;
+              if (ended) {
+                restore();
+              } else {
+                startOver(created);
+              }
+            },
+            failure -> {
+              if (ended) {
+                restore();
+              } else {
+                fail(failure);
+              }
+            }));
   }
 
   private void startOver(FutureLog futureLog) {
@@ -190,15 +196,16 @@ final class LogDirMove {
           futureLog.startOver(attempt);
           return futureLog;
         },
-        (done, failure) -> {
-          if (!attempt.isStartCurrent()) {
-            startOver(futureLog);
-          } else if (failure != null) {
-            fail(failure);
-          } else {
-            continueCopy(futureLog, attempt);
-          }
-        });
+        Reply.whenDone(
+            failure -> {
+              if (!attempt.isStartCurrent()) {
+                startOver(futureLog);
+              } else if (failure != null) {
+                fail(failure);
+              } else {
+                continueCopy(futureLog, attempt);
+              }
+            }));
   }
 
   /**
@@ -248,7 +255,7 @@ final class LogDirMove {
               return futureLog;
             },
             step::release,
-            (done, failure) -> onCopied(futureLog, attempt, step.isLast(), failure));
+            Reply.whenDone(failure -> onCopied(futureLog, attempt, step.isLast(), failure)));
   }
 
   private void onCopied(
@@ -383,31 +390,25 @@ final class LogDirMove {
           futureLog.promote();
           return futureLog;
         },
-        (done, failure) -> {
-          if (futureLog.isPromoted()) {
-            from.removed(id);
-            to.added(id);
-          }
-          if (failure == null) {
-            leaveOldLogDir(source);
-          } else {
-            interrupted(futureLog.isPromoted() ? to : from, failure);
-          }
-        });
+        Reply.whenDone(
+            failure -> {
+              if (futureLog.isPromoted()) {
+                from.removed(id);
+                to.added(id);
+              }
+              if (failure == null) {
+                leaveOldLogDir(source);
+              } else {
+                interrupted(futureLog.isPromoted() ? to : from, failure);
+              }
+            }));
   }
 
   private void leaveOldLogDir(PartitionLog source) {
     transitionTo(State.LEFT);
     inBackground(
         () -> LogDirectory.renameAfterMove(from.directory(), id),
-        (name, failure) -> {
-          if (name == null) {
-            retryLeave(failure);
-          } else {
-            port.deleteLater(from, name);
-          }
-          open(source);
-        });
+        Reply.of(name -> port.deleteLater(from, name), this::retryLeave, () -> open(source)));
   }
 
   private void retryLeave(@Nullable Throwable failure) {
@@ -425,13 +426,7 @@ final class LogDirMove {
         new LogOpenOptions(true, source.logEndOffset(), source.logStartOffset());
     inBackground(
         () -> PartitionLog.open(id, target, config, opening, shard.inApplicationTime().clock()),
-        (log, failure) -> {
-          if (log == null) {
-            interrupted(to, failure);
-          } else {
-            serve(log);
-          }
-        });
+        Reply.of(this::serve, failure -> interrupted(to, failure)));
   }
 
   private void serve(PartitionLog log) {

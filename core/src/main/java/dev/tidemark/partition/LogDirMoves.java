@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
@@ -179,13 +180,11 @@ public final class LogDirMoves implements LogDirMoveAccess {
                   logDir.directory().delete(name);
                   return name;
                 },
-                (done, failure) -> {
-                  if (failure != null) {
-                    LOG.warn(
-                        "Failed to delete the copy of an earlier move; it stays until the next startup: {}",
-                        failure.getMessage());
-                  }
-                });
+                Reply.onFailure(
+                    failure ->
+                        LOG.warn(
+                            "Failed to delete the copy of an earlier move; it stays until the next startup: {}",
+                            failure.getMessage())));
       }
     }
   }
@@ -226,13 +225,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
         .run(
             QUEUE,
             () -> LogDirectory.renameAfterMove(old.directory(), id),
-            (name, failure) -> {
-              if (name == null) {
-                leaveLater(id, old);
-              } else {
-                port.deleteLater(old, name);
-              }
-            });
+            Reply.of(name -> port.deleteLater(old, name), failure -> leaveLater(id, old)));
   }
 
   public boolean isMoving(LogId id) {

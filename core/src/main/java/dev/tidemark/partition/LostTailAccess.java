@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,29 +19,17 @@ public interface LostTailAccess {
     }
   }
 
-  /** Receives the result of a call. */
-  @FunctionalInterface
-  interface Callback {
-    /**
-     * Exactly one of the arguments is non-null.
-     *
-     * @param content the requested data
-     * @param error why the call failed
-     */
-    void onDone(byte @Nullable [] content, @Nullable String error);
-  }
-
   /**
    * Lists the entries, one per line. The first line is the total count, which may exceed the number
    * listed. Lines that start with {@link #UNREAD} follow the entries.
    *
    * @param topic the topic to list, or null for all
    */
-  void list(@Nullable String topic, Callback callback);
+  void list(@Nullable String topic, Reply<byte[]> reply);
 
   /** Reads the next chunk of a tail's kept bytes from {@code position}; empty at the end. */
-  void read(TailId tailId, long position, Callback callback);
+  void read(TailId tailId, long position, Reply<byte[]> reply);
 
   /** Deletes a lost tail. */
-  void drop(TailId tailId, Callback callback);
+  void drop(TailId tailId, Reply<byte[]> reply);
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogConfig;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -204,16 +206,17 @@ final class NewLogs {
               holder.setAsideLeftover(id);
               return id;
             },
-            (done, failure) -> {
-              leftovers.remove(id.dirName());
-              if (failure != null
-                  && delayed.remove(assigned)
-                  && port.isOpen()
-                  && port.isAssigned(id)) {
-                port.wentOffline(id, new IOException(failure.getMessage(), failure));
-              }
-              retryDelayed();
-            });
+            Reply.whenDone(
+                failure -> {
+                  leftovers.remove(id.dirName());
+                  if (failure != null
+                      && delayed.remove(assigned)
+                      && port.isOpen()
+                      && port.isAssigned(id)) {
+                    port.wentOffline(id, new IOException(failure.getMessage(), failure));
+                  }
+                  retryDelayed();
+                }));
   }
 
   /**
@@ -235,7 +238,9 @@ final class NewLogs {
             .run(
                 LogDirWork.NAMES,
                 () -> create(logs),
-                (errors, failure) -> onCreated(logs, errors, failure));
+                Reply.of(
+                    errors -> onCreated(logs, id -> String.valueOf(errors.get(id))),
+                    failure -> onCreated(logs, id -> failure.toString())));
       }
     }
   }
@@ -254,8 +259,7 @@ final class NewLogs {
     return errors;
   }
 
-  private void onCreated(
-      List<PartitionLog> logs, @Nullable Map<LogId, String> errors, @Nullable Throwable failure) {
+  private void onCreated(List<PartitionLog> logs, Function<LogId, String> errors) {
     for (PartitionLog log : logs) {
       if (!port.isOpen() || partitions.replicaOf(log) == null) {
         continue;
@@ -263,8 +267,7 @@ final class NewLogs {
       if (log.hasDirectory()) {
         partitions.markChanged(log.id());
       } else if (log.failure() == null) { // otherwise a write has failed it, and it is reopened
-        String error = errors == null ? String.valueOf(failure) : errors.get(log.id());
-        port.wentOffline(log.id(), new IOException(error));
+        port.wentOffline(log.id(), new IOException(errors.apply(log.id())));
       }
     }
     tasksInFlight--;

@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
@@ -164,16 +165,10 @@ final class PartitionAppend implements WaitingAcknowledgement {
         .run(
             VALIDATION,
             () -> validate(parsed, wallMs),
-            (validation, failure) -> {
-              try {
-                onValidated(leader, parsed, validation, failure);
-              } catch (RuntimeException e) {
-                rememberRejection();
-                listener.onFailure(e);
-                return;
-              }
-              report();
-            });
+            Reply.<Validation>of(
+                    validation -> onValidated(leader, parsed, validation),
+                    failure -> onValidationFailed(leader, failure))
+                .via(this::resume));
   }
 
   private Validation validate(ClientBatch parsed, long wallMs) {
@@ -185,18 +180,30 @@ final class PartitionAppend implements WaitingAcknowledgement {
     }
   }
 
-  private void onValidated(
-      PartitionLeader leader,
-      ClientBatch parsed,
-      @Nullable Validation validation,
-      @Nullable Throwable failure) {
-    if (listener.isCancelled()) {
-      fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
-    } else if (validation == null) {
-      LOG.error("Failed to validate a batch for {}", leader.log().id(), failure);
-      leader.countProduce(false);
-      failBeforeRetry(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be validated");
-    } else if (validation.rejection() != null) {
+  /** Continues after background validation, unless the client has disconnected. */
+  private void resume(Runnable next) {
+    try {
+      if (listener.isCancelled()) {
+        fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
+      } else {
+        next.run();
+      }
+    } catch (RuntimeException e) {
+      rememberRejection();
+      listener.onFailure(e);
+      return;
+    }
+    report();
+  }
+
+  private void onValidationFailed(PartitionLeader leader, Throwable failure) {
+    LOG.error("Failed to validate a batch for {}", leader.log().id(), failure);
+    leader.countProduce(false);
+    failBeforeRetry(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be validated");
+  }
+
+  private void onValidated(PartitionLeader leader, ClientBatch parsed, Validation validation) {
+    if (validation.rejection() != null) {
       onRejected(leader, validation.rejection());
     } else if (leader.isStopped()) {
       leader.countProduce(false);

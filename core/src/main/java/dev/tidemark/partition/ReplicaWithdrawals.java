@@ -1,13 +1,13 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.WithdrawalRequest;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

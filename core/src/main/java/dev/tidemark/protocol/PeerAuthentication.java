@@ -2,6 +2,7 @@ package dev.tidemark.protocol;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -80,15 +81,9 @@ final class PeerAuthentication {
         .run(
             "login",
             () -> nextToken(challenge),
-            (token, failure) -> {
-              if (token == null) {
-                channel.onRejected(String.valueOf(failure));
-              } else if (token.isPresent()) {
-                send(token.get());
-              } else {
-                succeed(lifetimeMs);
-              }
-            });
+            Reply.of(
+                token -> token.ifPresentOrElse(this::send, () -> succeed(lifetimeMs)),
+                failure -> channel.onRejected(failure.toString())));
   }
 
   /** Empty when the exchange is complete, which for SCRAM includes verifying the server's proof. */

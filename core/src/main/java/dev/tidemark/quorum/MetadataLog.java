@@ -1,6 +1,6 @@
 package dev.tidemark.quorum;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

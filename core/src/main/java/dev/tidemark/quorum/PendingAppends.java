@@ -1,6 +1,6 @@
 package dev.tidemark.quorum;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.tidemark.quorum;
 
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.shard.Reply;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;

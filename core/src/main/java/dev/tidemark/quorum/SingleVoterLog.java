@@ -2,6 +2,7 @@ package dev.tidemark.quorum;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
@@ -11,7 +12,6 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,6 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -68,19 +69,17 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
               mark.write(directory);
               return mark;
             },
-            (written, failure) -> {
-              if (written != null) {
-                follower.marks().setPurgeMark(written);
-              } else {
-                LOG.error(
-                    "[Partition {}] Cannot start copying, because writing the purge mark failed: {}",
-                    follower.log().id(),
-                    String.valueOf(failure));
-              }
-              follower
-                  .context()
-                  .timers()
-                  .schedule(written == null ? ADOPT_RETRY_MS : 0, follower::endAdoptingMark);
-            });
+            Reply.of(
+                written -> {
+                  follower.marks().setPurgeMark(written);
+                  follower.context().timers().schedule(0, follower::endAdoptingMark);
+                },
+                failure -> {
+                  LOG.error(
+                      "[Partition {}] Cannot start copying, because writing the purge mark failed: {}",
+                      follower.log().id(),
+                      failure.toString());
+                  follower.context().timers().schedule(ADOPT_RETRY_MS, follower::endAdoptingMark);
+                }));
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.PreparedTruncation;
@@ -260,13 +261,7 @@ final class FollowerTruncation {
     follower
         .context()
         .background()
-        .run(
-            PartitionReplica.SYNCS,
-            sync,
-            (done, syncFailure) -> {
-              sync.onDone(done, syncFailure);
-              end();
-            });
+        .run(PartitionReplica.SYNCS, sync, Reply.of(sync::succeed, sync::fail, this::end));
   }
 
   private void fail(Throwable failure) {

@@ -2,6 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.LogConfig;
@@ -267,15 +268,15 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     // cover all records, and the empty task behind it signals its completion.
     if (!task.isEmpty() || log.isFlushing()) {
       flushing = true;
-      context.background().run(SYNCS, task, (done, failure) -> onFlushed(task, done, failure));
+      context.background().run(SYNCS, task, Reply.whenDone(failure -> onFlushed(task, failure)));
     } else {
       onSynced();
     }
   }
 
-  private void onFlushed(FlushTask task, @Nullable Boolean done, @Nullable Throwable failure) {
+  private void onFlushed(FlushTask task, @Nullable Throwable failure) {
     flushing = false;
-    task.onDone(done, failure); // even if the log was closed meanwhile, to release its files
+    task.complete(failure); // even if the log was closed meanwhile, to release its files
     if (stopped) {
       return;
     }
@@ -307,7 +308,12 @@ public abstract sealed class PartitionReplica implements AutoCloseable
           .schedule(
               log.config().fileDeleteDelayMs(),
               () ->
-                  context.background().run("delete", () -> deleteAll(dir, names), this::onDeleted));
+                  context
+                      .background()
+                      .run(
+                          "delete",
+                          () -> deleteAll(dir, names),
+                          Reply.onFailure(this::onDeletionFailed)));
     }
   }
 
@@ -318,8 +324,8 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return names;
   }
 
-  private void onDeleted(@Nullable List<String> names, @Nullable Throwable failure) {
-    if (failure != null && !stopped) {
+  private void onDeletionFailed(Throwable failure) {
+    if (!stopped) {
       LOG.error(
           "Failed to delete the removed segment files of {}; they will be deleted at the next startup",
           log.id(),

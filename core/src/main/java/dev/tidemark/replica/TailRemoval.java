@@ -2,6 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.FileSlice;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.PreparedTruncation;
 import dev.tidemark.log.RemovedTail;
@@ -81,7 +82,7 @@ final class TailRemoval {
             truncation.run();
             return new Listed(tails.keep(copy, leaderEpoch, atMs));
           },
-          this::onListed);
+          Reply.of(this::onListed, this::onListingFailed));
       return;
     }
     background.runOrRelease(
@@ -91,24 +92,24 @@ final class TailRemoval {
           return copy;
         },
         part::release,
-        (done, failure) -> {
-          if (failure == null) {
-            proceed();
-          } else {
-            fail(failure);
-          }
-        });
+        Reply.of(done -> proceed(), this::fail));
   }
 
   /** The listed tail; null if there was nothing to list. */
   private record Listed(@Nullable LostTail tail) {}
 
-  private void onListed(@Nullable Listed done, @Nullable Throwable failure) {
-    LostTail tail = done == null ? null : done.tail();
+  private void onListingFailed(Throwable failure) {
+    if (cancelled) {
+      undo(null);
+    } else {
+      fail(failure);
+    }
+  }
+
+  private void onListed(Listed done) {
+    LostTail tail = done.tail();
     if (cancelled) {
       undo(tail);
-    } else if (failure != null) {
-      fail(failure);
     } else {
       listed = tail;
       if (tail != null) {
@@ -157,13 +158,11 @@ final class TailRemoval {
           copy.abandon();
           return added != null && LostTails.drop(log.dir(), added.name());
         },
-        (done, failure) -> {
-          if (failure != null) {
-            LOG.debug(
-                "[Partition {}] Failed to delete an unused copy of a lost tail: {}",
-                log.id(),
-                failure.getMessage());
-          }
-        });
+        Reply.onFailure(
+            failure ->
+                LOG.debug(
+                    "[Partition {}] Failed to delete an unused copy of a lost tail: {}",
+                    log.id(),
+                    failure.getMessage())));
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.replication;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.MetadataListener;
@@ -116,18 +117,20 @@ public final class OpenLosses implements MetadataListener {
     queues.run(
         QUEUE,
         () -> directory.exists(FILE) ? directory.readAll(FILE) : new byte[0],
-        (file, failure) -> {
-          writing = false;
-          dir = directory;
-          if (file != null) {
-            load(file, directory);
-          } else {
-            LOG.warn("Failed to read {}/{}: {}", directory.path(), FILE, text(failure));
-          }
-          writeChanges();
-          awaitingFile.forEach(Runnable::run);
-          awaitingFile.clear();
-        });
+        Reply.<byte[]>of(
+                file -> load(file, directory),
+                failure ->
+                    LOG.warn(
+                        "Failed to read {}/{}: {}", directory.path(), FILE, failure.getMessage()))
+            .via(
+                callback -> {
+                  writing = false;
+                  dir = directory;
+                  callback.run();
+                  writeChanges();
+                  awaitingFile.forEach(Runnable::run);
+                  awaitingFile.clear();
+                }));
     shard.timers().schedule(intervalMs, this::tick);
   }
 
@@ -305,7 +308,7 @@ public final class OpenLosses implements MetadataListener {
           to.writeAtomically(FILE, file.toString().getBytes(StandardCharsets.UTF_8));
           return lines;
         },
-        (done, failure) -> onWritten(failure));
+        Reply.whenDone(this::onWritten));
   }
 
   /** Reads the lines of other shards. Runs in the background. */

@@ -1,11 +1,11 @@
 package dev.tidemark.scrub;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.shard.ShardCalls;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 
@@ -47,13 +47,6 @@ public final class CheckHandler implements RequestHandler {
     background.run(
         LocalChecks.QUEUE,
         () -> CheckField.response(check),
-        (response, failure) -> {
-          if (response == null) {
-            request.fail(Objects.requireNonNull(failure));
-          } else {
-            request.respond(response);
-          }
-          request.endSuspension();
-        });
+        Reply.of(request::respond, request::fail, request::endSuspension));
   }
 }

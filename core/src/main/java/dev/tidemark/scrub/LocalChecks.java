@@ -1,6 +1,7 @@
 package dev.tidemark.scrub;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.log.RangeScan;
@@ -53,16 +54,20 @@ final class LocalChecks {
     background.run(
         QUEUE,
         () -> scan.run(query.withBatches()),
-        (check, failure) -> {
-          if (!isHosted(log) || !log.scrubbing().isCurrent(scan)) {
-            check(query, attempt + 1, callback);
-          } else if (check == null) {
-            LOG.warn("Could not check {}: {}", log.id(), String.valueOf(failure));
-            callback.accept(null);
-          } else {
-            callback.accept(new Scanned(log, scan, check, background));
-          }
-        });
+        Reply.<RangeCheck>of(
+                check -> callback.accept(new Scanned(log, scan, check, background)),
+                failure -> {
+                  LOG.warn("Could not check {}: {}", log.id(), failure.toString());
+                  callback.accept(null);
+                })
+            .via(
+                report -> {
+                  if (isHosted(log) && log.scrubbing().isCurrent(scan)) {
+                    report.run();
+                  } else {
+                    check(query, attempt + 1, callback);
+                  }
+                }));
   }
 
   /** Whether the log is still the partition's current log, and the shard's logs are open. */

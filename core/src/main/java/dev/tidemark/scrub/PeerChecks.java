@@ -1,6 +1,7 @@
 package dev.tidemark.scrub;
 
 import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.metadata.MetadataView;
@@ -64,7 +65,7 @@ public final class PeerChecks {
                 .run(
                     LocalChecks.QUEUE,
                     () -> CheckField.checkIn(response),
-                    (check, unavailable) -> callback.accept(check));
+                    Reply.of(callback, unavailable -> callback.accept(null)));
           }
 
           @Override

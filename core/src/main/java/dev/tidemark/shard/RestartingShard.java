@@ -4,6 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 
@@ -43,10 +44,8 @@ public final class RestartingShard implements Shard, Timers, Background {
   }
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
-    shard
-        .background()
-        .run(queue, work, (result, failure) -> guard(() -> completion.onDone(result, failure)));
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
+    shard.background().run(queue, work, reply.via(this::guard));
   }
 
   @Override

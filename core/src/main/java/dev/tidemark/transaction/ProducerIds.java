@@ -1,6 +1,6 @@
 package dev.tidemark.transaction;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.server.common.ProducerIdsBlock;

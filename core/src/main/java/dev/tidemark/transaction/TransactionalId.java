@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
-import dev.tidemark.shard.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.Errors;

@@ -3,6 +3,7 @@ package dev.tidemark.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
@@ -23,13 +24,13 @@ class FreeSpaceCheckTest {
     Background failing =
         new Background() {
           @Override
-          public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+          public <T> void run(String queue, Work<T> work, Reply<T> reply) {
             shard.run(
                 queue,
                 () -> {
                   throw new IOException("Input/output error");
                 },
-                completion);
+                reply);
           }
         };
     return new LogDirStatus(

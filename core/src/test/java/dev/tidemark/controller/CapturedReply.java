@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
-import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.FakeShard;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
@@ -9,7 +10,6 @@ import dev.tidemark.quorum.QuorumNodeConfig;
 import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.SnapshotConfig;
-import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.Trace;

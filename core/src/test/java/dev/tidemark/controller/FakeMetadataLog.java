@@ -1,10 +1,10 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumState;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

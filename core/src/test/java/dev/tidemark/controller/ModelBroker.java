@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.ReplicaReport;
-import dev.tidemark.shard.Reply;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;

@@ -50,7 +50,7 @@ class LogFailureTest {
       own.append(log, 1, "a");
       own.append(log, 1, "b");
       FlushTask sync = truncates ? log.truncateToAsync(1, null) : log.flush();
-      sync.onDone(null, new IOException("the disk is gone"));
+      sync.fail(new IOException("the disk is gone"));
 
       assertThat(log.failure()).isNotNull();
       assertThat(log.hasFailedInTruncation()).isEqualTo(truncates);
@@ -243,10 +243,10 @@ class LogFailureTest {
     FlushTask second = log.flush();
     assertThat(log.isFlushing()).isTrue();
     second.run();
-    second.onDone(true, null);
+    second.succeed(true);
     assertThat(log.syncedEndOffset()).isZero();
     first.run();
-    first.onDone(true, null);
+    first.succeed(true);
     assertThat(log.syncedEndOffset()).isEqualTo(2);
     assertThat(log.isFlushing()).isFalse();
   }
@@ -271,7 +271,7 @@ class LogFailureTest {
     log.truncateTo(1);
     fixture.append(log, 2, "c");
     flush.run();
-    flush.onDone(true, null);
+    flush.succeed(true);
     assertThat(log.syncedEndOffset()).as("what the truncation synced, without c").isEqualTo(1);
     log.flushAndWait();
     assertThat(log.syncedEndOffset()).isEqualTo(2);
@@ -288,7 +288,7 @@ class LogFailureTest {
       FlushTask late = log.flush();
       log.close(true);
       assertThat(late.run()).isTrue();
-      late.onDone(true, null);
+      late.succeed(true);
       assertThat(own.disk.openFiles()).isZero();
       own.disk.powerLoss(seed);
       PartitionLog again = own.open(new LogOpenOptions(true, 2, 0));
@@ -304,7 +304,7 @@ class LogFailureTest {
     fixture.disk.faults().failNext(Change.SYNC, 0);
     assertThatThrownBy(flush::run).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> log.close(true)).hasMessageContaining("A sync failed before");
-    flush.onDone(null, new IOException("told late"));
+    flush.fail(new IOException("told late"));
     assertThat(fixture.disk.openFiles()).isZero();
   }
 

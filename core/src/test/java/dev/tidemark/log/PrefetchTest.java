@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
@@ -79,8 +80,8 @@ class PrefetchTest {
     prefetch.start(
         new Background() {
           @Override
-          public <T> void run(String queue, Work<T> work, Completion<T> completion) {
-            completion.onDone(null, new IllegalStateException("injected"));
+          public <T> void run(String queue, Work<T> work, Reply<T> reply) {
+            reply.fail(new IllegalStateException("injected"));
           }
         },
         () -> {});
@@ -96,7 +97,7 @@ class PrefetchTest {
     Background rejecting =
         new Background() {
           @Override
-          public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+          public <T> void run(String queue, Work<T> work, Reply<T> reply) {
             throw new IllegalStateException("injected");
           }
         };

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.FakeShard;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ class LargeFrameQueueTest {
   private static final Background REJECTING =
       new Background() {
         @Override
-        public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+        public <T> void run(String queue, Work<T> work, Reply<T> reply) {
           throw new IllegalStateException("rejected");
         }
       };
@@ -25,7 +26,8 @@ class LargeFrameQueueTest {
 
   private void add(String name, Background background) {
     var unused =
-        queue.add(ByteBuffer.allocate(0), background, (received, failure) -> completed.add(name));
+        queue.add(
+            ByteBuffer.allocate(0), background, Reply.whenDone(failure -> completed.add(name)));
   }
 
   @Test

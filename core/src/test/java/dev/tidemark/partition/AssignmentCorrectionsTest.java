@@ -2,13 +2,13 @@ package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.WithdrawalRequest;
-import dev.tidemark.shard.Reply;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;

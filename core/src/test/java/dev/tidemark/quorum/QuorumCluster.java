@@ -1,6 +1,6 @@
 package dev.tidemark.quorum;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.Trace;

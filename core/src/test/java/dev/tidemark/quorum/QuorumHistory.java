@@ -3,7 +3,7 @@ package dev.tidemark.quorum;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;

@@ -1,7 +1,7 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.VirtualDialer;

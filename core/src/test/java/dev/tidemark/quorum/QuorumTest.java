@@ -3,7 +3,7 @@ package dev.tidemark.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.shard.Reply;
+import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import java.util.ArrayDeque;
 
 /** Background work that runs only when the test says so. */
@@ -8,19 +9,19 @@ public final class HeldBackground implements Background {
   private final ArrayDeque<Runnable> works = new ArrayDeque<>();
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
-    works.add(() -> runOne(work, completion));
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
+    works.add(() -> runOne(work, reply));
   }
 
-  private static <T> void runOne(Work<T> work, Completion<T> completion) {
+  private static <T> void runOne(Work<T> work, Reply<T> reply) {
     T result;
     try {
       result = work.run();
     } catch (Exception e) {
-      completion.onDone(null, e);
+      reply.fail(e);
       return;
     }
-    completion.onDone(result, null);
+    reply.succeed(result);
   }
 
   public int size() {
@@ -32,7 +33,7 @@ public final class HeldBackground implements Background {
     works.remove();
   }
 
-  /** Runs the oldest task and its completion. */
+  /** Runs the oldest task and its reply. */
   public void runNext() {
     works.remove().run();
   }

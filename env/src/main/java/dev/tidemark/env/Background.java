@@ -2,13 +2,12 @@ package dev.tidemark.env;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs slow work that must not block a shard: syncs, recovery, deletions and cold reads. Tasks in
  * one queue run one at a time, in submission order; tasks in different queues may run concurrently.
- * The completion runs as an event of the submitting shard. A crash drops pending tasks, and their
- * completions never run.
+ * The reply runs as an event of the submitting shard. A crash drops pending tasks, and their
+ * replies never run.
  */
 public interface Background {
   /**
@@ -17,15 +16,14 @@ public interface Background {
    */
   String GROUP_EVENTS = "group events";
 
-  /** Runs {@code work} off the shard, then {@code completion} on it. */
-  <T> void run(String queue, Work<T> work, Completion<T> completion);
+  /** Runs {@code work} off the shard, then {@code reply} on it. */
+  <T> void run(String queue, Work<T> work, Reply<T> reply);
 
   /**
    * Runs work that releases a resource. If the task cannot be submitted, or fails before {@code
    * work} starts, {@code release} does so instead, on the shard.
    */
-  default <T> void runOrRelease(
-      String queue, Work<T> work, Runnable release, Completion<T> completion) {
+  default <T> void runOrRelease(String queue, Work<T> work, Runnable release, Reply<T> reply) {
     AtomicBoolean hasStarted = new AtomicBoolean();
     try {
       run(
@@ -34,12 +32,13 @@ public interface Background {
             hasStarted.set(true);
             return work.run();
           },
-          (result, failure) -> {
-            if (!hasStarted.get()) {
-              release.run();
-            }
-            completion.onDone(result, failure);
-          });
+          reply.via(
+              callback -> {
+                if (!hasStarted.get()) {
+                  release.run();
+                }
+                callback.run();
+              }));
     } catch (RuntimeException e) {
       if (!hasStarted.get()) {
         release.run();
@@ -52,11 +51,5 @@ public interface Background {
   @FunctionalInterface
   interface Work<T> {
     T run() throws IOException;
-  }
-
-  /** The callback that runs on the shard afterwards. Exactly one of its arguments is non-null. */
-  @FunctionalInterface
-  interface Completion<T> {
-    void onDone(@Nullable T result, @Nullable Throwable failure);
   }
 }

@@ -1,9 +1,9 @@
 package dev.tidemark.server;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,23 +23,21 @@ public final class ShardBackground implements Background {
   }
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     BackgroundPool threads = queue.equals(GROUP_EVENTS) ? pool.reserved() : pool;
-    threads.submit(new QueueName(shard.name(), queue), () -> runOne(work, completion));
+    threads.submit(new QueueName(shard.name(), queue), () -> runOne(work, reply));
   }
 
-  private <T> void runOne(Work<T> work, Completion<T> completion) {
-    @Nullable T result = null;
-    @Nullable Throwable failure = null;
+  private <T> void runOne(Work<T> work, Reply<T> reply) {
+    Runnable callback;
     try {
-      result = work.run();
+      T result = work.run();
+      callback = () -> reply.succeed(result);
     } catch (Throwable t) { // every failure must reach the shard
-      failure = t;
+      callback = () -> reply.fail(t);
     }
-    @Nullable T finalResult = result;
-    @Nullable Throwable finalFailure = failure;
     try {
-      shard.execute(() -> completion.onDone(finalResult, finalFailure));
+      shard.execute(callback);
     } catch (RejectedExecutionException e) {
       LOG.debug("{} has stopped; dropping the result of its background task.", shard.name(), e);
     }

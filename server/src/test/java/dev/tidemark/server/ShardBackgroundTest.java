@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.FakeShard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -24,7 +25,7 @@ class ShardBackgroundTest {
                 ran.countDown();
                 return true;
               },
-              (result, failure) -> {});
+              Reply.whenDone(failure -> {}));
 
       assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
     } finally {

@@ -3,6 +3,7 @@ package dev.tidemark.virtual;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -81,32 +82,32 @@ public final class FakeShard implements Shard, Background {
   }
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
-    events.add(() -> runWork(queue, work, completion));
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
+    events.add(() -> runWork(queue, work, reply));
   }
 
-  private <T> void runWork(String queue, Work<T> work, Completion<T> completion) {
+  private <T> void runWork(String queue, Work<T> work, Reply<T> reply) {
     if ((heldQueues != null && queue.startsWith(heldQueues)) || waiting.containsKey(queue)) {
-      wait(queue, work, completion);
+      wait(queue, work, reply);
       return;
     }
     T result;
     try {
       result = work.run();
     } catch (DiskFaults.DiskHangError e) {
-      wait(queue, work, completion); // also blocks the queue's later tasks
+      wait(queue, work, reply); // also blocks the queue's later tasks
       return;
     } catch (Exception e) {
-      events.add(() -> completion.onDone(null, e));
+      events.add(() -> reply.fail(e));
       return;
     }
-    events.add(() -> completion.onDone(result, null));
+    events.add(() -> reply.succeed(result));
   }
 
-  private <T> void wait(String queue, Work<T> work, Completion<T> completion) {
+  private <T> void wait(String queue, Work<T> work, Reply<T> reply) {
     waiting
         .computeIfAbsent(queue, key -> new ArrayDeque<>())
-        .add(() -> runWork(queue, work, completion));
+        .add(() -> runWork(queue, work, reply));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.tidemark.virtual;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,11 +39,11 @@ final class SimBackground implements Background {
   }
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     ArrayDeque<Runnable> waiting = queues.computeIfAbsent(queue, key -> new ArrayDeque<>());
     waiting.add(
         () -> {
-          if (shard.isAlive() && runTask(work, completion)) {
+          if (shard.isAlive() && runTask(work, reply)) {
             waiting.remove();
             startFirst(waiting);
           }
@@ -61,10 +62,10 @@ final class SimBackground implements Background {
   }
 
   /** Returns false if the process ended while the task was paused. */
-  private <T> boolean runTask(Work<T> work, Completion<T> completion) {
+  private <T> boolean runTask(Work<T> work, Reply<T> reply) {
     BackgroundPauses pauses = node.drawPauses();
     try {
-      Runnable outcome = outcomeOf(work, completion, pauses);
+      Runnable outcome = outcomeOf(work, reply, pauses);
       maybePause(pauses);
       node.leave();
       shard.execute(outcome);
@@ -77,15 +78,14 @@ final class SimBackground implements Background {
     }
   }
 
-  private <T> Runnable outcomeOf(
-      Work<T> work, Completion<T> completion, @Nullable BackgroundPauses pauses) {
+  private <T> Runnable outcomeOf(Work<T> work, Reply<T> reply, @Nullable BackgroundPauses pauses) {
     enter(pauses);
     try {
       node.onPortCall(PortCall.START);
       T result = work.run();
-      return () -> completion.onDone(result, null);
+      return () -> reply.succeed(result);
     } catch (Exception e) {
-      return () -> completion.onDone(null, e);
+      return () -> reply.fail(e);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.virtual;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import java.util.ArrayDeque;
@@ -257,9 +258,9 @@ public final class SimShard implements Shard, Timers, Background {
   // --- background ---
 
   @Override
-  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+  public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     node.onPortCall(PortCall.BACKGROUND);
-    background.run(queue, work, completion);
+    background.run(queue, work, reply);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +51,14 @@ class SimShardTest {
           node.disk().root().writeAtomically("file", new byte[1]);
           return "synced";
         };
-    shard.execute(() -> shard.background().run("queue", sync, (ok, failure) -> done.add("" + ok)));
+    shard.execute(
+        () ->
+            shard
+                .background()
+                .run(
+                    "queue",
+                    sync,
+                    Reply.of(ok -> done.add("" + ok), failure -> done.add("failed"))));
     scheduler.runForMs(10);
     assertThat(done).containsExactly("synced");
 
@@ -111,7 +119,7 @@ class SimShardTest {
   private void runTasksBesideEvents(Background.Work<String> task) {
     node.pauseBackground(true);
     for (int i = 0; i < TASKS; i++) {
-      shard.run("queue", task, (result, failure) -> done.add(result == null ? "failed" : result));
+      shard.run("queue", task, Reply.of(done::add, failure -> done.add("failed")));
     }
     for (int ms = 0; ms < 1_000; ms++) {
       var unused =
@@ -202,10 +210,11 @@ class SimShardTest {
           .run(
               "queue",
               () -> number,
-              (result, failure) -> {
-                assertThat(shard.isCurrent()).isTrue();
-                done.add(number);
-              });
+              Reply.whenDone(
+                  failure -> {
+                    assertThat(shard.isCurrent()).isTrue();
+                    done.add(number);
+                  }));
     }
     scheduler.runForMs(1_000);
     assertThat(done).isEqualTo(IntStream.range(0, 20).boxed().toList());
@@ -214,7 +223,9 @@ class SimShardTest {
   @Test
   void thePendingWorkOfAKilledProcessIsDropped() {
     shard.execute(() -> done.add("event"));
-    shard.background().run("queue", () -> done.add("work"), (result, failure) -> done.add("done"));
+    shard
+        .background()
+        .run("queue", () -> done.add("work"), Reply.whenDone(failure -> done.add("done")));
     var unused = shard.timers().schedule(1, () -> done.add("timer"));
     node.kill();
     scheduler.runForMs(1_000);

@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.LostTailAccess;
@@ -43,30 +44,39 @@ public final class LostTailHandler implements RequestHandler {
     execute(
         command,
         isChange,
-        (content, error) -> {
-          ApiMessage response =
-              isChange ? new AlterReplicaLogDirsResponseData() : new DescribeLogDirsResponseData();
-          LostTailField.putResult(
-              response,
-              content != null,
-              content == null ? String.valueOf(error).getBytes(StandardCharsets.UTF_8) : content);
-          request.respond(response);
-        });
+        Reply.of(
+            content -> respond(request, isChange, true, content),
+            failure ->
+                respond(
+                    request,
+                    isChange,
+                    false,
+                    String.valueOf(failure.getMessage()).getBytes(StandardCharsets.UTF_8))));
   }
 
-  private void execute(String command, boolean isChange, LostTailAccess.Callback callback) {
+  private static void respond(
+      Request request, boolean isChange, boolean isSuccess, byte[] content) {
+    ApiMessage response =
+        isChange ? new AlterReplicaLogDirsResponseData() : new DescribeLogDirsResponseData();
+    LostTailField.putResult(response, isSuccess, content);
+    request.respond(response);
+  }
+
+  private void execute(String command, boolean isChange, Reply<byte[]> reply) {
     Matcher list = LIST.matcher(command);
     Matcher read = READ.matcher(command);
     Matcher drop = DROP.matcher(command);
     if (!isChange && list.matches()) {
       @Nullable String topic = list.group(1);
-      tails.list(topic, callback);
+      tails.list(topic, reply);
     } else if (!isChange && read.matches()) {
-      tails.read(tailId(read), Long.parseLong(read.group(4)), callback);
+      tails.read(tailId(read), Long.parseLong(read.group(4)), reply);
     } else if (isChange && drop.matches()) {
-      tails.drop(tailId(drop), callback);
+      tails.drop(tailId(drop), reply);
     } else {
-      callback.onDone(null, "this broker does not support the command '" + command + "'");
+      reply.fail(
+          new IllegalArgumentException(
+              "this broker does not support the command '" + command + "'"));
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.tidemark.api.admin;
 
 import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.shard.Reply;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 

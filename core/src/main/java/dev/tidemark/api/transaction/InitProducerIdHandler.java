@@ -1,9 +1,9 @@
 package dev.tidemark.api.transaction;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.protocol.LegacyErrors;
-import dev.tidemark.shard.Reply;
 import dev.tidemark.transaction.ProducerIds;
 import dev.tidemark.transaction.TransactionCoordinator;
 import org.apache.kafka.common.message.InitProducerIdRequestData;

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.tidemark.api.RegexLimit;
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.network.Steps;
@@ -77,15 +78,15 @@ public final class ListTransactionsHandler implements RequestHandler {
       background.run(
           QUEUE,
           this::matchSome,
-          (hasMore, failure) -> {
-            if (failure != null) {
-              request.onHandlerFailure(failure);
-            } else if (Boolean.FALSE.equals(hasMore)) {
-              request.runContinuation(() -> respond(request, response));
-            } else if (!request.isAbandoned()) {
-              continueInBackground();
-            }
-          });
+          Reply.of(
+              hasMore -> {
+                if (!hasMore) {
+                  request.runContinuation(() -> respond(request, response));
+                } else if (!request.isAbandoned()) {
+                  continueInBackground();
+                }
+              },
+              request::onHandlerFailure));
     }
 
     private boolean matchSome() {

@@ -1,5 +1,6 @@
 package dev.tidemark.server.fs;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
 import java.io.File;
@@ -62,12 +63,13 @@ public final class DiskReserve {
         .run(
             "reserve " + directory,
             this::grow,
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug("Cannot grow {}", file, failure);
-              }
-              shard.timers().schedule(CHECK_INTERVAL_MS, () -> maintain(shard));
-            });
+            Reply.whenDone(
+                failure -> {
+                  if (failure != null) {
+                    LOG.debug("Cannot grow {}", file, failure);
+                  }
+                  shard.timers().schedule(CHECK_INTERVAL_MS, () -> maintain(shard));
+                }));
   }
 
   private Path grow() throws IOException {

@@ -1,8 +1,8 @@
 package dev.tidemark.server.net;
 
-import dev.tidemark.env.Background;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.server.SystemClock;
 import dev.tidemark.server.tls.ListenerTls;
@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,22 +99,17 @@ public final class NettyDialer implements Dialer {
       String host, int port, @Nullable ListenerTls tls, long timeoutMs, Attempt attempt) {
     lookUp(
         host,
-        (addresses, failure) -> {
-          if (addresses == null) {
-            onFailed(host, port, UnreachablePeers.UNKNOWN_NAME);
-            attempt.onUnreachable(String.valueOf(failure));
-          } else {
-            connect(host, addresses, port, tls, timeoutMs, attempt);
-          }
-        });
+        Reply.of(
+            addresses -> connect(host, addresses, port, tls, timeoutMs, attempt),
+            failure -> {
+              onFailed(host, port, UnreachablePeers.UNKNOWN_NAME);
+              attempt.onUnreachable(failure.toString());
+            }));
   }
 
-  private void lookUp(String host, Background.Completion<List<InetAddress>> completion) {
+  private void lookUp(String host, Reply<List<InetAddress>> reply) {
     // One queue per host, so that a slow lookup delays no other.
-    network
-        .shard()
-        .background()
-        .run("resolve " + host, () -> resolver.addressesOf(host), completion);
+    network.shard().background().run("resolve " + host, () -> resolver.addressesOf(host), reply);
   }
 
   private void onFailed(String host, int port, String reason) {
@@ -236,12 +232,12 @@ public final class NettyDialer implements Dialer {
      * 30 s.
      */
     private void watchDns(ChannelFuture connecting, InetAddress address) {
-      Background.Completion<List<InetAddress>> onLookedUp =
-          (current, failure) -> {
+      Consumer<List<InetAddress>> onLookedUp =
+          current -> {
             if (connecting.isDone()) {
               return;
             }
-            if (current == null || current.contains(address)) {
+            if (current.contains(address)) {
               watchDns(connecting, address);
             } else {
               addresses.clear();
@@ -250,8 +246,10 @@ public final class NettyDialer implements Dialer {
               var unused = connecting.channel().close();
             }
           };
+      Reply<List<InetAddress>> reply =
+          Reply.of(onLookedUp, failure -> onLookedUp.accept(List.of(address)));
       lookUpTimer =
-          network.shard().timers().schedule(LOOK_UP_INTERVAL_MS, () -> lookUp(host, onLookedUp));
+          network.shard().timers().schedule(LOOK_UP_INTERVAL_MS, () -> lookUp(host, reply));
     }
 
     /** Distinguishes a refused connection from an unreachable host. */

@@ -1,7 +1,7 @@
 package dev.tidemark.server.node;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.node.Broker;
-import dev.tidemark.shard.Reply;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -6,6 +6,7 @@ import dev.tidemark.config.ListenerConfig;
 import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.config.SecurityConfigs;
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import java.util.Map;
 import java.util.TreeMap;
@@ -110,12 +111,13 @@ public final class NodeTls {
               all().forEach(ListenerTls::reloadIfChanged);
               return true;
             },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.error("Reloading the key stores and trust stores failed.", failure);
-              }
-              watch(shard);
-            });
+            Reply.whenDone(
+                failure -> {
+                  if (failure != null) {
+                    LOG.error("Reloading the key stores and trust stores failed.", failure);
+                  }
+                  watch(shard);
+                }));
   }
 
   private Stream<ListenerTls> all() {

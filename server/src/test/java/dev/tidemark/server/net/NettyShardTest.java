@@ -2,6 +2,7 @@ package dev.tidemark.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.server.BackgroundPool;
 import dev.tidemark.server.SecureRandomness;
 import java.util.List;
@@ -52,11 +53,17 @@ class NettyShardTest {
     CountDownLatch gate = new CountDownLatch(1);
     shard.execute(
         () -> {
-          shard.background().run("a", () -> opened(gate), (r, f) -> seen.add("a1"));
-          shard.background().run("a", () -> "x", (r, f) -> seen.add("a2 " + r));
+          shard.background().run("a", () -> opened(gate), Reply.whenDone(f -> seen.add("a1")));
           shard
               .background()
-              .run("b", () -> "y", (r, f) -> seen.add("b " + r + " " + shard.isCurrent()));
+              .run("a", () -> "x", Reply.of(r -> seen.add("a2 " + r), f -> seen.add("failed")));
+          shard
+              .background()
+              .run(
+                  "b",
+                  () -> "y",
+                  Reply.of(
+                      r -> seen.add("b " + r + " " + shard.isCurrent()), f -> seen.add("failed")));
         });
     assertThat(take(1)).containsExactly("b y true");
     gate.countDown();
@@ -74,8 +81,8 @@ class NettyShardTest {
                     () -> {
                       throw new IllegalStateException("broken");
                     },
-                    (r, f) -> seen.add(r + " " + f)));
-    assertThat(take(1)).containsExactly("null java.lang.IllegalStateException: broken");
+                    Reply.of(r -> seen.add("succeeded"), f -> seen.add(f.toString()))));
+    assertThat(take(1)).containsExactly("java.lang.IllegalStateException: broken");
   }
 
   @Test
@@ -91,8 +98,8 @@ class NettyShardTest {
               started.countDown();
               return opened(gate);
             },
-            (r, f) -> {});
-    shard.background().run("a", () -> secondRan.getAndSet(true), (r, f) -> {});
+            Reply.whenDone(f -> {}));
+    shard.background().run("a", () -> secondRan.getAndSet(true), Reply.whenDone(f -> {}));
     assertThat(started.await(10, TimeUnit.SECONDS)).isTrue();
     pool.crash();
     gate.countDown();
@@ -104,7 +111,7 @@ class NettyShardTest {
   void finishesSubmittedBackgroundWorkWhenStopped() throws InterruptedException {
     for (int i = 0; i < 100; i++) {
       int number = i;
-      shard.background().run("q" + i % 7, () -> seen.add("w" + number), (r, f) -> {});
+      shard.background().run("q" + i % 7, () -> seen.add("w" + number), Reply.whenDone(f -> {}));
     }
     pool.stop();
     assertThat(seen).hasSize(100);

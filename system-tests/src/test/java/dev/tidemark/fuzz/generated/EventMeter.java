@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import java.lang.management.ManagementFactory;
@@ -57,7 +58,7 @@ final class EventMeter {
     }
 
     @Override
-    public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+    public <T> void run(String queue, Work<T> work, Reply<T> reply) {
       Work<T> unmeasured =
           () -> {
             long startNs = THREADS.getCurrentThreadCpuTime();
@@ -69,7 +70,7 @@ final class EventMeter {
               backgroundBytes += THREADS.getCurrentThreadAllocatedBytes() - startBytes;
             }
           };
-      shard.background().run(queue, unmeasured, completion);
+      shard.background().run(queue, unmeasured, reply);
     }
 
     @Override
