@@ -3,6 +3,9 @@ package dev.tidemark.sim.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
+import java.util.logging.Level;
+import java.util.logging.LogManager;
+import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,7 +35,9 @@ public final class ScenarioCommand implements Runnable {
 
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
-    java.util.logging.LogManager.getLogManager().reset(); // silences the brokers' logs
+    // Without the level, each line that a broker logs would still be formatted.
+    LogManager.getLogManager().reset();
+    Logger.getLogger("").setLevel(Level.OFF);
     // An ASCII locale would print a scenario's accents as question marks.
     System.exit(
         new CommandLine(new ScenarioCommand())

@@ -19,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.logging.Level;
+import java.util.logging.LogManager;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +128,9 @@ public final class SimCommand implements Callable<Integer> {
 
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
-    java.util.logging.LogManager.getLogManager().reset(); // silences the brokers' logs
+    // Without the level, each line that a broker logs would still be formatted.
+    LogManager.getLogManager().reset();
+    Logger.getLogger("").setLevel(Level.OFF);
     System.exit(new CommandLine(new SimCommand()).execute(args));
   }
 
