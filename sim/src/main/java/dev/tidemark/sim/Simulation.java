@@ -10,6 +10,7 @@ import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.Emphasis;
+import dev.tidemark.sim.fault.FailedRequests;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
@@ -272,6 +273,9 @@ public final class Simulation {
     features.limitHeaps();
     cluster.addTopicConfigs(features::ofTopic);
     cluster.network.tap(coverage);
+    if (plan.faults.containsKey(FaultKind.THROW)) {
+      cluster.network.closeInsteadOfSending(new FailedRequests(cluster));
+    }
     parameters.applyTo(cluster);
     cluster.network.tap(new HighWatermarkPropagation(cluster.brokers(), violations));
     SeededRandomness shards = cluster.randomness("shards");

@@ -20,12 +20,13 @@ import org.apache.kafka.common.requests.RequestHeader;
  * outcome as unknown. Any internal error that a client does see is therefore a violation. Responses
  * to other nodes are delivered unchanged.
  */
-final class FailedRequests implements Predicate<SentFrame> {
+public final class FailedRequests implements Predicate<SentFrame> {
   private final List<ClusterNode> nodes;
   private final Set<String> hosts;
   private final Map<Integer, ArrayDeque<SentFrame>> requestsByConnection = new HashMap<>();
 
-  FailedRequests(SimulatedCluster cluster) {
+  /** Install it before the clients start, since it must have seen a response's request. */
+  public FailedRequests(SimulatedCluster cluster) {
     this.nodes = cluster.all();
     this.hosts = cluster.all().stream().map(ClusterNode::host).collect(Collectors.toSet());
   }

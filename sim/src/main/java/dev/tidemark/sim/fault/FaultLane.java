@@ -88,9 +88,6 @@ final class FaultLane {
       // Favor this fault, because few runs sync and it is the one that syncing protects against.
       kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
     }
-    if (kinds.contains(FaultKind.THROW)) {
-      context.cluster.network.closeInsteadOfSending(new FailedRequests(context.cluster));
-    }
     if (kinds.contains(FaultKind.HANDOVER_CHURN)) {
       context.watchController();
     }
