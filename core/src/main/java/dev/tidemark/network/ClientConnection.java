@@ -430,9 +430,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void sendOldest() {
-    Request request = removeOldest();
+    Request request = started.element();
     OutboundFrame frame = request.frame();
-    if (frame != null && request.canSend()) {
+    boolean canSend = frame != null && request.canSend(); // if this throws, closing releases it
+    removeOldest();
+    if (frame != null && canSend) {
       connection.send(frame);
     } else if (frame != null) {
       Probe.ANSWER_WITHOUT_LEASE.reached();

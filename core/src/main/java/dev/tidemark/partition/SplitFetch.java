@@ -97,10 +97,7 @@ final class SplitFetch {
       part.running = partial;
       try {
         shards.<FetchResult>await(
-            part.owner,
-            partial::start,
-            result -> afterEvent(part, () -> onResult(part, result)),
-            this::fail);
+            part.owner, partial::start, result -> deliver(part, result), this::fail);
       } catch (RuntimeException e) {
         fail(e);
         return;
@@ -109,24 +106,15 @@ final class SplitFetch {
   }
 
   /**
-   * Runs {@code step} in an event of its own. A result from this shard must be deferred, because it
+   * Handles a result in an event of its own. A result from this shard must be deferred, because it
    * may arrive while a leader is notifying its waiters, or within the loop in {@link #startRound}.
    */
-  private void afterEvent(Part part, Runnable step) {
-    if (part.owner != shards.here()) {
-      step.run();
-      return;
+  private void deliver(Part part, FetchResult result) {
+    if (part.owner == shards.here()) {
+      shards.<FetchResult>onCallerShard(one -> onResult(part, one), this::fail).accept(result);
+    } else {
+      onResult(part, result);
     }
-    shards
-        .shard(part.owner)
-        .execute(
-            () -> {
-              try {
-                step.run();
-              } catch (RuntimeException e) {
-                fail(e);
-              }
-            });
   }
 
   private void onResult(Part part, FetchResult result) {

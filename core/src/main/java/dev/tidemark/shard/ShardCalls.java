@@ -163,7 +163,8 @@ public final class ShardCalls<T> {
     throw failure;
   }
 
-  private <R> Consumer<R> onCallerShard(Consumer<R> done, Consumer<RuntimeException> onFailure) {
+  /** Returns a callback that passes its result to {@code done} in a new event of this shard. */
+  public <R> Consumer<R> onCallerShard(Consumer<R> done, Consumer<RuntimeException> onFailure) {
     return result -> {
       try {
         shards
