@@ -11,6 +11,7 @@ import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -31,6 +32,7 @@ final class MetadataFaults {
   private static final int RECENT = 6;
 
   private static final int MIN_ISR = 2;
+  private static final int OVERTAKING_REQUESTS = 50;
 
   private final FaultContext context;
   private final CommittedState committed;
@@ -38,6 +40,7 @@ final class MetadataFaults {
   private final List<ReceivedRequest> proposals = new ArrayList<>();
   private final List<ReceivedRequest> registrations = new ArrayList<>();
   private final List<ReceivedRequest> heartbeats = new ArrayList<>();
+  private int overtakingLeft;
 
   MetadataFaults(FaultContext context, CommittedState committed, Runnable onDone) {
     this.context = context;
@@ -114,13 +117,36 @@ final class MetadataFaults {
     context.cluster.network.tap(
         frame -> {
           if (frame.isRequest(ApiKeys.ALTER_PARTITION)) {
-            keep(ReceivedRequest.parse(frame.payload()), proposals);
+            onProposal(ReceivedRequest.parse(frame.payload()));
           } else if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
             keep(ReceivedRequest.parse(frame.payload()), registrations);
           } else if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
             keep(ReceivedRequest.parse(frame.payload()), heartbeats);
           }
         });
+  }
+
+  /**
+   * Lets a new AlterPartition overtake copies of its broker's previous ones. A copy that arrives at
+   * a random time nearly always has an old leader epoch or changes nothing.
+   */
+  private void onProposal(ReceivedRequest request) {
+    int known = proposals.size();
+    keep(request, proposals);
+    if (proposals.size() == known || overtakingLeft == 0) {
+      return;
+    }
+    overtakingLeft--;
+    List<ReceivedRequest> earlier =
+        proposals.stream().limit(known).filter(one -> sender(one) == sender(request)).toList();
+    for (ReceivedRequest old :
+        earlier.subList(Math.max(0, earlier.size() - RECENT), earlier.size())) {
+      context.after(1 + context.randomness.nextInt(REPEAT_MS), "a late copy", () -> replay(old));
+    }
+  }
+
+  private static int sender(ReceivedRequest proposal) {
+    return ((AlterPartitionRequestData) proposal.body().data()).brokerId();
   }
 
   private static void keep(ReceivedRequest request, List<ReceivedRequest> kept) {
@@ -130,6 +156,7 @@ final class MetadataFaults {
   }
 
   void repeatRequests(int durationMs) {
+    overtakingLeft = OVERTAKING_REQUESTS;
     List<List<ReceivedRequest>> kinds = List.of(proposals, proposals, registrations, heartbeats);
     List<ReceivedRequest> kept = kinds.get(context.randomness.nextInt(kinds.size()));
     repeat(
@@ -140,11 +167,15 @@ final class MetadataFaults {
                 context.randomness.chance(50)
                     ? recentOf(kept)
                     : kept.get(context.randomness.nextInt(kept.size()));
-            context.cluster.all().stream()
-                .filter(ClusterNode::isVoter)
-                .forEach(node -> context.replay(old, node, ClusterNode.CONTROLLER_PORT));
+            replay(old);
           }
         });
+  }
+
+  private void replay(ReceivedRequest old) {
+    context.cluster.all().stream()
+        .filter(ClusterNode::isVoter)
+        .forEach(node -> context.replay(old, node, ClusterNode.CONTROLLER_PORT));
   }
 
   private <T> T recentOf(List<T> all) {
