@@ -64,7 +64,7 @@ public final class BrokerLostTails implements LostTailAccess {
       TailId tailId, BiConsumer<HostedLostTails, Reply<byte[]>> call, Reply<byte[]> reply) {
     shards.<Runnable>call(
         shards.placement().ownerOf(tailId.topic(), tailId.partition()),
-        (tails, done) -> call.accept(tails, reply.via(done::accept)),
+        (tails, done) -> call.accept(tails, reply.via(done)),
         Runnable::run,
         reply::fail);
   }

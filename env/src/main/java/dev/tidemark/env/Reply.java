@@ -1,6 +1,5 @@
 package dev.tidemark.env;
 
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +48,9 @@ public interface Reply<T> {
     return of(result -> action.accept(null), action);
   }
 
-  /** A reply that completes this one through {@code executor}, such as another shard or a guard. */
-  default Reply<T> via(Executor executor) {
+  /** A reply that completes this one through {@code runner}, such as another shard or a guard. */
+  default Reply<T> via(Consumer<Runnable> runner) {
     return of(
-        result -> executor.execute(() -> succeed(result)),
-        cause -> executor.execute(() -> fail(cause)));
+        result -> runner.accept(() -> succeed(result)), cause -> runner.accept(() -> fail(cause)));
   }
 }
