@@ -17,6 +17,9 @@ sealed interface Fault {
   /** A replica is damaged or differs from the others. */
   record Replica(TopicPartition partition, int broker) implements Fault {}
 
+  /** A follower is behind and not gaining. */
+  record Lag(TopicPartition partition, int broker) implements Fault {}
+
   /** An unclean election or a repair replaced committed records. */
   record Rewrite(TopicPartition partition) implements Fault {}
 

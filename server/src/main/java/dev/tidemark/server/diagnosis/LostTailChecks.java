@@ -42,8 +42,12 @@ final class LostTailChecks {
               tail.committedRecords() > 0 ? Severity.CRITICAL : Severity.WARNING,
               CHECK,
               subject,
-              "Broker %d truncated %d records, %d of them committed."
-                  .formatted(tail.ofBroker(), tail.records(), tail.committedRecords()),
+              "Broker %d truncated %d %s, %d of them committed."
+                  .formatted(
+                      tail.ofBroker(),
+                      tail.records(),
+                      tail.records() == 1 ? "record" : "records",
+                      tail.committedRecords()),
               "Write what is needed again with 'lost-tail replay' and --all or --offsets, then use 'lost-tail drop'.",
               "tidemark lost-tail show " + id);
       case UNCONFIRMED ->

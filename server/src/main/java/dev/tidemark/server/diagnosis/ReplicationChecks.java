@@ -137,8 +137,7 @@ final class ReplicationChecks {
     };
   }
 
-  private static void checkLeader(
-      ReplicaStatus replica, LeaderStatus leader, List<Observation> found) {
+  static void checkLeader(ReplicaStatus replica, LeaderStatus leader, List<Observation> found) {
     String subject = replica.topicPartition().toString();
     if (replica.recentElections() >= ReplicaStatus.FLAPPING_ELECTIONS) {
       found.add(
@@ -174,6 +173,10 @@ final class ReplicationChecks {
                   "tidemark catch-up --topic=" + replica.topic())
               .in(replica.topic())
               .causedBy(Fault.ofReplicas(replica.topicPartition(), behind))
+              .causedBy(
+                  behind.stream()
+                      .<Fault>map(id -> new Fault.Lag(replica.topicPartition(), id))
+                      .toList())
               .groupedBy(replica.leaderId()));
     }
     for (FollowerStatus follower : leader.followers()) {
@@ -198,6 +201,7 @@ final class ReplicationChecks {
                     "tidemark catch-up --broker " + follower.brokerId())
                 .in(replica.topic())
                 .causedBy(Fault.ofReplicas(replica.topicPartition(), List.of(follower.brokerId())))
+                .proving(new Fault.Lag(replica.topicPartition(), follower.brokerId()))
                 .groupedBy(follower.brokerId()));
       }
     }

@@ -2,10 +2,15 @@ package dev.tidemark.server.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.replica.FollowerStatus;
+import dev.tidemark.replica.LeaderStatus;
 import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.Throughput;
 import dev.tidemark.server.survey.BrokerReport;
 import dev.tidemark.server.survey.ControllerReport;
 import dev.tidemark.server.survey.Survey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,5 +79,25 @@ class DoctorTest {
     addTail("orders", 0, LostTailEntry.State.EXACT, 1);
 
     assertThat(diagnose().causes().get(1).remedy()).contains("--all or --offsets");
+  }
+
+  @Test
+  void aStalledHighWatermarkIsAConsequenceOfTheFollowerThatItWaitsFor() {
+    var held = new FollowerStatus(3, true, 5, 4, 400, 10_000, Throughput.ZERO, 10_000);
+    var leader =
+        new LeaderStatus(List.of(1, 3), 2, false, Throughput.ZERO, 0, 10_000, List.of(held));
+    List<Observation> found = new ArrayList<>();
+    for (String topic : List.of("orders", "payments")) {
+      ReplicationChecks.checkLeader(
+          new ReplicaStatus(topic, 0, 1, 0, 0, 5, 5, 9, 900, 0, false, leader, null),
+          leader,
+          found);
+    }
+
+    List<Cause> causes = CauseGroup.of(found).stream().map(CauseGroup::summary).toList();
+
+    assertThat(causes).extracting(Cause::check).containsExactly("apply-below-write");
+    assertThat(causes.get(0).severity().name()).isEqualTo("CRITICAL");
+    assertThat(causes.get(0).consequences()).hasSize(3);
   }
 }
