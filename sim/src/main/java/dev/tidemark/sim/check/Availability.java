@@ -1,5 +1,6 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
@@ -99,8 +100,16 @@ public final class Availability {
             instanceof PartitionLeader leader)) {
       return false;
     }
-    if (Arrays.stream(state.replicas).anyMatch(suspects::contains)
-        && state.replicas.length <= minIsr) {
+    int usable = state.replicas.length;
+    for (ReplicaDifference one : node.differences()) {
+      // A forged replica is a second fault, and its repair needs the suspect's vote (decision
+      // 0038).
+      if (one.state() == ReplicaDifference.State.NO_MAJORITY
+          && partition.equals(new TopicPartition(one.topic(), one.partition()))) {
+        usable = state.replicas.length - 1;
+      }
+    }
+    if (Arrays.stream(state.replicas).anyMatch(suspects::contains) && usable <= minIsr) {
       return true;
     }
     long target = targets.merge(partition, leader.log().logEndOffset(), Math::min);
