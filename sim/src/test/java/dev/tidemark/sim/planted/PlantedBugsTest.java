@@ -97,7 +97,12 @@ class PlantedBugsTest {
       PlantedBug bug = bugs.get(i);
       Path classes = Files.createDirectory(folder.resolve(String.valueOf(i)));
       bug.compileInto(classes);
-      for (String told : reused.withBug(classes, planted -> outcomes(bug, planted))) {
+      List<String> outcomes = reused.withBug(classes, planted -> outcomes(bug, planted));
+      if (!outcomes.stream().allMatch(one -> one.startsWith(PlantedRun.CAUGHT))) {
+        // A bug in a static initializer takes effect only in a new copy of the classes.
+        outcomes = outcomes(bug, new PlantedClasses(classes));
+      }
+      for (String told : outcomes) {
         System.out.println(bug.name() + ": " + told);
         // A bug that merely throws proves nothing about the checkers.
         if (!told.startsWith(PlantedRun.CAUGHT) || told.contains("an event failed")) {

@@ -15,7 +15,7 @@ import net.bytebuddy.agent.ByteBuddyAgent;
 /**
  * Plants one bug after another in the same copy of Tidemark's classes, by redefining the changed
  * ones. The rest keep their compiled code, whereas a new copy needs the time of about twenty seeds
- * to warm up. Static initializers do not run again, so a bug must not be planted in one.
+ * to warm up. Static initializers do not run again.
  */
 final class ReusedClasses {
   private static final String CLASS = ".class";
