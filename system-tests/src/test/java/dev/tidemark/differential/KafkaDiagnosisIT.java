@@ -40,7 +40,7 @@ class KafkaDiagnosisIT {
       assertThat(contract.exitCode()).isOne();
 
       JsonNode doctor = run.apply("doctor --all --format json").json();
-      assertThat(doctor.findValuesAsText("check"))
+      assertThat(doctor.get("findings").findValuesAsText("check"))
           .filteredOn(check -> !check.equals("disk-full"))
           .containsExactly("unclean-election-enabled", "single-replica", "not-synced");
       assertThat(doctor.get("unknown").toString()).contains("commit latency", "lost tails");

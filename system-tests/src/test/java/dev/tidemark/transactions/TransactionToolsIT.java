@@ -105,8 +105,9 @@ class TransactionToolsIT {
       assertThat(consumed.requireSuccess().out().lines()).containsExactly("committed");
       assertThat(
               tidemark("consume reads --consistency eventual --isolation-level read_committed")
-                  .err())
-          .contains("--isolation-level");
+                  .out()
+                  .lines())
+          .containsExactly("committed");
 
       assertThat(tidemark("transaction list").out()).containsPattern("reads +\\d+ +Ongoing");
       assertThat(tidemark("transaction abort-hanging").out())
