@@ -6,9 +6,16 @@ import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.WaitNotice;
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.replica.FollowerStatus;
+import dev.tidemark.replica.LeaderStatus;
+import dev.tidemark.server.call.SnapshotCall;
+import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +23,9 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -36,6 +46,7 @@ record WriteStall(
   static final String NO_RESPONSE = "a broker does not respond; see 'tidemark doctor'";
 
   private static final int TIMEOUT_MS = 1_500;
+  private static final int STALLED_MS = 1_500;
 
   /** Returns the cause with its remedy, or null if the cluster shows none. */
   @Nullable String cause() throws InterruptedException {
@@ -79,7 +90,50 @@ record WriteStall(
                 Reassignments.text(missing));
       }
     }
-    return null;
+    return waitsForIsr ? laggingFollower(partitions) : null;
+  }
+
+  /** Asks the leaders, since a follower that does not replicate stays in the ISR for a while. */
+  private @Nullable String laggingFollower(List<TopicPartitionInfo> partitions) {
+    Map<Node, List<TopicPartition>> byLeader = new LinkedHashMap<>();
+    for (TopicPartitionInfo one : partitions) {
+      if ((partition == null || partition == one.partition()) && one.isr().size() > 1) {
+        byLeader
+            .computeIfAbsent(one.leader(), any -> new ArrayList<>())
+            .add(new TopicPartition(topic, one.partition()));
+      }
+    }
+    List<ReplicaStatus> replicas = new ArrayList<>();
+    try {
+      for (var led : byLeader.entrySet()) {
+        var query = new SnapshotQuery(led.getValue(), null, Long.MAX_VALUE, false);
+        SnapshotCall.fetch(calls.caller(), led.getKey(), query, TIMEOUT_MS)
+            .ifPresent(snapshot -> replicas.addAll(snapshot.replicas()));
+      }
+    } catch (IOException | KafkaException e) {
+      return null; // for example, this user may not describe the cluster
+    }
+    return replicas.stream()
+        .map(WriteStall::awaitedFollowers)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  static @Nullable String awaitedFollowers(ReplicaStatus replica) {
+    LeaderStatus leader = replica.leader();
+    if (leader == null || leader.stalledMs() < STALLED_MS) {
+      return null;
+    }
+    List<Integer> behind =
+        leader.followers().stream()
+            .filter(one -> one.inSync() && one.logEndOffset() <= replica.highWatermark())
+            .map(FollowerStatus::brokerId)
+            .toList();
+    return behind.isEmpty()
+        ? null
+        : "%s cannot commit until it is replicated to %s, or the ISR shrinks; see 'tidemark doctor'"
+            .formatted(replica.topicPartition(), Phrases.brokers(behind));
   }
 
   /** Returns 0 if the config cannot be read. */
