@@ -237,7 +237,7 @@ class BackupTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
   void aBackupIsAsPrivateAsItsLogDirectory() throws Exception {
     var ownerOnly = PosixFilePermissions.fromString("rwx------");
     Files.setPosixFilePermissions(original.resolve("one"), ownerOnly);
