@@ -78,11 +78,13 @@ final class BackgroundPauses {
         frames ->
             frames
                 .takeWhile(frame -> frame.getDeclaringClass() != Scheduler.class)
-                .filter(frame -> !frame.getClassName().startsWith("java."))
-                .anyMatch(
-                    frame ->
-                        SYNCHRONIZED_METHODS
-                            .get(frame.getDeclaringClass())
-                            .contains(frame.getMethodName())));
+                .anyMatch(BackgroundPauses::isSynchronized));
+  }
+
+  private static boolean isSynchronized(StackWalker.StackFrame frame) {
+    Set<String> names = SYNCHRONIZED_METHODS.get(frame.getDeclaringClass());
+    return !names.isEmpty() // resolving a frame's method name is slow
+        && !frame.getClassName().startsWith("java.")
+        && names.contains(frame.getMethodName());
   }
 }

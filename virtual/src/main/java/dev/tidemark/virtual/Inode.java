@@ -103,7 +103,11 @@ final class Inode {
   }
 
   long unsyncedBytes() {
-    return unsynced.stream().mapToLong(change -> change.data.length).sum();
+    long bytes = 0;
+    for (Change change : unsynced) {
+      bytes += change.data.length;
+    }
+    return bytes;
   }
 
   void sync() {

@@ -9,14 +9,14 @@ public final class NodeClock implements Clock {
 
   private final Scheduler scheduler;
   private final long startWallMs;
-  private final Runnable beforeRead;
+  private final SimNode node;
   private int driftPpm;
   private long wallOffsetMs;
   private long stoppedAtNs = -1;
   private long missedNs;
 
-  NodeClock(Scheduler scheduler, long startWallMs, int driftPpm, Runnable beforeRead) {
-    this.beforeRead = beforeRead;
+  NodeClock(Scheduler scheduler, long startWallMs, int driftPpm, SimNode node) {
+    this.node = node;
     this.scheduler = scheduler;
     this.startWallMs = startWallMs;
     this.driftPpm = driftPpm;
@@ -29,7 +29,7 @@ public final class NodeClock implements Clock {
 
   @Override
   public long monotonicNs() {
-    beforeRead.run();
+    node.onPortCall(PortCall.CLOCK);
     long trueNs = (stoppedAtNs < 0 ? scheduler.nowNs() : stoppedAtNs) - missedNs;
     return trueNs + trueNs / MILLION * driftPpm + trueNs % MILLION * driftPpm / MILLION;
   }

@@ -90,13 +90,7 @@ final class SimBackground implements Background {
   }
 
   private void enter(@Nullable BackgroundPauses pauses) {
-    node.enter(
-        call -> {
-          node.offerToTrap(shard, true, call);
-          if (call == PortCall.FILE) {
-            maybePause(pauses);
-          }
-        });
+    node.enter(new SimNode.Activity(shard, true, pauses == null ? null : () -> maybePause(pauses)));
   }
 
   private void maybePause(@Nullable BackgroundPauses pauses) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +30,18 @@ public final class SimNode {
   private boolean frozen;
   private boolean isInProcessCode;
   private boolean showsRot;
-  private Consumer<PortCall> portCalls = SimNode::ignore;
+  private @Nullable Activity activity;
   private @Nullable ExceptionTrap trap;
   private @Nullable BiConsumer<SimShard, RuntimeException> failureHandler;
   private @Nullable SeededRandomness pauseDraws;
   private BooleanSupplier lease = () -> false;
+
+  /**
+   * What the process is running: an event of a shard, or one of its background tasks.
+   *
+   * @param beforeFileCall may pause a background task; null if it runs without pauses
+   */
+  record Activity(SimShard shard, boolean inBackground, @Nullable Runnable beforeFileCall) {}
 
   /** One process of the node. The events that a dead process had scheduled do nothing. */
   static final class Incarnation {
@@ -57,7 +63,7 @@ public final class SimNode {
     this.network = network;
     this.scheduler = network.scheduler();
     this.randomness = new SeededRandomness(seed).fork(host);
-    this.clock = new NodeClock(scheduler, wallMs, driftPpm, () -> onPortCall(PortCall.CLOCK));
+    this.clock = new NodeClock(scheduler, wallMs, driftPpm, this);
     this.disk = new VirtualDisk(randomness.fork("disk").nextLong());
     disk.useClock(clock::wallMs);
     disk.faults().onSync(this::onSync);
@@ -160,34 +166,44 @@ public final class SimNode {
     disk.faults().failWhere(path -> isInProcessCode && paths.test(path));
   }
 
-  /** Starts running code of the process. {@code observer} is notified of each of its port calls. */
-  void enter(Consumer<PortCall> observer) {
+  /** Starts running code of the process. */
+  void enter(Activity started) {
     isInProcessCode = true;
     showsRot = true;
-    portCalls = observer;
+    activity = started;
   }
 
   /** Called when the process's code ends or pauses. */
   void leave() {
     isInProcessCode = false;
     showsRot = false;
-    portCalls = SimNode::ignore;
+    activity = null;
   }
 
-  private static void ignore(PortCall call) {}
-
   void onPortCall(PortCall call) {
-    portCalls.accept(call);
+    Activity caller = activity;
+    if (caller == null) {
+      return;
+    }
+    RuntimeException injected =
+        trap == null ? null : trap.onCall(caller.shard, caller.inBackground, call);
+    if (injected != null) {
+      thrownInIncarnation = incarnations;
+      throw injected;
+    }
+    if (call == PortCall.FILE && caller.beforeFileCall != null) {
+      caller.beforeFileCall.run();
+    }
   }
 
   /** Runs a port's implementation without reporting the port calls that it makes itself. */
   void unobserved(Runnable port) {
-    Consumer<PortCall> observer = portCalls;
-    portCalls = SimNode::ignore;
+    Activity caller = activity;
+    activity = null;
     showsRot = false;
     port.run();
     showsRot = isInProcessCode;
-    portCalls = observer;
+    activity = caller;
   }
 
   /**
@@ -212,14 +228,6 @@ public final class SimNode {
 
   public void removeTrap() {
     trap = null;
-  }
-
-  void offerToTrap(SimShard shard, boolean inBackground, PortCall call) {
-    RuntimeException injected = trap == null ? null : trap.onCall(shard, inBackground, call);
-    if (injected != null) {
-      thrownInIncarnation = incarnations;
-      throw injected;
-    }
   }
 
   /**

@@ -7,7 +7,6 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ public final class SimShard implements Shard, Timers, Background {
   private final SeededRandomness durations;
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
   private final SimBackground background;
-  private final Consumer<PortCall> portCalls;
+  private final SimNode.Activity inEvent;
   private Runnable afterEach = () -> {};
   private long busyUntilNs;
   private boolean turnScheduled;
@@ -49,7 +48,7 @@ public final class SimShard implements Shard, Timers, Background {
     this.randomness = randomness;
     this.durations = randomness.fork("durations");
     this.background = new SimBackground(this, where, durations);
-    this.portCalls = call -> node.offerToTrap(this, false, call);
+    this.inEvent = new SimNode.Activity(this, false, null);
   }
 
   @Override
@@ -182,7 +181,7 @@ public final class SimShard implements Shard, Timers, Background {
   }
 
   private void runEvent(Runnable event) {
-    node.enter(portCalls);
+    node.enter(inEvent);
     try {
       event.run();
       node.leave();

@@ -19,12 +19,14 @@ final class VirtualDirectory implements Directory {
   private final DirectoryInode root;
   private final String path;
   private final int incarnation;
+  private final String[] pathNames;
 
   VirtualDirectory(VirtualDisk disk, DirectoryInode root, String path, int incarnation) {
     this.disk = disk;
     this.root = root;
     this.path = path;
     this.incarnation = incarnation;
+    this.pathNames = path.split("/", -1);
   }
 
   @Override
@@ -36,7 +38,7 @@ final class VirtualDirectory implements Directory {
     requireAlive();
     disk.recordAccess(path);
     DirectoryInode dir = root;
-    for (String name : path.split("/", -1)) {
+    for (String name : pathNames) {
       if (!name.isEmpty()) {
         DirectoryInode next = dir.directoryIfAny(disk.spelling(dir, name));
         if (next == null) {
@@ -98,7 +100,7 @@ final class VirtualDirectory implements Directory {
     requireAlive();
     disk.onDirectoryOpened(path);
     DirectoryInode dir = root;
-    for (String name : path.split("/", -1)) {
+    for (String name : pathNames) {
       if (!name.isEmpty()) {
         DirectoryInode next = dir.directoryIfAny(disk.spelling(dir, name));
         if (next == null) {

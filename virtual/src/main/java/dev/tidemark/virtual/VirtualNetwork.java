@@ -49,7 +49,7 @@ public final class VirtualNetwork {
   private int opened;
   private int clientDelayUs;
   private Departure delivered = new Departure(0, false);
-  private Consumer<SentFrame> taps = frame -> {};
+  private final List<Consumer<SentFrame>> taps = new ArrayList<>();
   private Predicate<SentFrame> withheld = frame -> false;
   private final HeldFrames heldFrames = new HeldFrames();
 
@@ -244,9 +244,13 @@ public final class VirtualNetwork {
 
   /** Reuses one string per link, so that its hash code is cached. */
   private String link(String from, String to) {
-    return linkNames
-        .computeIfAbsent(from, key -> new HashMap<>())
-        .computeIfAbsent(to, key -> from + ">" + to);
+    Map<String, String> names = linkNames.get(from);
+    String name = names == null ? null : names.get(to);
+    if (name == null) {
+      name = from + ">" + to;
+      linkNames.computeIfAbsent(from, key -> new HashMap<>()).put(to, name);
+    }
+    return name;
   }
 
   /** Cuts the link between two hosts in both directions. */
@@ -335,7 +339,7 @@ public final class VirtualNetwork {
 
   /** Adds a tap that sees every frame when it is sent. */
   public void tap(Consumer<SentFrame> tap) {
-    taps = taps.andThen(tap);
+    taps.add(tap);
   }
 
   /** Makes the sender of a matching frame close its connection instead of sending it. */
@@ -348,7 +352,9 @@ public final class VirtualNetwork {
   }
 
   void leaving(SentFrame frame) {
-    taps.accept(frame);
+    for (int i = 0, count = taps.size(); i < count; i++) { // a tap may add another
+      taps.get(i).accept(frame);
+    }
   }
 
   /** Sets an extra delay from one host to another; 0 removes it. */

@@ -91,7 +91,12 @@ public final class EventExceptions {
    * Whether any node has thrown an injected exception, which may fail a request that involves it.
    */
   public static boolean haveOccurred(List<ClusterNode> nodes) {
-    return nodes.stream().anyMatch(node -> node.machine().hasThrown());
+    for (ClusterNode node : nodes) {
+      if (node.machine().hasThrown()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** {@code ifContained} runs if the process has contained the exception and goes on. */
