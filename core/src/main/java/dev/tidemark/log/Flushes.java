@@ -183,8 +183,17 @@ final class Flushes {
   }
 
   void onTruncated(long offset) {
-    syncedEndOffset = Math.min(syncedEndOffset, offset);
-    recoveryPoint = Math.min(recoveryPoint, nextRecoveryPoint());
+    lowerTo(offset, nextRecoveryPoint());
+  }
+
+  /** A truncation has stopped halfway, so the files may end anywhere from {@code offset} on. */
+  void onTruncationFailed(long offset) {
+    lowerTo(offset, offset);
+  }
+
+  private void lowerTo(long synced, long recoverFrom) {
+    syncedEndOffset = Math.min(syncedEndOffset, synced);
+    recoveryPoint = Math.min(recoveryPoint, recoverFrom);
     for (LogFlush flush : inProgress) {
       flush.invalidate();
     }

@@ -519,7 +519,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
-    runTruncation(() -> truncation().truncateTo(offset, null));
+    runTruncation(offset, () -> truncation().truncateTo(offset, null));
     if (removesRecords) {
       flushAndWait();
     }
@@ -536,20 +536,24 @@ public final class PartitionLog implements AutoCloseable {
    */
   public FlushTask truncateToAsync(long offset, @Nullable PreparedTruncation prepared)
       throws IOException {
-    runTruncation(() -> truncation().truncateTo(offset, prepared));
+    runTruncation(offset, () -> truncation().truncateTo(offset, prepared));
     return flush();
   }
 
   /** Like {@link #truncateFullyAndStartAt}, but asynchronous as {@link #truncateToAsync} is. */
   public FlushTask truncateFullyAndStartAtAsync(long offset) throws IOException {
-    runTruncation(() -> truncation().truncateFullyAndStartAt(offset));
+    runTruncation(0, () -> truncation().truncateFullyAndStartAt(offset));
     return flush();
   }
 
-  private void runTruncation(LogFlush.TruncationStep step) throws IOException {
+  /** While the step runs, the files end at or above {@code lowestEndOffset}. */
+  private void runTruncation(long lowestEndOffset, LogFlush.TruncationStep step)
+      throws IOException {
     activity.touch();
+    boolean isDone = false;
     try {
       step.run();
+      isDone = true;
     } catch (IOException e) {
       scrubbing().condemnIfDamaged(e);
       status.onTruncationFailed();
@@ -557,6 +561,10 @@ public final class PartitionLog implements AutoCloseable {
     } catch (RuntimeException e) {
       status.onTruncationFailed();
       throw failUnexpectedly("truncation", e);
+    } finally {
+      if (!isDone) { // after the failure listener, which needs the end that others rely on
+        state.flushes.onTruncationFailed(lowestEndOffset);
+      }
     }
   }
 

@@ -155,10 +155,29 @@ public final class ShardCheckpoint {
         files::lower,
         failure -> {
           endOffsets.keySet().forEach(editListener);
-          batch.forEach(lowering -> lowering.done().accept(failure));
-          inFlight = Map.of();
-          lowerNext();
+          complete(batch, failure);
         });
+  }
+
+  /** A bug in one log's truncation must not leave the directory's other logs waiting. */
+  private void complete(List<Lowering> batch, @Nullable Throwable failure) {
+    RuntimeException thrown = null;
+    for (Lowering lowering : batch) {
+      try {
+        lowering.done().accept(failure);
+      } catch (RuntimeException e) {
+        if (thrown == null) {
+          thrown = e;
+        } else {
+          thrown.addSuppressed(e);
+        }
+      }
+    }
+    inFlight = Map.of();
+    lowerNext();
+    if (thrown != null) {
+      throw thrown;
+    }
   }
 
   private void submit(Write write, Consumer<@Nullable Throwable> done) {

@@ -57,6 +57,53 @@ class LogFailureTest {
     }
   }
 
+  /** A log that reopens below its recovery point counts as damaged. */
+  @Test
+  void aTruncationThatFailsAtAnyStepLeavesNoOffsetAboveTheFiles() throws Exception {
+    for (boolean fully : List.of(true, false)) {
+      for (boolean isBug : List.of(true, false)) {
+        int step = 0;
+        while (failsToTruncate(fully, isBug, step)) {
+          step++;
+        }
+        assertThat(step).isGreaterThan(3);
+      }
+    }
+  }
+
+  private static boolean failsToTruncate(boolean fully, boolean isBug, int step) throws Exception {
+    LogFixture own = new LogFixture();
+    own.settings = own.settings.withSegmentBytes(100);
+    PartitionLog log = own.open();
+    for (int i = 0; i < 4; i++) {
+      own.append(log, 1, "rolls");
+    }
+    log.flushAndWait();
+    int[] left = {step};
+    own.disk
+        .faults()
+        .failWhere(
+            path -> {
+              boolean isDue = left[0]-- == 0;
+              if (isDue && isBug) {
+                throw new IllegalStateException("a bug");
+              }
+              return isDue;
+            });
+    Throwable thrown =
+        catchThrowable(
+            () -> {
+              var unused = fully ? log.truncateFullyAndStartAtAsync(0) : log.truncateToAsync(1, null);
+            });
+    own.disk.faults().failWhere(path -> false);
+
+    assertThat(own.openAfterKill(0).logEndOffset())
+        .as("after a failure at step %d", step)
+        .isGreaterThanOrEqualTo(log.recoveryPoint())
+        .isGreaterThanOrEqualTo(log.syncedEndOffset());
+    return thrown != null;
+  }
+
   /** A clean shutdown would otherwise preserve the half-finished append. */
   @Test
   void anUnexpectedExceptionAtAnyStepOfAnAppendFailsTheLog() throws Exception {

@@ -1,6 +1,7 @@
 package dev.tidemark.logdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
@@ -64,6 +65,25 @@ class ShardCheckpointTest {
     checkpoint.lower(ID, 50, this::ok);
     assertThat(written().all()).containsExactly(entry(ID, 50));
     assertThat(CleanerCheckpoint.read(folder)).containsEntry(ID, 50L);
+  }
+
+  @Test
+  void aTruncationThatThrowsDoesNotHoldUpTheOthers() throws IOException {
+    List<String> truncated = new ArrayList<>();
+    checkpoint.lower(id(1), 1, failure -> truncated.add("before"));
+    checkpoint.lower(
+        id(2),
+        1,
+        failure -> {
+          throw new IllegalStateException("a bug");
+        });
+    checkpoint.lower(id(3), 1, failure -> truncated.add("in the same write"));
+    assertThatThrownBy(shard::runAll).hasMessage("a bug");
+
+    checkpoint.lower(id(4), 1, failure -> truncated.add("later"));
+    shard.runAll();
+
+    assertThat(truncated).containsExactly("before", "in the same write", "later");
   }
 
   @Test
