@@ -64,10 +64,14 @@ final class ProducerReplay {
     state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
   }
 
-  /** Returns the offset from which batches must be replayed. */
+  /**
+   * Returns the offset from which batches must be replayed. A snapshot below the first segment is
+   * ignored: it may list a transaction as open whose marker retention has deleted.
+   */
   private long loadSnapshot(long atMost) throws IOException {
+    long firstOffset = state.segments.first().baseOffset();
     long offset = state.snapshots.newestAtOrBelow(atMost);
-    while (offset >= 0) {
+    while (offset >= firstOffset) {
       List<ProducerWindow> windows = state.snapshots.load(offset);
       if (windows != null) {
         for (ProducerWindow window : windows) {
@@ -82,7 +86,7 @@ final class ProducerReplay {
       state.snapshots.delete(offset);
       offset = state.snapshots.newestAtOrBelow(atMost);
     }
-    return state.segments.first().baseOffset();
+    return firstOffset;
   }
 
   private void replay(Segment segment, long from, long endOffset, long evictedOffset)

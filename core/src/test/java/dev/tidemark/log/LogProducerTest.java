@@ -306,6 +306,28 @@ class LogProducerTest {
   }
 
   @Test
+  void aTransactionWhoseMarkerRetentionHasDeletedStaysEndedAfterAPowerLoss() throws Exception {
+    for (int seed = 0; seed < 50; seed++) {
+      LogFixture machine = new LogFixture();
+      log = machine.open();
+      inTransaction(0);
+      machine.append(log, 1, "x".repeat(300_000));
+      machine.append(log, 1, "x".repeat(300_000));
+      log = machine.openAfterCleanShutdown(log); // a log of this size gets a producer snapshot
+      end(true, 0);
+      log.flushAndWait();
+      machine.clock.advanceMs(log.config().retentionMs() + 1);
+      assertThat(log.deleteOldSegments(4)).isEqualTo(1);
+
+      machine.disk.powerLoss(seed);
+      log = machine.openAfterKill(3);
+      machine.append(log, 1, "next");
+
+      assertThat(log.lastStableOffset(5)).as("seed %d", seed).isEqualTo(5);
+    }
+  }
+
+  @Test
   void aFencedCoordinatorAndAWriteOutsideTheTransactionAreRejected() throws Exception {
     inTransaction(20);
     assertRejected(Errors.INVALID_TXN_STATE, () -> append(0, 21, "plain"));
