@@ -64,7 +64,12 @@ public final class LogCleaner {
   /** How long a failed log is skipped, and how often its backoff has doubled. */
   private record Quarantine(long untilMs, int doublings) {}
 
-  private record Candidate(HostedReplica replica, DirtySection section) {
+  private record Candidate(HostedReplica replica, DirtySection section, int generation) {
+    /** After a truncation, other records may have taken the offsets of the section. */
+    boolean isOutdated() {
+      return generation != replica.marks().generation();
+    }
+
     boolean isBetterThan(@Nullable Candidate other) {
       return other == null
           || (section.overdue() && !other.section.overdue())
@@ -231,7 +236,7 @@ public final class LogCleaner {
       }
       boolean isCleanable =
           section.overdue() || section.cleanableRatio() > log.config().minCleanableDirtyRatio();
-      return isCleanable ? new Candidate(replica, section) : null;
+      return isCleanable ? new Candidate(replica, section, replica.marks().generation()) : null;
     } catch (IOException e) {
       quarantine(log.id(), e);
       return null;
@@ -271,7 +276,7 @@ public final class LogCleaner {
     if (stopped) {
       return;
     }
-    if (!isCurrent(candidate.replica()) || polls > MAX_SYNC_POLLS) {
+    if (!isCurrent(candidate.replica()) || candidate.isOutdated() || polls > MAX_SYNC_POLLS) {
       scheduleNext(config.backoffMs());
     } else if (candidate.replica().log().syncedEndOffset() < candidate.section().mustBeSyncedTo()) {
       startFlush(candidate.replica());

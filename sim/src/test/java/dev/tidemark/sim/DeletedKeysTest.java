@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** A deleted key stays deleted on every replica, wherever its log has been. */
 class DeletedKeysTest {
+  private static final int CONTROLLER_OF_TWO = 3;
+
   private ClusterDriver cluster;
   private long timestampMs = 1_700_000_000_000L;
 
@@ -56,10 +58,7 @@ class DeletedKeysTest {
   @Test
   void afterACopyFromTwoLeadersOfWhichOneHasRemovedTheTombstone() throws Exception {
     cluster = new ClusterDriver(1, 3, Map.of("replica.fetch.max.bytes", "1"));
-    assertThat(
-            cluster.configure(
-                ConfigResource.Type.BROKER, "2", "log.cleaner.backoff.ms", "86400000"))
-        .isEqualTo(Errors.NONE);
+    pauseCleaner(2);
     create(List.of(1, 2, 3));
     follower().hold(FetchHold.HELD);
     put(1, "deleted", "v");
@@ -80,6 +79,55 @@ class DeletedKeysTest {
     cluster.await(() -> cluster.endOffset(3, "t") == cluster.endOffset(1, "t"));
 
     assertThat(liveKeys(3)).containsExactly("kept", "roll");
+  }
+
+  @Test
+  void afterATruncationWhileTheCleanerWaitsForASync() throws Exception {
+    cluster = new ClusterDriver(1, 2);
+    create(List.of(1, 2));
+    pauseCleaner(2);
+    stop(2);
+    List.of("a", "b", "c", "d", "e").forEach(key -> put(1, key, "old"));
+    rollAndCompact(1);
+    pauseCleaner(1);
+    put(1, "dirty", "v");
+    rollAndCompact(1);
+    put(1, "unsynced", "v");
+
+    cluster.cut(1, 2);
+    cluster.cut(1, CONTROLLER_OF_TWO);
+    cluster.broker(2).start(); // an unclean election
+    cluster.await(() -> cluster.leads(2, "t") && cluster.isUnfenced(2));
+    put(2, "deleted", "v");
+    put(2, "deleted", null);
+    List.of("a", "b", "c", "d", "e").forEach(key -> put(2, key, "new"));
+    rollAndCompact(2);
+    put(2, "a", "newer");
+    cluster.heal();
+    cluster.await(() -> cluster.follows(1, "t", 2));
+    var follower = (PartitionFollower) cluster.role(1, "t");
+    follower.hold(FetchHold.HELD);
+    cluster.runForMs(2_000);
+
+    setCleanerBackoff(1, 1_000);
+    cluster.await(log(1)::isFlushing);
+    follower.hold(FetchHold.NONE);
+    cluster.runForMs(25_000);
+    rollAndCompact(2);
+    rollAndCompact(2);
+
+    assertThat(liveKeys(1)).containsExactly("a", "b", "c", "d", "e", "roll");
+  }
+
+  private void pauseCleaner(int broker) {
+    setCleanerBackoff(broker, 86_400_000);
+  }
+
+  private void setCleanerBackoff(int broker, long backoffMs) {
+    assertThat(
+            cluster.configure(
+                ConfigResource.Type.BROKER, "" + broker, "log.cleaner.backoff.ms", "" + backoffMs))
+        .isEqualTo(Errors.NONE);
   }
 
   private void create(List<Integer> replicas) {
