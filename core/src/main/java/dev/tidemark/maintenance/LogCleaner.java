@@ -104,9 +104,25 @@ public final class LogCleaner {
             QUEUE,
             () -> CleanerOffsets.read(logDirs),
             Reply.of(
-                read -> offsets.restore(read, logs.logDirs(), opened),
+                read -> restoreOffsets(read, opened),
                 failure -> LOG.debug("Cannot read the cleaner checkpoint", failure),
                 () -> scheduleNext(config.backoffMs())));
+  }
+
+  /**
+   * Also corrects the checkpoint if a log is shorter or gone. Once that log has been copied again,
+   * the next startup would take its old offset for that of the new records.
+   */
+  private void restoreOffsets(Map<String, Map<LogId, Long>> read, List<PartitionLog> opened) {
+    offsets.restore(read, logs.logDirs(), opened);
+    for (LogDirectory logDir : logs.onlineLogDirs()) {
+      Map<LogId, Long> stored =
+          new HashMap<>(read.getOrDefault(logDir.directory().path(), Map.of()));
+      stored.keySet().removeIf(id -> !partitions.owns(id));
+      if (!stored.equals(offsets.of(logDir, partitions))) {
+        writeCheckpoint(logDir);
+      }
+    }
   }
 
   /** Applies a changed config. A running pass keeps its memory limits. */
@@ -410,23 +426,19 @@ public final class LogCleaner {
         cleaner.cleanEndOffset(),
         candidate.section().cleanBytes() + candidate.section().dirtyBytes(),
         cleaner.bytesWritten());
-    writeCheckpoint(log.id());
+    logs.onlineLogDirs().stream().filter(one -> one.holds(log.id())).forEach(this::writeCheckpoint);
     scheduleNext(0);
   }
 
-  private void writeCheckpoint(LogId id) {
-    for (LogDirectory logDir : logs.onlineLogDirs()) {
-      if (logDir.holds(id)) {
-        logs.checkpointIn(logDir)
-            .writeCleaned(
-                offsets.of(logDir, partitions),
-                failure -> {
-                  if (failure != null) {
-                    LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());
-                  }
-                });
-      }
-    }
+  private void writeCheckpoint(LogDirectory logDir) {
+    logs.checkpointIn(logDir)
+        .writeCleaned(
+            offsets.of(logDir, partitions),
+            failure -> {
+              if (failure != null) {
+                LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());
+              }
+            });
   }
 
   private void abortChanged(PartitionLog log, Cleaner cleaner) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.virtual.SeededRandomness;
@@ -117,6 +118,30 @@ class DeletedKeysTest {
     rollAndCompact(2);
 
     assertThat(liveKeys(1)).containsExactly("a", "b", "c", "d", "e", "roll");
+  }
+
+  @Test
+  void afterACopyThatReplacesALogThatWasLostWithItsCheckpoint() throws Exception {
+    cluster = new ClusterDriver(1, 2);
+    pauseCleaner(2);
+    create(List.of(2, 1));
+    put(2, "deleted", "v");
+    put(2, "deleted", null);
+    rollAndCompact(2);
+    assertThat(log(1).compaction().cleanEndOffset()).isEqualTo(2);
+    pauseCleaner(1);
+    stop(1);
+    cluster.broker(1).metadataLogDir().delete("t-0");
+    cluster.broker(1).metadataLogDir().delete(LogDirCheckpoint.FILE);
+
+    startFirstBroker();
+    stop(1);
+    startFirstBroker();
+    setCleanerBackoff(1, 1_000);
+    rollAndCompact(2);
+    rollAndCompact(2);
+
+    assertThat(liveKeys(1)).containsExactly("roll");
   }
 
   private void pauseCleaner(int broker) {
