@@ -332,7 +332,7 @@ public final class PartitionFollower extends PartitionReplica {
     if (purged != null && !purged.mark().equals(marks().purgeMark())) {
       return new FollowerPurges(this, truncation).onMissedPurge(purged, leaderStart);
     }
-    if (purged == null && marks().takeEmptied() && !marks().purgeMark().equals(PurgeMark.NONE)) {
+    if (marks().takeEmptied() && purged == null && !marks().purgeMark().equals(PurgeMark.NONE)) {
       // Resets the purge mark, since a truncation has removed all the records that it referred to.
       new FollowerPurges(this, truncation).adoptPurgeMark(PurgeMark.NONE);
       return step();

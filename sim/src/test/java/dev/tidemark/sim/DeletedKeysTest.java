@@ -144,6 +144,33 @@ class DeletedKeysTest {
     assertThat(liveKeys(1)).containsExactly("roll");
   }
 
+  @Test
+  void afterAnAbsenceDuringWhichTheLeaderWasCopiedFromItsOwnCopy() throws Exception {
+    cluster = new ClusterDriver(1, 3);
+    create(List.of(1, 2, 3));
+    put(1, "deleted", "v");
+    stop(2);
+    stop(3);
+    put(1, "deleted", null);
+    rollAndCompact(1);
+    rollAndCompact(1);
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.isr("t").size() == 2);
+    stop(2);
+    rollAndCompact(1);
+    stop(1);
+    cluster.broker(2).start(); // an unclean election
+    cluster.await(() -> cluster.leads(2, "t") && cluster.isUnfenced(2));
+    startFirstBroker();
+    put(2, "kept", "v");
+    stop(2);
+
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isUnfenced(3) && cluster.endOffset(3, "t") == 5);
+
+    assertThat(liveKeys(3)).containsExactly("kept", "roll");
+  }
+
   private void pauseCleaner(int broker) {
     setCleanerBackoff(broker, 86_400_000);
   }
