@@ -75,6 +75,12 @@ public final class PartitionFollower extends PartitionReplica {
   private boolean isPrefixOfLeader;
 
   /**
+   * Whether the leader has sent this log's purge mark in this leader epoch. It stops sending its
+   * mark once the follower keeps up, even if an unclean election has left its log below the mark.
+   */
+  private boolean sharesPurgeMark;
+
+  /**
    * Starts the follower role.
    *
    * @param leaderId the leader according to the metadata, or -1
@@ -132,6 +138,7 @@ public final class PartitionFollower extends PartitionReplica {
       leaderId = newLeaderId;
       leaderHighWatermark = UNKNOWN;
       isPrefixOfLeader = false;
+      sharesPurgeMark = false;
       truncation.cancel();
       transitionTo(initialState(newLeaderId));
       recordNamedLeader();
@@ -337,7 +344,8 @@ public final class PartitionFollower extends PartitionReplica {
       new FollowerPurges(this, truncation).adoptPurgeMark(PurgeMark.NONE);
       return step();
     }
-    if (purged == null && hasRecords && log().logEndOffset() < marks().purgeMark().endOffset()) {
+    sharesPurgeMark |= purged != null;
+    if (!sharesPurgeMark && hasRecords && log().logEndOffset() < marks().purgeMark().endOffset()) {
       new FollowerPurges(this, truncation).limitPurgeMark();
       return step();
     }

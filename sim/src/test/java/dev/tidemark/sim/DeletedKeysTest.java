@@ -171,6 +171,40 @@ class DeletedKeysTest {
     assertThat(liveKeys(3)).containsExactly("kept", "roll");
   }
 
+  @Test
+  void withoutASecondCopyFromALeaderThatEndsBelowItsPurgeMark() throws Exception {
+    cluster = new ClusterDriver(1, 3, Map.of("replica.fetch.max.bytes", "1"));
+    create(List.of(1, 2, 3));
+    follower().hold(FetchHold.HELD);
+    put(1, "kept", "v");
+    for (int i = 0; i < 50; i++) {
+      put(1, "deleted", null);
+    }
+    rollAndCompact(1);
+    rollAndCompact(1);
+    for (int fetch = 0; fetch < 5 && cluster.endOffset(3, "t") == 0; fetch++) {
+      fetchOnce();
+    }
+    stop(2);
+    stop(1);
+    cluster.await(() -> cluster.leads(3, "t")); // an unclean election
+    assertThat(cluster.role(3, "t").marks().purgeMark().endOffset()).isEqualTo(51);
+    put(3, "a", "v");
+    cluster.broker(1).start();
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.isr("t").size() == 3);
+    put(3, "b", "v");
+
+    var lagging = (PartitionFollower) cluster.role(1, "t");
+    int truncations = lagging.marks().generation();
+    lagging.hold(FetchHold.HELD);
+    put(3, "c", "v");
+    lagging.hold(FetchHold.NONE);
+    cluster.await(() -> cluster.isr("t").size() == 3);
+
+    assertThat(lagging.marks().generation()).isEqualTo(truncations);
+  }
+
   private void pauseCleaner(int broker) {
     setCleanerBackoff(broker, 86_400_000);
   }
