@@ -64,7 +64,12 @@ public final class LogCleaner {
   /** How long a failed log is skipped, and how often its backoff has doubled. */
   private record Quarantine(long untilMs, int doublings) {}
 
-  private record Candidate(HostedReplica replica, DirtySection section) {
+  private record Candidate(HostedReplica replica, DirtySection section, int generation) {
+    /** After a truncation, other records may have taken the offsets of the section. */
+    boolean isOutdated() {
+      return generation != replica.marks().generation();
+    }
+
     boolean isBetterThan(@Nullable Candidate other) {
       return other == null
           || (section.overdue() && !other.section.overdue())
@@ -99,9 +104,25 @@ public final class LogCleaner {
             QUEUE,
             () -> CleanerOffsets.read(logDirs),
             Reply.of(
-                read -> offsets.restore(read, logs.logDirs(), opened),
+                read -> restoreOffsets(read, opened),
                 failure -> LOG.debug("Cannot read the cleaner checkpoint", failure),
                 () -> scheduleNext(config.backoffMs())));
+  }
+
+  /**
+   * Also corrects the checkpoint if a log is shorter or gone. Once that log has been copied again,
+   * the next startup would take its old offset for that of the new records.
+   */
+  private void restoreOffsets(Map<String, Map<LogId, Long>> read, List<PartitionLog> opened) {
+    offsets.restore(read, logs.logDirs(), opened);
+    for (LogDirectory logDir : logs.onlineLogDirs()) {
+      Map<LogId, Long> stored =
+          new HashMap<>(read.getOrDefault(logDir.directory().path(), Map.of()));
+      stored.keySet().removeIf(id -> !partitions.owns(id));
+      if (!stored.equals(offsets.of(logDir, partitions))) {
+        writeCheckpoint(logDir);
+      }
+    }
   }
 
   /** Applies a changed config. A running pass keeps its memory limits. */
@@ -231,7 +252,7 @@ public final class LogCleaner {
       }
       boolean isCleanable =
           section.overdue() || section.cleanableRatio() > log.config().minCleanableDirtyRatio();
-      return isCleanable ? new Candidate(replica, section) : null;
+      return isCleanable ? new Candidate(replica, section, replica.marks().generation()) : null;
     } catch (IOException e) {
       quarantine(log.id(), e);
       return null;
@@ -271,7 +292,7 @@ public final class LogCleaner {
     if (stopped) {
       return;
     }
-    if (!isCurrent(candidate.replica()) || polls > MAX_SYNC_POLLS) {
+    if (!isCurrent(candidate.replica()) || candidate.isOutdated() || polls > MAX_SYNC_POLLS) {
       scheduleNext(config.backoffMs());
     } else if (candidate.replica().log().syncedEndOffset() < candidate.section().mustBeSyncedTo()) {
       startFlush(candidate.replica());
@@ -405,23 +426,19 @@ public final class LogCleaner {
         cleaner.cleanEndOffset(),
         candidate.section().cleanBytes() + candidate.section().dirtyBytes(),
         cleaner.bytesWritten());
-    writeCheckpoint(log.id());
+    logs.onlineLogDirs().stream().filter(one -> one.holds(log.id())).forEach(this::writeCheckpoint);
     scheduleNext(0);
   }
 
-  private void writeCheckpoint(LogId id) {
-    for (LogDirectory logDir : logs.onlineLogDirs()) {
-      if (logDir.holds(id)) {
-        logs.checkpointIn(logDir)
-            .writeCleaned(
-                offsets.of(logDir, partitions),
-                failure -> {
-                  if (failure != null) {
-                    LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());
-                  }
-                });
-      }
-    }
+  private void writeCheckpoint(LogDirectory logDir) {
+    logs.checkpointIn(logDir)
+        .writeCleaned(
+            offsets.of(logDir, partitions),
+            failure -> {
+              if (failure != null) {
+                LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());
+              }
+            });
   }
 
   private void abortChanged(PartitionLog log, Cleaner cleaner) {
