@@ -14,6 +14,7 @@ public final class Purge {
   private final long limit;
   private PurgeMark mark;
   private long removedEndOffset;
+  private boolean isCanceled;
 
   /**
    * Starts tracking.
@@ -35,14 +36,25 @@ public final class Purge {
   }
 
   /**
+   * Keeps the pass from writing its mark over that of a log that was emptied meanwhile. Callable
+   * from any thread; blocks while the mark is being written.
+   */
+  public synchronized void cancel() {
+    isCanceled = true;
+  }
+
+  /**
    * Writes the updated purge mark durably. Must be called before the purged segment is swapped in.
    * Blocks.
    *
    * @return the new mark, or null if nothing was removed since the last call
    */
-  @Nullable PurgeMark persist(Directory partition, long nowMs) throws IOException {
+  synchronized @Nullable PurgeMark persist(Directory partition, long nowMs) throws IOException {
     if (removedEndOffset == 0) {
       return null;
+    }
+    if (isCanceled) {
+      throw new IOException(partition.path() + " was emptied during compaction");
     }
     long stamp = (mark.stamp() + removedEndOffset) * GOLDEN + nowMs;
     mark = new PurgeMark(Math.max(mark.endOffset(), removedEndOffset), stamp);

@@ -3,6 +3,7 @@ package dev.tidemark.replica;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.Purge;
 import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -60,12 +61,16 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
     follower.beginAdoptingMark();
     boolean unused = follower.marks().takeEmptied();
     Directory directory = follower.log().dir();
+    Purge outdated = follower.log().sizeInBytes() == 0 ? follower.marks().lastPurge() : null;
     follower
         .context()
         .background()
         .run(
             PartitionReplica.SYNCS,
             () -> {
+              if (outdated != null) {
+                outdated.cancel();
+              }
               mark.write(directory);
               return mark;
             },

@@ -68,10 +68,11 @@ public final class HostedReplica {
    * is fetching. Brokers that are down do not delay a purge.
    */
   public Purge startCompaction() throws IOException {
-    marks.onCompaction(highWatermark());
     PurgeMark mark = marks.purgeMark();
     long limit = leader == null ? log.logEndOffset() : leader.lowestFetchOffset();
-    return new Purge(mark, limit < mark.endOffset() ? 0 : limit);
+    Purge purge = new Purge(mark, limit < mark.endOffset() ? 0 : limit);
+    marks.onCompaction(highWatermark(), purge);
+    return purge;
   }
 
   /** The current role; null before the first metadata and after {@link #stop}. */

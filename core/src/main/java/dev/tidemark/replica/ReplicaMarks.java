@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.Purge;
 import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaMarks {
   private final PartitionLog log;
   private @Nullable PurgeMark purgeMark;
+  private @Nullable Purge lastPurge;
   private long verifiedOffset;
   private long lostStartOffset = Long.MAX_VALUE;
   private long differenceOffset = Long.MAX_VALUE;
@@ -96,8 +98,14 @@ public final class ReplicaMarks {
     return compactionHorizon;
   }
 
-  void onCompaction(long highWatermark) {
+  void onCompaction(long highWatermark, Purge purge) {
     compactionHorizon = Math.max(compactionHorizon, highWatermark);
+    lastPurge = purge;
+  }
+
+  /** The purge of the latest compaction pass, which may still be running; null before the first. */
+  @Nullable Purge lastPurge() {
+    return lastPurge;
   }
 
   /** A digest of the range has been computed for a comparison. */

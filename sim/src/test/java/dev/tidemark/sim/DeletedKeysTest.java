@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PurgeMark;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** A deleted key stays deleted on every replica, wherever its log has been. */
 class DeletedKeysTest {
   private static final int CONTROLLER_OF_TWO = 3;
+  private static final int LARGE_BYTES = 50_000;
 
   private ClusterDriver cluster;
   private long timestampMs = 1_700_000_000_000L;
@@ -203,6 +206,40 @@ class DeletedKeysTest {
     cluster.await(() -> cluster.isr("t").size() == 3);
 
     assertThat(lagging.marks().generation()).isEqualTo(truncations);
+  }
+
+  /** With a lower mark, this replica would let a third one keep the key once it leads. */
+  @Test
+  void becauseAPassOverTheOldLogLeavesTheMarkOfItsCopyAlone() throws Exception {
+    cluster = new ClusterDriver(1, 3);
+    create(List.of(1, 2, 3));
+    cluster.configure(ConfigResource.Type.TOPIC, "t", "min.cleanable.dirty.ratio", "0");
+    put(1, "early", null);
+    rollAndCompact(1);
+    pauseCleaner(3);
+    put(1, "large", "v".repeat(LARGE_BYTES));
+    put(1, "deleted", "v");
+    rollAndCompact(1);
+    follower().hold(FetchHold.HELD);
+    put(1, "deleted", null);
+    rollAndCompact(1);
+    rollAndCompact(1);
+
+    DiskFaults disk = cluster.broker(3).machine().disk().faults();
+    disk.syncCost(
+        bytes -> {
+          if (bytes > LARGE_BYTES) { // the log is copied again while the cleaned segment syncs
+            disk.syncCost(later -> {});
+            follower().hold(FetchHold.NONE);
+            cluster.await(() -> cluster.isr("t").size() == 3);
+            pauseCleaner(3);
+          }
+        });
+    setCleanerBackoff(3, 1_000);
+    cluster.runForMs(15_000);
+    assertThat(cluster.isr("t")).hasSize(3);
+
+    assertThat(PurgeMark.read(log(3).dir(), 0)).isEqualTo(PurgeMark.read(log(1).dir(), 0));
   }
 
   private void pauseCleaner(int broker) {
