@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeHttp {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeHttp");
-  private static final int FORWARD_THREADS = 16;
+  private static final int FORWARD_THREADS_PER_LEADER = 16;
   private static final int WORKER_IDLE_SECONDS = 60;
   private static final int STOP_TIMEOUT_SECONDS = 5;
   private static final int SNAPSHOT_THREADS = 12;
@@ -122,7 +122,9 @@ final class NodeHttp {
     List<Route> routes =
         new ArrayList<>(
             new RecordRoutes(
-                    local, workers("http-records", 1), workers("http-forward", FORWARD_THREADS))
+                    local,
+                    workers("http-records", 1),
+                    leaderId -> workers("http-forward-" + leaderId, FORWARD_THREADS_PER_LEADER))
                 .routes());
     routes.addAll(
         new MonitoringRoutes(

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
@@ -51,11 +53,14 @@ final class ProduceForwarder {
           Errors.INVALID_TOPIC_EXCEPTION,
           Errors.TOPIC_AUTHORIZATION_FAILED);
 
-  private final Executor threads;
+  private final IntFunction<Executor> newPool;
 
-  /** Each request blocks one of {@code threads}. */
-  ProduceForwarder(Executor threads) {
-    this.threads = threads;
+  /** A request blocks a thread, so with a shared pool one frozen leader would hold up all. */
+  private final Map<Integer, Executor> poolsByLeader = new ConcurrentHashMap<>();
+
+  /** {@code newPool} is called once for each leader's id. */
+  ProduceForwarder(IntFunction<Executor> newPool) {
+    this.newPool = newPool;
   }
 
   /**
@@ -85,7 +90,7 @@ final class ProduceForwarder {
 
   /**
    * Runs a call, and keeps the request's deadline even if a frozen leader blocks this thread or all
-   * of them. A call that is still queued then is dropped with its batches.
+   * of its pool. A call that is still queued then is dropped with its batches.
    */
   private <T> CompletableFuture<T> withinDeadline(
       ProduceCall produce, int leaderId, Supplier<T> call) {
@@ -99,7 +104,7 @@ final class ProduceForwarder {
               }
               return taken.get();
             },
-            threads);
+            poolsByLeader.computeIfAbsent(leaderId, newPool::apply));
     Runnable expire =
         () ->
             result.completeExceptionally(

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
@@ -56,8 +57,11 @@ public final class RecordRoutes {
   private final ProduceForwarder forwarder;
   private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
-  /** The threads of {@code forwarding} block while they call other brokers. */
-  public RecordRoutes(LocalBroker local, Executor worker, Executor forwarding) {
+  /**
+   * {@code forwarding} creates the pool whose threads block while they call the broker with that
+   * id.
+   */
+  public RecordRoutes(LocalBroker local, Executor worker, IntFunction<Executor> forwarding) {
     this.local = local;
     this.worker = worker;
     this.forwarder = new ProduceForwarder(forwarding);

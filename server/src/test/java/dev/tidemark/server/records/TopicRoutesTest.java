@@ -173,7 +173,7 @@ class TopicRoutesTest extends HttpCluster {
   }
 
   @Test
-  void aWriteKeepsItsTimeoutWhileAFrozenLeaderOccupiesAllForwardingThreads() throws Exception {
+  void aFrozenLeaderHoldsUpNeitherOtherLeadersNorAWritesTimeout() throws Exception {
     String url = spread("frozen") + "/records";
     String body = keyed(i -> "v");
     int localRecords = postJson(url, body, 200).at("/partitions/0/indexes").size();
@@ -196,9 +196,10 @@ class TopicRoutesTest extends HttpCluster {
 
       JsonNode partial =
           threads
-              .submit(() -> postJson(url + "?timeout-ms=300", body, 504))
+              .submit(() -> postJson(url + "?timeout-ms=1500", body, 504))
               .get(10, TimeUnit.SECONDS);
 
+      assertThat(partial.at("/partitions/1").has("offset")).as(partial.toString()).isTrue();
       assertThat(partial.at("/partitions/2/retriable").asBoolean()).isTrue();
     } finally {
       thawed.complete(true);
