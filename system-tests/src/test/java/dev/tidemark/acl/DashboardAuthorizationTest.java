@@ -4,6 +4,7 @@ import static dev.tidemark.acl.SecuredNodes.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,46 @@ class DashboardAuthorizationTest {
         assertThat(page(node, RECORDS)).contains("secret");
         assertThat(page(node, LOST)).contains("lost tail").doesNotContain("AUTHORIZATION");
       }
+    }
+  }
+
+  @Test
+  void aFindingNamesItsTopicOnlyToAUserWhoMayDescribeIt(@TempDir Path directory) throws Exception {
+    try (SecuredNodes nodes = new SecuredNodes(directory)) {
+      BrokerProcess node = nodes.start("broker,controller", Map.of());
+      BrokerProcess second = nodes.start("broker", Map.of());
+      try (Admin admin = Admin.create(nodes.client(node, "admin"))) {
+        NewTopic risky =
+            new NewTopic("risky", Map.of(0, List.of(1, 2)))
+                .configs(Map.of("unclean.leader.election.enable", "true"));
+        admin
+            .createTopics(List.of(risky, new NewTopic("salaries", Map.of(0, List.of(2)))))
+            .all()
+            .get();
+      }
+      second.controlledShutdown();
+      nodes.allow(node, "alice", "--cluster --operation describe");
+      Await.until(
+          "the findings",
+          () ->
+              http(node, "GET", "/dashboard/api/findings", "admin")
+                  .body()
+                  .contains("offline salaries"));
+
+      assertThat(page(node, "findings"))
+          .contains("broker-fenced", "CRITICAL", "1 offline", "unclean-election-enabled")
+          .doesNotContain("salaries", "risky");
+      assertThat(http(node, "GET", "/metrics/findings", "alice").body())
+          .contains("unclean-election-enabled")
+          .doesNotContain("salaries", "risky");
+
+      nodes.allow(node, "alice", "--topic * --operation describe");
+      assertThat(page(node, "findings"))
+          .contains("offline salaries", "ISR of risky-0")
+          .doesNotContain("\"subject\":\"risky\"");
+
+      nodes.allow(node, "alice", "--topic risky --operation describe-configs");
+      assertThat(page(node, "findings")).contains("\"subject\":\"risky\"");
     }
   }
 

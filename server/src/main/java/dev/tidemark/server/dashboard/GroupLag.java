@@ -3,6 +3,7 @@ package dev.tidemark.server.dashboard;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
+import dev.tidemark.server.http.Viewer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 import static org.apache.kafka.common.resource.ResourceType.GROUP;
 
 import dev.tidemark.server.http.HttpException;
+import dev.tidemark.server.http.Viewer;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

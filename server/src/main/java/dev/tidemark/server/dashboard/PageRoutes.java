@@ -11,6 +11,7 @@ import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
+import dev.tidemark.server.http.Viewer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -7,6 +7,7 @@ import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.contract.TopicRules;
 import dev.tidemark.server.dashboard.ClusterLayout.TopicLayout;
+import dev.tidemark.server.http.Viewer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,6 +6,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
+import dev.tidemark.server.http.Viewer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,39 +70,40 @@ record CauseGroup(Observation root, List<Observation> consequences) {
     return cause.equals(one) ? one : rootOf(cause, proofs);
   }
 
-  Stream<Finding> findings() {
-    return Stream.concat(Stream.of(root), consequences.stream()).map(Observation::finding);
+  CauseGroup seenWith(Predicate<Observation.Restriction> permitted) {
+    return new CauseGroup(
+        root.seenWith(permitted),
+        consequences.stream().map(one -> one.seenWith(permitted)).toList());
   }
 
-  private Severity severity() {
+  Stream<Observation> observations() {
+    return Stream.concat(Stream.of(root), consequences.stream());
+  }
+
+  Stream<Finding> findings() {
+    return observations().map(Observation::finding);
+  }
+
+  Severity severity() {
     return findings().limit(2).map(Finding::severity).min(Comparator.naturalOrder()).orElseThrow();
   }
 
   Cause summary() {
-    Map<String, List<Observation>> byCheck =
-        consequences.stream()
-            .collect(
-                Collectors.groupingBy(
-                    one -> one.finding().check(), LinkedHashMap::new, Collectors.toList()));
     List<String> lines = new ArrayList<>();
-    List<String> internal = new ArrayList<>();
-    byCheck.forEach(
-        (check, all) -> {
-          List<Finding> users =
-              all.stream().filter(one -> !one.isInternal()).map(Observation::finding).toList();
-          users.stream()
-              .limit(MAX_LISTED_PER_CHECK)
-              .forEach(one -> lines.add(check + " " + one.subject() + ": " + one.problem()));
-          if (users.size() > MAX_LISTED_PER_CHECK) {
-            lines.add(check + ": " + (users.size() - MAX_LISTED_PER_CHECK) + " more.");
-          }
-          if (users.size() < all.size()) {
-            internal.add((all.size() - users.size()) + " " + check);
-          }
-        });
-    if (!internal.isEmpty()) {
-      lines.add("In internal topics: " + String.join(", ", internal) + ".");
-    }
+    byCheck(one -> !one.isInternal() && !one.isHidden())
+        .forEach(
+            (check, all) -> {
+              all.stream()
+                  .limit(MAX_LISTED_PER_CHECK)
+                  .forEach(one -> lines.add(check + " " + one.subject() + ": " + one.problem()));
+              if (all.size() > MAX_LISTED_PER_CHECK) {
+                lines.add(check + ": " + (all.size() - MAX_LISTED_PER_CHECK) + " more.");
+              }
+            });
+    counts(one -> !one.isInternal() && one.isHidden())
+        .ifPresent(counts -> lines.add("In topics that ACLs hide: " + counts + "."));
+    counts(Observation::isInternal)
+        .ifPresent(counts -> lines.add("In internal topics: " + counts + "."));
     Finding cause = root.finding();
     return new Cause(
         cause.check(),
@@ -112,12 +115,27 @@ record CauseGroup(Observation root, List<Observation> consequences) {
         lines);
   }
 
+  private Map<String, List<Finding>> byCheck(Predicate<Observation> selected) {
+    return consequences.stream()
+        .filter(selected)
+        .map(Observation::finding)
+        .collect(Collectors.groupingBy(Finding::check, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private Optional<String> counts(Predicate<Observation> selected) {
+    return byCheck(selected).entrySet().stream()
+        .map(one -> one.getValue().size() + " " + one.getKey())
+        .reduce((first, second) -> first + ", " + second);
+  }
+
   /**
    * If a broker took partitions offline, their remedy also covers the case that it cannot return.
    */
   private Finding advice() {
     boolean isDown = root.finding().check().equals("broker-fenced");
-    return findings()
+    return observations()
+        .filter(one -> !one.isHidden())
+        .map(Observation::finding)
         .filter(one -> isDown && one.check().equals("offline"))
         .findFirst()
         .orElse(root.finding());
@@ -128,7 +146,7 @@ record CauseGroup(Observation root, List<Observation> consequences) {
     List<String> partitions =
         consequences.stream()
             .filter(one -> one.finding().check().equals(LostTailChecks.CHECK) && !one.isInternal())
-            .map(one -> one.finding().subject())
+            .map(one -> one.isHidden() ? "a hidden topic" : one.finding().subject())
             .distinct()
             .toList();
     return partitions.isEmpty() || !root.topic().isEmpty()

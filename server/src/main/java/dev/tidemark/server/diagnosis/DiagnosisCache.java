@@ -19,30 +19,30 @@ final class DiagnosisCache {
   /** A result that is overdue by more than this could hide a failure, so callers wait instead. */
   private static final long MAX_OVERDUE_MS = 8_000;
 
-  private final Supplier<CompletableFuture<Diagnosis>> source;
+  private final Supplier<CompletableFuture<Examination>> source;
   private final LongSupplier clockMs;
-  private @Nullable CompletableFuture<Diagnosis> running;
-  private @Nullable Diagnosis latest;
+  private @Nullable CompletableFuture<Examination> running;
+  private @Nullable Examination latest;
   private long dueMs;
 
-  DiagnosisCache(Supplier<CompletableFuture<Diagnosis>> source, LongSupplier clockMs) {
+  DiagnosisCache(Supplier<CompletableFuture<Examination>> source, LongSupplier clockMs) {
     this.source = source;
     this.clockMs = clockMs;
   }
 
-  synchronized CompletableFuture<Diagnosis> get() {
+  synchronized CompletableFuture<Examination> get() {
     long overdueMs = clockMs.getAsLong() - dueMs;
     if (running == null || (running.isDone() && (latest == null || overdueMs >= 0))) {
-      running = source.get().whenComplete((diagnosis, failure) -> onDone(diagnosis));
+      running = source.get().whenComplete((result, failure) -> onDone(result));
     }
     return latest != null && overdueMs <= MAX_OVERDUE_MS
         ? CompletableFuture.completedFuture(latest)
         : running;
   }
 
-  private synchronized void onDone(@Nullable Diagnosis diagnosis) {
-    latest = diagnosis;
-    long intervalMs = diagnosis == null ? 0 : diagnosis.partitions() * INTERVAL_MS_PER_PARTITION;
+  private synchronized void onDone(@Nullable Examination result) {
+    latest = result;
+    long intervalMs = result == null ? 0 : result.partitions() * INTERVAL_MS_PER_PARTITION;
     dueMs = clockMs.getAsLong() + Math.max(MIN_INTERVAL_MS, Math.min(intervalMs, MAX_INTERVAL_MS));
   }
 }

@@ -25,6 +25,10 @@ public final class Doctor {
    * partitions.
    */
   public static Diagnosis diagnose(ClusterCalls calls) throws IOException {
+    return examine(calls).diagnosis();
+  }
+
+  static Examination examine(ClusterCalls calls) throws IOException {
     Survey survey = Survey.take(calls, SnapshotQuery.TROUBLED);
     survey.requireAuthorized();
     List<String> unknown = new ArrayList<>(blindSpots(survey));
@@ -38,14 +42,20 @@ public final class Doctor {
     } catch (IOException e) {
       unknown.add("Hanging transactions: " + ClusterCalls.reason(e) + ".");
     }
-    return examine(survey, lostTails, hanging, unknown);
+    return runChecks(survey, lostTails, hanging, unknown);
   }
 
-  /**
-   * Runs the checks, whose order ranks causes of equal severity. {@code lostTails} are keyed by
-   * their ids.
-   */
+  /** Examines what has been surveyed. {@code lostTails} are keyed by their ids. */
   public static Diagnosis examine(
+      Survey survey,
+      Map<String, LostTailEntry> lostTails,
+      List<HangingTransaction> hanging,
+      List<String> unknown) {
+    return runChecks(survey, lostTails, hanging, unknown).diagnosis();
+  }
+
+  /** The order of the checks ranks causes of equal severity. */
+  private static Examination runChecks(
       Survey survey,
       Map<String, LostTailEntry> lostTails,
       List<HangingTransaction> hanging,
@@ -71,13 +81,8 @@ public final class Doctor {
     survey.snapshots().forEach(snapshot -> ReplicationChecks.checkProgress(snapshot, found));
 
     TopicChecks.checkContracts(survey, found);
-    List<CauseGroup> groups = CauseGroup.of(found);
-    return new Diagnosis(
-        survey.brokers().size(),
-        survey.partitions().size(),
-        groups.stream().map(CauseGroup::summary).toList(),
-        groups.stream().flatMap(CauseGroup::findings).toList(),
-        unknown);
+    return new Examination(
+        survey.brokers().size(), survey.partitions().size(), CauseGroup.of(found), unknown);
   }
 
   /** Returns what could not be checked, and why. */

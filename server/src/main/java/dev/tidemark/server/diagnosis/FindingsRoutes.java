@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.InterBrokerListener;
+import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
+import dev.tidemark.server.http.Viewer;
 import dev.tidemark.server.metrics.Scrape;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
@@ -47,7 +50,7 @@ public final class FindingsRoutes {
     this.worker = worker;
     this.cache =
         new DiagnosisCache(
-            () -> calls().thenApplyAsync(FindingsRoutes::diagnose, worker),
+            () -> calls().thenApplyAsync(FindingsRoutes::examine, worker),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
   }
 
@@ -59,12 +62,25 @@ public final class FindingsRoutes {
             "/dashboard/api/findings",
             Route.Access.SAME_ORIGIN,
             view,
-            (call, parameters) -> cache.get().thenApplyAsync(FindingsRoutes::json, worker)),
+            (call, parameters) ->
+                cache.get().thenApplyAsync(all -> json(seenBy(call, all)), worker)),
         Route.get(
             "/metrics/findings",
             Route.Access.PRIVATE_NAME,
             publicMetrics ? RouteRule.PUBLIC : view,
-            (call, parameters) -> cache.get().thenApplyAsync(FindingsRoutes::metrics, worker)));
+            (call, parameters) ->
+                cache
+                    .get()
+                    .thenApplyAsync(
+                        all -> metrics(publicMetrics ? all.diagnosis() : seenBy(call, all)),
+                        worker)));
+  }
+
+  /** The cluster was examined with this node's credentials, not with the caller's. */
+  private Diagnosis seenBy(HttpCall call, Examination all) {
+    Viewer viewer = new Viewer(local, call);
+    return all.seenBy((operation, topics) -> viewer.allowed(operation, ResourceType.TOPIC, topics))
+        .diagnosis();
   }
 
   private CompletableFuture<ClusterCalls> calls() {
@@ -88,9 +104,9 @@ public final class FindingsRoutes {
     return new ClusterCalls(local.callers().brokers(), address.host(), address.port());
   }
 
-  private static Diagnosis diagnose(ClusterCalls calls) {
+  private static Examination examine(ClusterCalls calls) {
     try {
-      return Doctor.diagnose(calls).withoutInfo();
+      return Doctor.examine(calls).withoutInfo();
     } catch (AuthorizationException e) {
       throw unavailable("it is not among the super.users");
     } catch (IOException e) {

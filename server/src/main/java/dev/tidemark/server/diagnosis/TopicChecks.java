@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 
 /** Finds shrunken ISRs and weak contracts in the metadata. */
@@ -43,6 +44,9 @@ final class TopicChecks {
                       survey.tidemark()
                           ? "tidemark catch-up --broker " + id
                           : "tidemark broker list")
+                  .naming(
+                      partitions.get(0).topic(),
+                      "It is not in the ISR of %d of its partitions.".formatted(partitions.size()))
                   .proving(new Fault.OutOfSync(id))
                   .causedBy(new Fault.NoController(), new Fault.Broker(id));
           boolean allDiffer =
@@ -79,7 +83,12 @@ final class TopicChecks {
             suspects
                 .getOrDefault(warning.check(), Map.of())
                 .getOrDefault(contract.topic(), List.of());
-        found.add(Observation.of(warning).in(contract.topic()).causedBy(faults).grouped());
+        // Apart from its availability, a topic is judged by its configs.
+        AclOperation needed =
+            suspects.containsKey(warning.check())
+                ? AclOperation.DESCRIBE
+                : AclOperation.DESCRIBE_CONFIGS;
+        found.add(Observation.of(warning).in(contract.topic(), needed).causedBy(faults).grouped());
       }
     }
   }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisCacheTest {
-  private static final Diagnosis HEALTHY = new Diagnosis(3, 1, List.of(), List.of(), List.of());
+  private static final Examination HEALTHY = new Examination(3, 1, List.of(), List.of());
 
-  private final List<CompletableFuture<Diagnosis>> runs = new ArrayList<>();
+  private final List<CompletableFuture<Examination>> runs = new ArrayList<>();
   private long nowMs;
   private final DiagnosisCache cache =
       new DiagnosisCache(
