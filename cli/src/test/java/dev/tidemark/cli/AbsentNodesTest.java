@@ -141,6 +141,27 @@ class AbsentNodesTest {
   }
 
   @Test
+  void catchUpFailsOnlyIfThereAreFollowersAndItMeasuredNone() throws Exception {
+    BrokerProcess asked = running.get(1);
+    run(asked, "topic", "create", "single", "--replication-factor", "1").requireSuccess();
+    run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
+    Await.until("all replicas", () -> run(asked, "verify", "tides").exitCode() == 0);
+    run(asked, "catch-up", "--sample", "100ms").requireSuccess();
+
+    running.remove(0).kill();
+    Await.until(
+        "the leases' end", () -> run(asked, "doctor").out().contains("no partition serves"));
+
+    CommandUnderTest blind = run(asked, "catch-up", "--sample", "100ms", "--format", "json");
+    assertThat(blind.exitCode()).isEqualTo(1);
+    assertThat(blind.json().get("followers")).isEmpty();
+    assertThat(blind.err()).contains("tidemark: no follower could be measured");
+    assertThat(
+            run(asked, "catch-up", "--sample", "100ms", "--topic", "single").requireSuccess().out())
+        .contains("There are no followers");
+  }
+
+  @Test
   void aContractDoesNotCountOnALeaderThatDoesNotServe() throws Exception {
     BrokerProcess asked = running.get(1);
     run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();

@@ -10,6 +10,7 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
+import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
@@ -32,6 +34,13 @@ import picocli.CommandLine.Option;
     description = "Predicts how long followers need to catch up, from live or given rates.")
 public final class CatchUpCommand implements Callable<Integer> {
   record Report(List<CatchUp> followers, List<String> unknown) {}
+
+  /** {@code missesFollowers} if what the report leaves out may have followers. */
+  private record Outcome(Report report, boolean missesFollowers) {
+    boolean measuredNothing() {
+      return missesFollowers && report.followers().isEmpty();
+    }
+  }
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin OutputOptions output = new OutputOptions();
@@ -79,8 +88,12 @@ public final class CatchUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
-    Report report = writeRate == null ? measure() : calculate(writeRate);
-    output.print(report, () -> print(report));
+    Outcome outcome = writeRate == null ? measure() : new Outcome(calculate(writeRate), false);
+    output.print(outcome.report(), () -> print(outcome));
+    if (outcome.measuredNothing()) {
+      // A script would take an empty list for followers that have all caught up.
+      throw CommandException.failed("no follower could be measured; see 'tidemark doctor'");
+    }
     return ExitCodes.OK;
   }
 
@@ -99,7 +112,7 @@ public final class CatchUpCommand implements Callable<Integer> {
         List.of(CatchUp.of(null, bytes, givenWriteRate, applyRate, "given")), List.of());
   }
 
-  private Report measure() throws CommandException, IOException, InterruptedException {
+  private Outcome measure() throws CommandException, IOException, InterruptedException {
     if (backlog != null) {
       throw CommandException.usage("--backlog needs --write-rate and --apply-rate");
     }
@@ -125,26 +138,37 @@ public final class CatchUpCommand implements Callable<Integer> {
             outage == null ? load.now(applyRate) : load.after(outage, applyRate, capacity));
       }
     }
-    long missing =
+    List<PartitionFacts> missing =
         last.partitions().entrySet().stream()
             .filter(
                 one ->
                     selected.test(one.getKey().topic()) && !last.isServing(one.getValue().leader()))
-            .count();
+            .map(Map.Entry::getValue)
+            .toList();
     List<String> unknown = new ArrayList<>();
-    if (missing > 0) {
+    if (!missing.isEmpty()) {
       unknown.add(
           "Partitions left out for lack of a responsive leader: "
-              + missing
+              + missing.size()
               + ". See 'tidemark doctor'.");
     }
-    if (topic == null && last.hidesTopics()) {
+    boolean hidesTopics = topic == null && last.hidesTopics();
+    if (hidesTopics) {
       unknown.add(HiddenTopics.CAUSE + "; they are left out.");
     }
-    return new Report(followers, unknown);
+    return new Outcome(
+        new Report(followers, unknown),
+        missing.stream().anyMatch(this::hasSelectedFollower)
+            || (hidesTopics && last.brokers().size() > 1));
   }
 
-  private static void print(Report report) {
+  private boolean hasSelectedFollower(PartitionFacts partition) {
+    return partition.replicas().size() > 1
+        && (broker == null || partition.replicas().contains(broker));
+  }
+
+  private static void print(Outcome outcome) {
+    Report report = outcome.report();
     TextTable table =
         new TextTable("BROKER", "BACKLOG", "WRITE-RATE", "APPLY-RATE", "CATCH-UP", "BASIS");
     for (CatchUp one : report.followers()) {
@@ -156,13 +180,10 @@ public final class CatchUpCommand implements Callable<Integer> {
           one.seconds() == null ? "never" : Phrases.number(one.seconds()) + " s",
           one.basis());
     }
-    if (report.followers().isEmpty()) {
-      System.out.println(
-          report.unknown().isEmpty()
-              ? "There are no followers to measure."
-              : "No follower could be measured.");
-    } else {
+    if (!report.followers().isEmpty()) {
       table.print();
+    } else if (!outcome.measuredNothing()) {
+      System.out.println("There are no followers to measure.");
     }
     report.unknown().forEach(System.out::println);
   }
