@@ -3,6 +3,7 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.testing.Ran;
@@ -130,6 +131,8 @@ class LostTailIT {
       assertThat(early.exitCode()).isEqualTo(1);
       assertThat(early.err())
           .contains("the records of broker 1 are unknown until it rejoins", "drop");
+      CommandUnderTest unconfirmed =
+          cluster.command("lost-tail drop --dry-run " + open.at("/0/id").asText());
 
       cluster.node(1).start();
       cluster.node(1).awaitReady();
@@ -171,8 +174,13 @@ class LostTailIT {
           .containsExactlyInAnyOrderElementsOf(
               IntStream.range(0, all).mapToObj(i -> "v" + i).toList());
 
-      assertThat(cluster.run("lost-tail", "drop", id).requireSuccess().out())
-          .isEqualTo("Dropped " + id + ".\n");
+      CommandUnderTest planned = cluster.command("lost-tail drop --dry-run " + id);
+      Ran dropped = cluster.run("lost-tail", "drop", id).requireSuccess();
+      assertThat(dropped.out()).isEqualTo("Dropped " + id + ".\n");
+      assertThat(dropped.err()).contains("Warning:", (all - kept) + " record", "for good");
+      assertThat(planned.requireSuccess().out()).isEqualTo("Would drop " + id + ".\n");
+      assertThat(planned.err()).contains("Warning:", (all - kept) + " record");
+      assertThat(unconfirmed.requireSuccess().err()).contains("broker 1 has not rejoined");
       assertThat(cluster.json("lost-tail", "list").get("lostTails")).isEmpty();
       assertThat(cluster.run("lost-tail", "list").requireSuccess().err())
           .contains("No lost tails are known.");

@@ -21,7 +21,7 @@ record LostTailContent(LostTailEntry entry, List<Stored> records, ResentRecords 
       throws CommandException, IOException, InterruptedException {
     LostTailCalls calls = new LostTailCalls(caller);
     Node broker = LostTailLookup.broker(admin, id);
-    LostTailEntry entry = entry(calls, broker, id);
+    LostTailEntry entry = LostTailLookup.entry(calls, broker, id);
     if (entry.state() != State.EXACT) {
       throw CommandException.failed(
           entry.state() == State.GONE
@@ -34,17 +34,6 @@ record LostTailContent(LostTailEntry entry, List<Stored> records, ResentRecords 
     TopicPartition partition = new TopicPartition(id.topic(), id.partition());
     return new LostTailContent(
         entry, records, ResentRecords.find(admin, caller, partition, records));
-  }
-
-  private static LostTailEntry entry(LostTailCalls calls, Node broker, LostTailId id)
-      throws CommandException, IOException {
-    for (LostTailEntry entry : calls.list(broker, id.topic()).entries()) {
-      if (id.identifies(entry)) {
-        return entry;
-      }
-    }
-    throw CommandException.failed(
-        "broker " + id.broker() + " lists no lost tail " + id + "; see 'tidemark lost-tail list'");
   }
 
   void warnIfIncomplete() {

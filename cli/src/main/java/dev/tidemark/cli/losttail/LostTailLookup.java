@@ -3,7 +3,10 @@ package dev.tidemark.cli.losttail;
 import dev.tidemark.cli.cluster.Brokers;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.server.survey.LostTailCalls;
 import dev.tidemark.server.survey.LostTailId;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -33,6 +36,18 @@ final class LostTailLookup {
         form.group(2),
         Integer.parseInt(form.group(3)),
         form.group(4));
+  }
+
+  /** Returns the entry that the broker lists under this id. */
+  static LostTailEntry entry(LostTailCalls calls, Node broker, LostTailId id)
+      throws CommandException, IOException {
+    for (LostTailEntry entry : calls.list(broker, id.topic()).entries()) {
+      if (id.identifies(entry)) {
+        return entry;
+      }
+    }
+    throw CommandException.failed(
+        "broker " + id.broker() + " lists no lost tail " + id + "; see 'tidemark lost-tail list'");
   }
 
   /** Returns all registered brokers, including fenced ones, sorted by id. */
