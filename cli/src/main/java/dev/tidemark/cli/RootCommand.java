@@ -28,6 +28,7 @@ import dev.tidemark.cli.topic.TopicCommand;
 import dev.tidemark.cli.transaction.TransactionCommand;
 import dev.tidemark.cli.user.UserCommand;
 import dev.tidemark.cli.verify.VerifyCommand;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,42 +40,61 @@ import picocli.CommandLine.Spec;
     description = "A replicated log that speaks the Kafka protocol.",
     mixinStandardHelpOptions = true,
     versionProvider = VersionText.class,
-    scope = CommandLine.ScopeType.INHERIT,
-    subcommands = {
-      DevCommand.class,
-      ServerCommand.class,
-      FormatCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      TopicCommand.class,
-      ProduceCommand.class,
-      ConsumeCommand.class,
-      FenceCommand.class,
-      GroupCommand.class,
-      TransactionCommand.class,
-      ConfigCommand.class,
-      AclCommand.class,
-      UserCommand.class,
-      QuotaCommand.class,
-      LogDirsCommand.class,
-      BrokerCommand.class,
-      ClusterIdCommand.class,
-      QuorumCommand.class,
-      FeatureCommand.class,
-      LostTailCommand.class,
-      ContractCommand.class,
-      DoctorCommand.class,
-      CatchUpCommand.class,
-      FailoverCommand.class,
-      RehearseCommand.class,
-      VerifyCommand.class,
-      LauncherCommand.Scenario.class,
-      LauncherCommand.Sim.class,
-      CompletionCommand.class,
-      RandomUuidCommand.class
-    })
+    scope = CommandLine.ScopeType.INHERIT)
 final class RootCommand implements Runnable {
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          DevCommand.class,
+          ServerCommand.class,
+          FormatCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          TopicCommand.class,
+          ProduceCommand.class,
+          ConsumeCommand.class,
+          FenceCommand.class,
+          GroupCommand.class,
+          TransactionCommand.class,
+          ConfigCommand.class,
+          AclCommand.class,
+          UserCommand.class,
+          QuotaCommand.class,
+          LogDirsCommand.class,
+          BrokerCommand.class,
+          ClusterIdCommand.class,
+          QuorumCommand.class,
+          FeatureCommand.class,
+          LostTailCommand.class,
+          ContractCommand.class,
+          DoctorCommand.class,
+          CatchUpCommand.class,
+          FailoverCommand.class,
+          RehearseCommand.class,
+          VerifyCommand.class,
+          LauncherCommand.Scenario.class,
+          LauncherCommand.Sim.class,
+          CompletionCommand.class,
+          RandomUuidCommand.class);
+
   @Spec CommandSpec spec = CommandSpec.create();
+
+  /**
+   * Returns a parser for these arguments. It gets only the command that they name, if that is
+   * enough, because picocli inspects every command it is given, which takes longer than most run.
+   */
+  static CommandLine parserFor(List<String> args) {
+    String first = args.isEmpty() ? "" : args.get(0);
+    List<Class<?>> needed =
+        COMMANDS.stream()
+            .filter(one -> one != CompletionCommand.class) // it describes all the others
+            .filter(one -> one.getAnnotation(Command.class).name().equals(first))
+            .findFirst()
+            .<List<Class<?>>>map(List::of)
+            .orElse(COMMANDS);
+    CommandLine parser = new CommandLine(new RootCommand());
+    needed.forEach(parser::addSubcommand);
+    return parser;
+  }
 
   @Override
   public void run() {

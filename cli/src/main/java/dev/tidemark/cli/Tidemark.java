@@ -71,7 +71,7 @@ public final class Tidemark {
 
   /** Runs a command through picocli, without changing the logging configuration. */
   static int execute(List<String> args) {
-    CommandLine line = new CommandLine(new RootCommand());
+    CommandLine line = RootCommand.parserFor(args);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpAutoWidth(true);
     line.setParameterExceptionHandler(
