@@ -11,6 +11,8 @@ import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,6 +176,21 @@ class AbsentNodesTest {
     assertThat(run(asked, "contract", "tides").requireSuccess().out())
         .startsWith("tides: writes may fail now")
         .contains("The leader of tides-0 does not respond or has no lease");
+  }
+
+  @Test
+  void silentBootstrapServersShareOneShortWait() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String servers =
+          ("127.0.0.1:" + silent.getLocalPort() + ",").repeat(20)
+              + "127.0.0.1:"
+              + running.get(0).port();
+
+      CommandUnderTest listed =
+          CommandUnderTest.against(servers, "", "topic list").requireSuccess();
+
+      assertThat(listed.tookMs()).isLessThan(6_000);
+    }
   }
 
   @Test

@@ -27,7 +27,7 @@ public abstract class AdminCommand implements Callable<Integer> {
   private static final int ELECTION_WAIT_MS = 8_000;
 
   /** A command that takes no longer is not waiting for a partition. */
-  private static final Duration USUAL_DURATION = Duration.ofMillis(1_500);
+  private static final Duration USUAL_DURATION = Duration.ofSeconds(1);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 

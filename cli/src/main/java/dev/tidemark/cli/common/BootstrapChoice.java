@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
  * next.
  */
 final class BootstrapChoice {
-  private static final long HEAD_START_MS = 500;
+  /** The servers share this time, so that a long list does not delay the notice. */
+  private static final long ALL_TRIED_WITHIN_MS = 400;
+
   private static final long NOTICE_MS = 1_000;
 
   private BootstrapChoice() {}
@@ -30,6 +32,7 @@ final class BootstrapChoice {
     CompletableFuture<ServerAddress> chosen = new CompletableFuture<>();
     Map<ServerAddress, IOException> failures = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> probes = new ArrayList<>();
+    long headStartMs = ALL_TRIED_WITHIN_MS / addresses.size();
     for (int i = 0; i < addresses.size() && !chosen.isDone(); i++) {
       ServerAddress address = addresses.get(i);
       CompletableFuture<Boolean> probe =
@@ -46,7 +49,7 @@ final class BootstrapChoice {
                 }
               });
       probes.add(probe);
-      boolean unused = endsWithin(CompletableFuture.anyOf(probe, chosen), HEAD_START_MS);
+      boolean unused = endsWithin(CompletableFuture.anyOf(probe, chosen), headStartMs);
     }
     CompletableFuture<Object> settled =
         CompletableFuture.anyOf(

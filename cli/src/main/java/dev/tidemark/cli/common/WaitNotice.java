@@ -19,7 +19,12 @@ import java.util.concurrent.TimeUnit;
  * Says on standard error why a command waits, if the cluster shows a cause before this is closed.
  */
 public final class WaitNotice implements AutoCloseable {
-  private static final long FIRST_CHECK_MS = 500;
+  /**
+   * A cause is due within 3 s, which must also hold the JVM's start, the choice of a bootstrap
+   * server and the check's own timeout.
+   */
+  private static final long FIRST_CHECK_MS = 250;
+
   private static final long CHECK_INTERVAL_MS = 1_000;
 
   /** A consumer of an idle topic may wait for days. */

@@ -9,8 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the outcomes of writes, and says on standard error why they wait. Thread-safe. */
 final class WriteProgress implements AutoCloseable {
-  private static final long CHECK_INTERVAL_MS = 250;
-  private static final long DIAGNOSE_AFTER_MS = 1_000;
+  private static final long CHECK_INTERVAL_MS = 100;
+
+  /** Finding a frozen broker takes another second, and the cause is due 3 s after the start. */
+  private static final long DIAGNOSE_AFTER_MS = 400;
+
+  private static final long DIAGNOSIS_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** A first write can take a while in a healthy cluster, so a wait without a cause gets longer. */
   private static final long UNEXPLAINED_AFTER_MS = 10_000;
@@ -26,6 +30,7 @@ final class WriteProgress implements AutoCloseable {
   private volatile long progressNs;
   private volatile long lastLine;
   private volatile @Nullable String cause;
+  private long nextDiagnosisNs = System.nanoTime();
 
   WriteProgress(WriteStall stall) {
     this.stall = stall;
@@ -84,11 +89,12 @@ final class WriteProgress implements AutoCloseable {
   }
 
   private void check() {
-    if (stalledMs() < DIAGNOSE_AFTER_MS) {
+    if (stalledMs() < DIAGNOSE_AFTER_MS || System.nanoTime() - nextDiagnosisNs < 0) {
       return;
     }
     try {
       String found = stall.cause();
+      nextDiagnosisNs = System.nanoTime() + DIAGNOSIS_PAUSE_NS;
       if (found == null && cause == null && stalledMs() >= UNEXPLAINED_AFTER_MS) {
         found = UNEXPLAINED;
       }

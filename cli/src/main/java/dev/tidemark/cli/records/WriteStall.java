@@ -46,7 +46,9 @@ record WriteStall(
   static final String NO_RESPONSE = "a broker does not respond; see 'tidemark doctor'";
 
   private static final int TIMEOUT_MS = 1_500;
-  private static final int STALLED_MS = 1_500;
+
+  /** As long as the commit latency that {@code doctor} warns of. */
+  private static final int STALLED_MS = 500;
 
   /** Returns the cause with its remedy, or null if the cluster shows none. */
   @Nullable String cause() throws InterruptedException {

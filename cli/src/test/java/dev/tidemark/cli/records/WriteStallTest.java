@@ -22,7 +22,7 @@ class WriteStallTest {
 
   @Test
   void aStalledWriteNamesTheIsrMemberThatIsBehind() {
-    assertThat(WriteStall.awaitedFollowers(stalledFor(2_000))).contains("orders-0", "to broker 3,");
+    assertThat(WriteStall.awaitedFollowers(stalledFor(600))).contains("orders-0", "to broker 3,");
     assertThat(WriteStall.awaitedFollowers(stalledFor(20))).isNull();
   }
 }
