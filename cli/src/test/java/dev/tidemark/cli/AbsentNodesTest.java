@@ -11,6 +11,8 @@ import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -141,6 +143,27 @@ class AbsentNodesTest {
   }
 
   @Test
+  void catchUpFailsOnlyIfThereAreFollowersAndItMeasuredNone() throws Exception {
+    BrokerProcess asked = running.get(1);
+    run(asked, "topic", "create", "single", "--replication-factor", "1").requireSuccess();
+    run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
+    Await.until("all replicas", () -> run(asked, "verify", "tides").exitCode() == 0);
+    run(asked, "catch-up", "--sample", "100ms").requireSuccess();
+
+    running.remove(0).kill();
+    Await.until(
+        "the leases' end", () -> run(asked, "doctor").out().contains("no partition serves"));
+
+    CommandUnderTest blind = run(asked, "catch-up", "--sample", "100ms", "--format", "json");
+    assertThat(blind.exitCode()).isEqualTo(1);
+    assertThat(blind.json().get("followers")).isEmpty();
+    assertThat(blind.err()).contains("tidemark: no follower could be measured");
+    assertThat(
+            run(asked, "catch-up", "--sample", "100ms", "--topic", "single").requireSuccess().out())
+        .contains("There are no followers");
+  }
+
+  @Test
   void aContractDoesNotCountOnALeaderThatDoesNotServe() throws Exception {
     BrokerProcess asked = running.get(1);
     run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
@@ -153,6 +176,21 @@ class AbsentNodesTest {
     assertThat(run(asked, "contract", "tides").requireSuccess().out())
         .startsWith("tides: writes may fail now")
         .contains("The leader of tides-0 does not respond or has no lease");
+  }
+
+  @Test
+  void silentBootstrapServersShareOneShortWait() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String servers =
+          ("127.0.0.1:" + silent.getLocalPort() + ",").repeat(20)
+              + "127.0.0.1:"
+              + running.get(0).port();
+
+      CommandUnderTest listed =
+          CommandUnderTest.against(servers, "", "topic list").requireSuccess();
+
+      assertThat(listed.tookMs()).isLessThan(6_000);
+    }
   }
 
   @Test
