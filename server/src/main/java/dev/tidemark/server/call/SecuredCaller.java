@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -139,8 +140,8 @@ final class SecuredCaller implements Caller {
         JaasContext jaas =
             JaasConfigs.load(
                 key,
-                configs.containsKey(key),
-                "KafkaClient",
+                configs.get(key),
+                List.of("KafkaClient"),
                 "LOGIN_MODULE",
                 () -> JaasContext.loadClientContext(parsed.values()));
         if (!configs.containsKey("sasl.mechanism")

@@ -1,14 +1,19 @@
 package dev.tidemark.server.sasl;
 
+import static java.io.StreamTokenizer.TT_EOF;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.config.EditedText;
 import dev.tidemark.config.InvalidConfigException;
 import java.io.IOException;
+import java.io.StreamTokenizer;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.security.URIParameter;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class JaasConfigs {
   static final String FILE_PROPERTY = "java.security.auth.login.config";
 
+  private static final String FORBIDDEN_MODULE =
+      "names a login module that -Dorg.apache.kafka.allowed.login.modules does not allow";
+  private static final Pattern CONTROL_FLAG =
+      Pattern.compile("required|requisite|sufficient|optional", Pattern.CASE_INSENSITIVE);
+
   private JaasConfigs() {}
 
   /**
@@ -30,34 +40,37 @@ public final class JaasConfigs {
    * InvalidConfigException}.
    *
    * @param key the full name of {@code sasl.jaas.config}
-   * @param isSet whether that key is set; otherwise the JAAS file applies
-   * @param entry the name of the entry in the JAAS file
+   * @param value that key's value; if it is null, the JAAS file applies
+   * @param entries the names that the loader looks for in the JAAS file, the most general one last
    * @param module the login module to show in an example
    */
   public static JaasContext load(
-      String key, boolean isSet, String entry, String module, Supplier<JaasContext> loader) {
+      String key,
+      @Nullable String value,
+      List<String> entries,
+      String module,
+      Supplier<JaasContext> loader) {
     String form =
         module
             + " required option=\"value\" ...; with the semicolon, and with \\ at the end of each continued line";
     String file = System.getProperty(FILE_PROPERTY);
     try {
-      if (!isSet && file != null) {
+      if (value == null && file != null) {
         prepare(file.replaceFirst("^=", ""));
       }
       return loader.get();
     } catch (InvalidConfigException e) {
       throw e;
     } catch (RuntimeException e) {
-      String message = String.valueOf(e.getMessage());
-      if (isSet) {
+      if (value != null) {
         throw new InvalidConfigException(
-            "%s %s. Its form is: %s".formatted(key, problemInKey(message), form));
+            "%s %s. Its form is: %s".formatted(key, problemInKey(value), form));
       }
       throw new InvalidConfigException(
           file == null
               ? "%s is missing: set it to %s".formatted(key, form)
               : "%s %s. Correct it, or set %s."
-                  .formatted(named(file), problemInFile(message, entry), key));
+                  .formatted(named(file), problemInFile(e, entries), key));
     }
   }
 
@@ -103,24 +116,53 @@ public final class JaasConfigs {
     }
   }
 
-  private static String problemInKey(String message) {
-    if (message.startsWith("Value not specified for key")) {
-      return "has an option that is not name=\"value\". Put each value in double quotes, and also a name with characters such as @";
+  /** Finds out why Kafka rejected a value, by reading it with the grammar of Kafka's parser. */
+  private static String problemInKey(String value) {
+    StreamTokenizer tokens = new StreamTokenizer(new StringReader(value));
+    tokens.slashSlashComments(true);
+    tokens.slashStarComments(true);
+    "-_$".chars().forEach(letter -> tokens.wordChars(letter, letter));
+    int modules = 0;
+    for (; next(tokens) != TT_EOF; modules++) {
+      next(tokens);
+      if (tokens.sval == null || !CONTROL_FLAG.matcher(tokens.sval).matches()) {
+        return "lacks the word 'required' after the login module";
+      }
+      while (next(tokens) != ';') {
+        if (tokens.ttype == TT_EOF) {
+          return "does not end with a semicolon";
+        }
+        if (next(tokens) != '=' || next(tokens) == TT_EOF || tokens.sval == null) {
+          return "has an option that is not name=\"value\". Put each value in double quotes, and also a name with characters such as @";
+        }
+      }
     }
-    if (message.contains("not terminated by semi-colon")) {
-      return "does not end with a semicolon";
-    }
-    if (message.contains("control flag")) {
-      return "lacks the word 'required' after the login module";
-    }
-    String module = forbiddenModule(message);
-    return module == null ? "does not have exactly one login module" : module;
+    return modules == 1 ? FORBIDDEN_MODULE : "does not have exactly one login module";
   }
 
-  private static String problemInFile(String message, String entry) {
+  private static int next(StreamTokenizer tokens) {
+    try {
+      return tokens.nextToken();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String problemInFile(RuntimeException failure, List<String> entries) {
+    if (failure instanceof SecurityException) { // from the JDK's parser
+      return syntaxError(String.valueOf(failure.getMessage()));
+    }
+    Configuration parsed = Configuration.getConfiguration();
+    return entries.stream().allMatch(entry -> parsed.getAppConfigurationEntry(entry) == null)
+        ? "has no entry " + entries.get(entries.size() - 1)
+        : FORBIDDEN_MODULE;
+  }
+
+  /** The JDK gives the line and the kind of a syntax error only as text. */
+  private static String syntaxError(String message) {
     Matcher line = Pattern.compile("Line (\\d+): (?:expected \\[([\\w ;={}]+)])?").matcher(message);
     if (line.find()) {
-      return "has a mistake in or just before line %s%s. Each login module and each entry ends with a semicolon, and an option's name cannot have characters such as @"
+      return "has a syntax error in or just before line %s%s. Each login module and each entry ends with a semicolon, and an option's name cannot have characters such as @"
           .formatted(line.group(1), line.group(2) == null ? "" : ": expected " + line.group(2));
     }
     if (message.contains("end of file")) {
@@ -129,19 +171,9 @@ public final class JaasConfigs {
     if (message.contains("expand")) {
       return "has a placeholder ${...} that is not a system property; config providers do not apply there";
     }
-    if (message.contains("Could not find a")) {
-      return "has no entry " + entry;
-    }
     if (message.contains("control flag")) {
       return "lacks the word 'required' after a login module";
     }
-    String module = forbiddenModule(message);
-    return module == null ? "cannot be read, or has an entry twice" : module;
-  }
-
-  private static @Nullable String forbiddenModule(String message) {
-    return message.contains("is not allowed")
-        ? "names a login module that -Dorg.apache.kafka.allowed.login.modules does not allow"
-        : null;
+    return "cannot be read, or has an entry twice";
   }
 }

@@ -25,9 +25,12 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslSer
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFinalMessage;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirstMessage;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.ScramImage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates kafka-clients' SASL servers for one listener's mechanisms, and owns their callback
@@ -156,6 +159,8 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
 
   /** Reports a known client bug that would otherwise look like a wrong password. */
   private static final class ExplainingScramServer extends ScramSaslServer {
+    private @Nullable String nonce;
+
     ExplainingScramServer(String mechanism, AuthenticateCallbackHandler handler)
         throws NoSuchAlgorithmException {
       super(ScramMechanism.forMechanismName(mechanism), Map.of(), handler);
@@ -164,9 +169,13 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
     @Override
     public byte[] evaluateResponse(byte[] response) throws SaslException {
       try {
-        return super.evaluateResponse(response);
+        byte[] challenge = super.evaluateResponse(response);
+        if (nonce == null) {
+          nonce = new ServerFirstMessage(challenge).nonce();
+        }
+        return challenge;
       } catch (SaslException e) {
-        if (String.valueOf(e.getMessage()).startsWith("Invalid client nonce")) {
+        if (nonce != null && !nonce.equals(new ClientFinalMessage(response).nonce())) {
           throw new SaslAuthenticationException(
               "The client sent a wrong SCRAM nonce, as librdkafka before 2.6.1 does; upgrade it, or use PLAIN",
               e);

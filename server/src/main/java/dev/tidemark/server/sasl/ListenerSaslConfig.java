@@ -153,8 +153,11 @@ public final class ListenerSaslConfig {
   }
 
   private boolean hasJaasKey(String mechanism) {
-    return texts.containsKey(
-        ListenerName.saslMechanismPrefix(mechanism) + SaslConfigs.SASL_JAAS_CONFIG);
+    return jaasValue(mechanism) != null;
+  }
+
+  private @Nullable String jaasValue(String mechanism) {
+    return texts.get(ListenerName.saslMechanismPrefix(mechanism) + SaslConfigs.SASL_JAAS_CONFIG);
   }
 
   boolean hasJaas(String mechanism) {
@@ -173,8 +176,8 @@ public final class ListenerSaslConfig {
     Map<String, Object> values = values(mechanism);
     return JaasConfigs.load(
         key(mechanism, SaslConfigs.SASL_JAAS_CONFIG),
-        hasJaasKey(mechanism),
-        "KafkaServer",
+        jaasValue(mechanism),
+        List.of(listener.toLowerCase(Locale.ROOT) + ".KafkaServer", "KafkaServer"),
         loginModule(mechanism),
         () -> JaasContext.loadServerContext(new ListenerName(listener), mechanism, values));
   }

@@ -63,7 +63,11 @@ class JaasConfigsTest {
     "KafkaServer, user_bob.smith@shop=\"s3cret\";, };, line 3",
     "KafkaServer, user_a=two s3cret;, };, line 3",
     "KafkaServer, user_a=\"${env:s3cret}\";, };, placeholder",
-    "KafkaServer, user_a=\"s3cret\";, }, semicolon",
+    "KafkaServer, user_a=\"s3cret\";, }, ends too early",
+    "KafkaServer, ; s3cret.Module always;, };, lacks the word 'required'",
+    "KafkaServer, ; }; KafkaServer { s3cret.Module required;, };, has an entry twice",
+    "KafkaServer, ; com.sun.security.auth.module.JndiLoginModule required;, };, does not allow",
+    "sasl_plaintext.KafkaServer, ; com.sun.security.auth.module.JndiLoginModule required;, };, does not allow",
     "Kafka, user_a=\"s3cret\";, };, has no entry KafkaServer"
   })
   void anErrorInTheFileIsLocatedAndNotQuoted(
@@ -77,14 +81,20 @@ class JaasConfigsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "user_a=\"s3cret\", does not end with a semicolon",
-    "user_a=two s3cret;, double quotes",
-    "user_a@shop=\"s3cret\";, such as @"
+    "LOGIN user_a=\"s3cret\", does not end with a semicolon",
+    "LOGIN user_a=two s3cret;, double quotes",
+    "LOGIN user_a=1234;, double quotes",
+    "LOGIN user_a@shop=\"s3cret\";, such as @",
+    "some.Module user_a=\"s3cret\";, lacks the word 'required'",
+    "some.Module, lacks the word 'required'",
+    "LOGIN user_a=\"s3cret\"; LOGIN;, exactly one login module",
+    "/* s3cret */, exactly one login module",
+    "com.sun.security.auth.module.JndiLoginModule Required a-b=\"s3cret\";, does not allow"
   })
-  void anErrorInTheKeyIsNamedAndNotQuoted(String options, String expected) {
+  void anErrorInTheKeyIsNamedAndNotQuoted(String value, String expected) {
     String key = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
 
-    assertThatThrownBy(() -> load(key, LOGIN + " " + options))
+    assertThatThrownBy(() -> load(key, value.replace("LOGIN", LOGIN)))
         .hasMessageContainingAll(key, expected)
         .hasMessageNotContaining("s3cret");
   }
