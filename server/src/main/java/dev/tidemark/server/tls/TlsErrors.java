@@ -1,14 +1,22 @@
 package dev.tidemark.server.tls;
 
+import static java.util.stream.Collectors.joining;
+
 import io.netty.handler.ssl.NotSslRecordException;
 import java.security.UnrecoverableKeyException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * Adds remedies to the JDK's TLS errors. It matches on message text, because the exception types do
- * not distinguish the causes.
+ * Adds remedies to TLS errors. The exception's type selects the remedy where it can. The JDK
+ * reports a wrong host name, an alert and a failed negotiation only as text, and so does Kafka a
+ * missing or superfluous store password.
  */
 public final class TlsErrors {
   private static final int MAX_MESSAGE_CHARS = 300;
@@ -17,26 +25,13 @@ public final class TlsErrors {
   private static final List<Remedy> REMEDIES =
       List.of(
           new Remedy(
-              "The peer's certificate has expired or is not valid yet: renew it, or check the clocks.",
-              "notafter",
-              "notbefore",
-              "validity check failed",
-              "timestamp check failed"),
-          new Remedy(
               "The peer's certificate is for another host: add the host that is dialed to its subject alternative names, or dial a name that it lists.",
               "subject alternative",
               "no name matching"),
           new Remedy(
-              "The peer's certificate is not trusted: add the CA that signed it to ssl.truststore.location.",
-              "pkix",
-              "certification path",
-              "trust anchor",
-              "signature check failed"),
-          new Remedy(
               "The client sent no certificate, but ssl.client.auth is required: set ssl.keystore.location on the client, with a certificate from a CA that this listener trusts.",
               "empty client certificate",
-              "empty server certificate",
-              "peer_did_not_return_a_certificate"),
+              "empty server certificate"),
           new Remedy(
               "The peer rejected this side's certificate, or wants one: check the peer's trust store, and the host names and dates in the certificate.",
               "certificate_unknown",
@@ -48,9 +43,8 @@ public final class TlsErrors {
               "Both sides need a common entry in ssl.enabled.protocols and ssl.cipher.suites.",
               "protocol_version",
               "not enabled or supported",
-              "in common",
-              "no_shared_cipher",
-              "unsupported_protocol"));
+              "not accepted by",
+              "in common"));
 
   private record Remedy(String text, List<String> phrases) {
     Remedy(String text, String... phrases) {
@@ -65,21 +59,36 @@ public final class TlsErrors {
    * ends with a period.
    */
   public static String ofConnection(Throwable failure) {
-    StringBuilder messages = new StringBuilder();
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof NotSslRecordException) { // its message may quote a password
-        return "the peer does not speak TLS. Set security.protocol=SSL or SASL_SSL on a Kafka client, and use https:// for HTTP.";
-      }
-      messages.append(cause.getMessage()).append(' ');
+    if (hasCause(failure, NotSslRecordException.class)) { // its message may quote a password
+      return "the peer does not speak TLS. Set security.protocol=SSL or SASL_SSL on a Kafka client, and use https:// for HTTP.";
     }
-    String all = messages.toString().toLowerCase(Locale.ROOT);
-    return rootMessage(failure)
-        + "."
-        + REMEDIES.stream()
-            .filter(remedy -> remedy.phrases.stream().anyMatch(all::contains))
-            .map(remedy -> " " + remedy.text)
-            .findFirst()
-            .orElse("");
+    return (rootMessage(failure) + ". " + remedy(failure)).stripTrailing();
+  }
+
+  private static String remedy(Throwable failure) {
+    if (hasCause(failure, CertificateExpiredException.class)
+        || hasCause(failure, CertificateNotYetValidException.class)) {
+      return "The peer's certificate has expired or is not valid yet: renew it, or check the clocks.";
+    }
+    if (hasCause(failure, CertPathBuilderException.class)
+        || hasCause(failure, CertPathValidatorException.class)) {
+      return "The peer's certificate is not trusted: add the CA that signed it to ssl.truststore.location.";
+    }
+    String messages =
+        causes(failure).map(Throwable::getMessage).collect(joining(" ")).toLowerCase(Locale.ROOT);
+    return REMEDIES.stream()
+        .filter(remedy -> remedy.phrases.stream().anyMatch(messages::contains))
+        .map(Remedy::text)
+        .findFirst()
+        .orElse("");
+  }
+
+  private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+    return causes(failure).anyMatch(type::isInstance);
+  }
+
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
   }
 
   /** Returns the cause and remedy for a key store or trust store that cannot be loaded. */
