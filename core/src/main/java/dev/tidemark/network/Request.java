@@ -45,6 +45,7 @@ public final class Request {
 
   /**
    * Part of the exception message with which Kafka's writers reject a string above 32,767 bytes.
+   * They throw a plain RuntimeException, so only the text identifies this case.
    */
   private static final String TOO_LONG = "too long to be serialized";
 

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
@@ -179,7 +180,11 @@ class CommandLineIT {
         Files.newBufferedReader(first)) { // a smaller read of a /proc file returns only part of it
       Needed.of(Integer.parseInt(lines.readLine()) > 1, "ports for root alone");
     }
-    failsWith(1, tidemark("dev", "--ephemeral", "--port", "1"), "no permission", "port above 1023");
+    for (String transport : List.of("epoll", "nio")) { // an error number, and the JDK's text
+      Map<String, String> env = Map.of("TIDEMARK_JVM_OPTS", "-Dtidemark.transport=" + transport);
+      Ran ran = Ran.of(installation.command(env, "dev", "--ephemeral", "--port", "1"), "");
+      failsWith(1, ran, "no permission", "port above 1023");
+    }
   }
 
   @Test

@@ -116,6 +116,21 @@ class FullDiskIT {
     }
   }
 
+  @Test
+  void aStartOnAReadOnlyVolumeNamesTheRemedy() throws Exception {
+    try (SmallVolume volume = SmallVolume.mount(VOLUME_MEBIBYTES)) {
+      volume.remountReadOnly();
+      String data = volume.root().resolve("data").toString();
+
+      Ran ran =
+          Ran.of(
+              Installation.get().command(Map.of(), "dev", "--port", "0", "--data-dir", data), "");
+
+      assertThat(ran.exitCode()).isEqualTo(1);
+      assertThat(ran.err()).contains(data, "Read-only file system", "choose another directory");
+    }
+  }
+
   private static void assertFailsOnFullDisk(Path data) throws Exception {
     Ran ran =
         Ran.of(

@@ -69,6 +69,10 @@ final class SmallVolume implements AutoCloseable {
     throw new AssertionError("the volume did not fill");
   }
 
+  void remountReadOnly() throws Exception {
+    Ran.of(new ProcessBuilder("mount", "-o", "remount,ro", root.toString()), "").requireSuccess();
+  }
+
   void free() throws IOException {
     Files.delete(root.resolve(FILLER));
   }

@@ -5,7 +5,9 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.env.Shortage;
 import dev.tidemark.logdir.LogDirRejectedException;
+import dev.tidemark.server.fs.FileOperationException;
 import dev.tidemark.server.fs.LogDirLock;
 import dev.tidemark.server.net.BindFailedException;
 import dev.tidemark.server.node.BrokerProcess;
@@ -100,19 +102,18 @@ public final class BrokerRun {
       String option = isHttp ? " (--http-port)" : " (--port)";
       return isDev ? option : ""; // the message already has a remedy
     }
-    String message = FailureText.of(failure);
     String options = isDev ? " with --data-dir, or --ephemeral for a temporary one" : "";
     if (failure instanceof LogDirLock.LockedException) {
       return options;
     }
-    // Match the C library's message, since Java has no exception type for most errno values.
-    if (message.contains("No space left")) {
+    if (Shortage.DISK_SPACE.matches(failure.getMessage())) {
       return "; free some space on that volume";
     }
-    if (failure.getCause() instanceof AccessDeniedException
-        || message.contains("Permission denied")
-        || message.contains("Read-only file system")) {
-      return "; give this user write permission there, or choose another directory" + options;
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof AccessDeniedException
+          || (cause instanceof FileOperationException file && file.lacksPermission())) {
+        return "; give this user write permission there, or choose another directory" + options;
+      }
     }
     return "";
   }

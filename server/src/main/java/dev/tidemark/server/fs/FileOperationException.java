@@ -6,6 +6,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -14,8 +15,11 @@ import java.nio.file.Path;
 public final class FileOperationException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  private FileOperationException(String message, IOException cause) {
+  private final transient Path path;
+
+  private FileOperationException(String message, Path path, IOException cause) {
     super(message, cause);
+    this.path = path;
   }
 
   /** Builds the message "cannot ACTION PATH: REASON". */
@@ -23,7 +27,19 @@ public final class FileOperationException extends IOException {
     String reason = reason(cause);
     String remedy = Shortage.FILE_DESCRIPTORS.matches(reason) ? FileDescriptors.remedy() : "";
     return new FileOperationException(
-        "cannot " + action + " " + path + ": " + reason + remedy, cause);
+        "cannot " + action + " " + path + ": " + reason + remedy, path, cause);
+  }
+
+  /**
+   * Whether access was denied, or this user cannot write to the path now, as on a read-only volume.
+   * A path that does not exist is judged by its nearest existing parent.
+   */
+  public boolean lacksPermission() {
+    Path existing = path.toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    return getCause() instanceof AccessDeniedException || !Files.isWritable(existing);
   }
 
   private static String reason(IOException cause) {

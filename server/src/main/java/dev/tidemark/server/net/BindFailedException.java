@@ -1,5 +1,6 @@
 package dev.tidemark.server.net;
 
+import io.netty.channel.unix.Errors.NativeIoException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
@@ -9,6 +10,10 @@ import java.nio.channels.UnresolvedAddressException;
  */
 public final class BindFailedException extends IOException {
   private static final long serialVersionUID = 1L;
+
+  // Linux's error numbers; Netty has no constants for these.
+  private static final int EACCES = 13;
+  private static final int EADDRINUSE = 98;
 
   private final String listener;
 
@@ -24,8 +29,7 @@ public final class BindFailedException extends IOException {
 
   private static String message(String listener, InetSocketAddress address, Throwable cause) {
     String hostPort = address.getHostString() + ":" + address.getPort();
-    String reason = String.valueOf(cause.getMessage());
-    if (reason.contains("in use")) {
+    if (isError(cause, EADDRINUSE, "in use")) {
       return "port "
           + address.getPort()
           + " on "
@@ -33,7 +37,7 @@ public final class BindFailedException extends IOException {
           + " is in use by another process; stop that process or choose another port for listener "
           + listener;
     }
-    if (reason.contains("ermission denied")) {
+    if (isError(cause, EACCES, "Permission denied")) {
       return "no permission to listen on "
           + hostPort
           + "; choose a port above 1023 for listener "
@@ -45,6 +49,13 @@ public final class BindFailedException extends IOException {
           + " cannot be resolved; correct the listeners config for "
           + listener;
     }
-    return "cannot listen on " + hostPort + " for listener " + listener + ": " + reason;
+    return "cannot listen on " + hostPort + " for listener " + listener + ": " + cause.getMessage();
+  }
+
+  /** The epoll transport has the error number. The JDK has one exception type for all, and text. */
+  private static boolean isError(Throwable cause, int errno, String text) {
+    return cause instanceof NativeIoException failure
+        ? failure.expectedErr() == -errno
+        : String.valueOf(cause.getMessage()).contains(text);
   }
 }

@@ -70,8 +70,8 @@ public enum NettyIo {
   abstract SocketChannel newChannel();
 
   /**
-   * Whether a connect failed with ECONNREFUSED. This works even if the system's error messages are
-   * not in English.
+   * Whether a connect failed with ECONNREFUSED. Netty and the JDK report that only in the message,
+   * so this relies as little as it can on the system's language.
    */
   boolean isRefusal(Throwable failure, long elapsedMs) {
     if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {

@@ -2,6 +2,7 @@ package dev.tidemark.server.net;
 
 import static dev.tidemark.server.tls.TestCertificates.node;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Connection;
@@ -47,6 +48,19 @@ class NettyDialerTest {
         .isFalse();
     assertThat(NettyIo.NIO.isRefusal(new ConnectException("abgelehnt"), 1)).isTrue();
     assertThat(NettyIo.NIO.isRefusal(new ConnectException("abgelaufen"), 3_000)).isFalse();
+  }
+
+  /** Windows retries a refused connection, and so reports it only after seconds. */
+  @Test
+  void aLateRefusalIsRecognizedByTheJdksText() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    int port;
+    try (ServerSocket closed = new ServerSocket(0, 1, loopback)) {
+      port = closed.getLocalPort();
+    }
+    Throwable refusal = catchThrowable(() -> new Socket(loopback, port).close());
+
+    assertThat(NettyIo.NIO.isRefusal(refusal, 3_000)).isTrue();
   }
 
   @Nested
