@@ -120,8 +120,10 @@
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
     <!-- Short test JVMs spend more on the optimizing compiler than it saves them. -->
     <tidemark.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</tidemark.test.jvm>
-    <!-- JVMs that share the test classes of core and sim: virtual time does not mind a neighbour. -->
+    <!-- JVMs that share the test classes of core and sim: virtual time does not mind a neighbor. -->
     <tidemark.virtual.forks>2</tidemark.virtual.forks>
+    <!-- The same for server, cli and examples, whose fast tests mostly wait. The slow suites get the machine to themselves. -->
+    <tidemark.real.forks>2</tidemark.real.forks>
   </properties>
 
   <dependencyManagement>
@@ -510,6 +512,7 @@
         <tidemark.excludedTags>nightly</tidemark.excludedTags>
         <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
+        <tidemark.real.forks>1</tidemark.real.forks>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>
       </properties>
     </profile>
@@ -527,6 +530,7 @@
         <tidemark.excludedTags/>
         <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
+        <tidemark.real.forks>1</tidemark.real.forks>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>

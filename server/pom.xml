@@ -146,6 +146,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><forkCount>${tidemark.real.forks}</forkCount></configuration>
         <executions>
           <execution>
             <id>default-test</id>
