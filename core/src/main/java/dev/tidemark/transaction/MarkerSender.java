@@ -114,11 +114,23 @@ public final class MarkerSender {
               state.leaderEpoch);
       Attempt attempt = new Attempt(this, marker, backoffMs);
       if (state.leader == peers.nodeId()) {
-        localWriter.accept(marker, error -> onResult(attempt, error));
+        localWriter.accept(marker, error -> onLocalResult(attempt, error));
       } else if (state.hasLeader()) {
         queues.add(state.leader, attempt);
       } else {
         onResult(attempt, Errors.LEADER_NOT_AVAILABLE);
+      }
+    }
+
+    /**
+     * Runs in the event of whichever request commits the marker. An exception fails only that
+     * request, and no timeout would send this marker again, so the coordinator reloads.
+     */
+    private void onLocalResult(Attempt attempt, Errors error) {
+      try {
+        onResult(attempt, error);
+      } catch (RuntimeException e) {
+        throw coordinator.failUnexpectedly(e);
       }
     }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -163,6 +165,36 @@ class InjectedExceptionsTest {
 
     assertThat(trap.thrown()).isNotNull();
     assertThat(uncaught).contains(trap.thrown());
+  }
+
+  /** The marker commits in a follower's Fetch, whose handler catches the exception. */
+  @Test
+  void aTransactionEndsAfterItsLocalMarkerWasNotReported() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 2);
+    cluster.create("__transaction_state", List.of(1), "min.insync.replicas", "1");
+    cluster.create("a", List.of(1, 2));
+    cluster.runForMs(2_000);
+    var init =
+        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(9_000);
+    var producer =
+        (InitProducerIdResponseData)
+            cluster.awaitResult(
+                cluster.send(1, ApiKeys.INIT_PRODUCER_ID, (short) 4, init, any -> any));
+    var add =
+        new AddPartitionsToTxnRequestData()
+            .setV3AndBelowTransactionalId("id")
+            .setV3AndBelowProducerId(producer.producerId())
+            .setV3AndBelowProducerEpoch(producer.producerEpoch());
+    add.v3AndBelowTopics()
+        .add(new AddPartitionsToTxnTopic().setName("a").setPartitions(List.of(0)));
+    cluster.awaitResult(cluster.send(1, ApiKeys.ADD_PARTITIONS_TO_TXN, (short) 3, add, any -> ""));
+    ExceptionTrap trap = setTrap(cluster.broker(1), "MarkerSender", PortCall.EXECUTE);
+
+    cluster.runForMs(30_000); // the transaction times out
+
+    assertThat(trap.thrown()).hasMessageContaining("Acknowledgements");
+    assertThat(initProducer(cluster, "id")).isEqualTo(Errors.NONE);
+    assertThat(uncaught).isEmpty();
   }
 
   @Test
