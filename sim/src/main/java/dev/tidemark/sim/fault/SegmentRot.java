@@ -131,11 +131,15 @@ final class SegmentRot {
   }
 
   private void poll(int waitedMs, Runnable onDone) {
-    if (isDeleted() || (isCompacted && waitedMs >= MAX_COMPACTED_MS)) {
+    boolean isUndone =
+        isCompacted && waitedMs >= MAX_COMPACTED_MS && node.machine().disk().hasLatentRot(path);
+    if (isDeleted() || isUndone) {
       node.machine().disk().healLatentRot(path);
     }
     if (!node.machine().disk().hasLatentRot(path)) {
-      node.afterEvents(() -> {});
+      if (!isUndone) { // otherwise the broker may still act on the damage that it has seen
+        node.afterEvents(() -> {});
+      }
       onDone.run();
       return;
     }
