@@ -12,14 +12,19 @@ import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Compares the replicas of one partition after another, at a limited read rate, and reports
@@ -37,6 +42,7 @@ public final class ClusterVerification {
   private final double bytesPerSecond;
   private final Consumer<String> progress;
   private final List<PartitionVerdict> verdicts = new ArrayList<>();
+  private final Set<String> deniedTopics = new HashSet<>();
   private final double totalBytes;
 
   /**
@@ -77,6 +83,11 @@ public final class ClusterVerification {
     return verdicts;
   }
 
+  /** The topics for which a broker denied access during {@link #run}. */
+  public Set<String> deniedTopics() {
+    return deniedTopics;
+  }
+
   private ReplicaComparison comparison(TopicPartition partition) {
     Map<Integer, Bounds> bounds = new HashMap<>();
     replicas
@@ -111,7 +122,12 @@ public final class ClusterVerification {
   private RangeCheck check(int brokerId, CheckQuery query)
       throws IOException, InterruptedException {
     long startNs = System.nanoTime();
-    RangeCheck check = CheckField.checkIn(call(survey.broker(brokerId), query));
+    ApiMessage response = call(survey.broker(brokerId), query);
+    Errors error = Errors.forCode(((DescribeLogDirsResponseData) response).errorCode());
+    if (error.exception() instanceof AuthorizationException) {
+      deniedTopics.add(query.topic());
+    }
+    RangeCheck check = CheckField.checkIn(response);
     bytesRead += check.bytesRead();
     TimeUnit.NANOSECONDS.sleep(
         (long) (check.bytesRead() * 1e9 / bytesPerSecond) - (System.nanoTime() - startNs));

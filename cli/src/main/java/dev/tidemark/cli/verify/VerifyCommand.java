@@ -86,10 +86,10 @@ public final class VerifyCommand implements Callable<Integer> {
           HiddenTopics.CAUSE + "; name the topics, or " + HiddenTopics.REMEDY);
     }
     List<TopicPartition> selected = select(calls, survey);
-    List<PartitionVerdict> verdicts =
+    ClusterVerification verification =
         new ClusterVerification(
-                bootstrap.caller(), survey, selected, bytesPerSecond, System.err::println)
-            .run();
+            bootstrap.caller(), survey, selected, bytesPerSecond, System.err::println);
+    List<PartitionVerdict> verdicts = verification.run();
     Report report =
         new Report(
             verdicts.stream().allMatch(one -> one.status() == Status.OK),
@@ -100,14 +100,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 .filter(one -> selected.contains(new TopicPartition(one.topic(), one.partition())))
                 .toList());
     output.print(report, () -> printText(report));
-    Set<String> denied =
-        verdicts.stream()
-            .filter(
-                one ->
-                    one.problems().stream()
-                        .anyMatch(problem -> problem.detail().contains("not authorized")))
-            .map(PartitionVerdict::topic)
-            .collect(Collectors.toSet());
+    Set<String> denied = verification.deniedTopics();
     if (!denied.isEmpty()) {
       throw new TopicAuthorizationException(denied);
     }
