@@ -93,7 +93,8 @@ class LogFailureTest {
     Throwable thrown =
         catchThrowable(
             () -> {
-              var unused = fully ? log.truncateFullyAndStartAtAsync(0) : log.truncateToAsync(1, null);
+              var unused =
+                  fully ? log.truncateFullyAndStartAtAsync(0) : log.truncateToAsync(1, null);
             });
     own.disk.faults().failWhere(path -> false);
 
