@@ -44,6 +44,7 @@ final class SegmentRot {
   private final String path;
   private final StoredBatch batch;
   private @Nullable PartitionLog lastLog;
+  private boolean isOver;
 
   private SegmentRot(
       FaultContext context,
@@ -131,15 +132,11 @@ final class SegmentRot {
   }
 
   private void poll(int waitedMs, Runnable onDone) {
-    boolean isUndone =
-        isCompacted && waitedMs >= MAX_COMPACTED_MS && node.machine().disk().hasLatentRot(path);
-    if (isDeleted() || isUndone) {
+    if (isDeleted() || (isCompacted && waitedMs >= MAX_COMPACTED_MS)) {
       node.machine().disk().healLatentRot(path);
     }
     if (!node.machine().disk().hasLatentRot(path)) {
-      if (!isUndone) { // otherwise the broker may still act on the damage that it has seen
-        node.afterEvents(() -> {});
-      }
+      isOver = true;
       onDone.run();
       return;
     }
@@ -155,12 +152,18 @@ final class SegmentRot {
     context.after(POLL_INTERVAL_MS, "look", () -> poll(waitedMs + POLL_INTERVAL_MS, onDone));
   }
 
-  /** Notifies the checkers when a running broker discards the damaged replica to copy it again. */
+  /**
+   * Notifies the checkers when a running broker discards the damaged replica to copy it again. It
+   * may do so after the damage is gone, but only with the log that was open then.
+   */
   private void watchForCopy() {
     PartitionReplica replica = replica();
     PartitionLog log = replica == null ? null : replica.log();
     if (lastLog != null && log != lastLog && lastLog.isDamaged()) {
       node.notifyDamage(id.dirName());
+    }
+    if (isOver && log != lastLog) {
+      node.afterEvents(() -> {});
     }
     lastLog = log;
   }
