@@ -1,6 +1,5 @@
 package dev.tidemark.node;
 
-import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.Shard;
 import dev.tidemark.group.OffsetsPartitions;
 import dev.tidemark.log.AppendOrigin;
@@ -10,6 +9,7 @@ import dev.tidemark.log.LogRead;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
+import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.HighWatermarkListener;
@@ -132,17 +132,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
     }
     try {
       LogRead read = leader.log().read(startOffset, maxBytes, true, leader.log().logEndOffset());
-      FileSlice slice = read.slice();
-      if (slice == null) {
-        return ByteBuffer.allocate(0);
-      }
-      try {
-        ByteBuffer copy = ByteBuffer.allocate(slice.length());
-        slice.read(copy, 0);
-        return copy.flip();
-      } finally {
-        slice.release();
-      }
+      return read.isEmpty() ? ByteBuffer.allocate(0) : VerifiedReads.batches(leader.log(), read);
     } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }

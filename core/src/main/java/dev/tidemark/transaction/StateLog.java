@@ -7,6 +7,7 @@ import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
+import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -88,7 +89,7 @@ final class StateLog implements HighWatermarkListener {
         whenCommitted(done);
         return;
       }
-      TransactionLogFormat.read(read.copyAndRelease(Integer.MAX_VALUE), replay);
+      TransactionLogFormat.read(VerifiedReads.batches(log, read), replay);
       shard.execute(() -> loadFrom(read.nextOffset(), replay, done));
     } catch (IOException | LogOffsetOutOfRangeException | RuntimeException e) {
       LOG.error(
