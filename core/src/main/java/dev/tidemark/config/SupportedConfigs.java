@@ -202,6 +202,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofInt("tidemark.read.wait.ms", 50, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS =
       add(ConfigDefinition.ofLong("tidemark.leader.isolation.timeout.ms", 300_000L, 0));
+  public static final ConfigDefinition<Long> TIDEMARK_JOURNAL_BYTES =
+      add(ConfigDefinition.ofLong("tidemark.journal.bytes", 134_217_728L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LOST_TAIL_MAX_BYTES =
       add(ConfigDefinition.ofLong("tidemark.lost.tail.max.bytes", 10_485_760L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_SCRUB_BYTES_PER_SECOND =

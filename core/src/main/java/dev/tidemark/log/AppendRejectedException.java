@@ -4,7 +4,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The log rejected an append and wrote nothing. Carries no stack trace. */
-public final class AppendRejectedException extends Exception {
+public sealed class AppendRejectedException extends Exception permits SegmentRollingException {
   private static final long serialVersionUID = 1L;
 
   private final Errors error;

@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.log.CleaningPlan.LastBatch;
 import dev.tidemark.log.CleaningPlan.Source;
 import java.io.IOException;
@@ -215,23 +216,12 @@ public final class Compaction {
     if (first < 0 || cleaned.truncations() != state.truncations) {
       return false;
     }
-    long base = cleaned.summary().baseOffset();
-    for (String suffix : FileNames.SEGMENT_SUFFIXES) {
-      String name = FileNames.of(base, suffix);
-      if (state.dir.exists(name + FileNames.CLEANED)) {
-        state.dir.rename(name + FileNames.CLEANED, name + FileNames.SWAP);
-      }
-    }
     int last = first + cleaned.sources().size() - 1;
     long end = state.segments.endOffset(last, state.logEndOffset);
+    List<Segment> sources = new ArrayList<>();
     for (int i = last; i >= first; i--) {
-      state.drop(state.segments.get(i));
-    }
-    for (String suffix : FileNames.SEGMENT_SUFFIXES) {
-      String name = FileNames.of(base, suffix);
-      if (state.dir.exists(name + FileNames.SWAP)) {
-        state.dir.rename(name + FileNames.SWAP, name);
-      }
+      sources.add(state.segments.get(i));
+      state.onDropped(state.segments.get(i));
     }
     state.segments.replace(
         first,
@@ -241,9 +231,33 @@ public final class Compaction {
     if (cleaned.purgeMark() != null) {
       state.compactionProgress.onPurged();
     }
-    dropSnapshots(end);
-    TxnIndexChecksum.update(state.dir, base, cleaned.txnIndexSum());
+    List<String> snapshots = removeSnapshots(end);
+    state.rename("compaction", sources, dir -> swapFiles(dir, cleaned, snapshots));
     return true;
+  }
+
+  private static void swapFiles(Directory dir, CleanedSegment cleaned, List<String> snapshots)
+      throws IOException {
+    long base = cleaned.summary().baseOffset();
+    renameAll(dir, base, FileNames.CLEANED, FileNames.SWAP);
+    for (int i = cleaned.sources().size() - 1; i >= 0; i--) {
+      Segment.markDeleted(dir, cleaned.sources().get(i).baseOffset());
+    }
+    renameAll(dir, base, FileNames.SWAP, "");
+    for (String name : snapshots) {
+      dir.delete(name);
+    }
+    TxnIndexChecksum.update(dir, base, cleaned.txnIndexSum());
+  }
+
+  private static void renameAll(Directory dir, long baseOffset, String from, String to)
+      throws IOException {
+    for (String suffix : FileNames.SEGMENT_SUFFIXES) {
+      String name = FileNames.of(baseOffset, suffix);
+      if (dir.exists(name + from)) {
+        dir.rename(name + from, name + to);
+      }
+    }
   }
 
   /** False if a source was deleted, truncated or replaced since the plan was made. */
@@ -277,15 +291,18 @@ public final class Compaction {
   }
 
   /**
-   * Deletes the producer snapshots below the offset, except the newest snapshot. An old snapshot
-   * may list a transaction as open although compaction has removed the marker that ends it.
+   * Removes the producer snapshots below the offset, except the newest, and returns the files to
+   * delete. An old snapshot may list a transaction as open although compaction has removed the
+   * marker that ends it.
    */
-  private void dropSnapshots(long belowOffset) throws IOException {
+  private List<String> removeSnapshots(long belowOffset) {
     long[] all = state.snapshots.offsets();
+    List<String> names = new ArrayList<>();
     for (long offset : all) {
       if (offset < belowOffset && offset != all[all.length - 1]) {
-        state.snapshots.delete(offset);
+        names.add(state.snapshots.remove(offset));
       }
     }
+    return names;
   }
 }

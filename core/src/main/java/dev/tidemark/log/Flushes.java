@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.JournaledAppends.MarkChange;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks a log's flushes in progress, its synced end offset and its recovery point. Flushes may
- * complete in any order, but the offsets advance only when all earlier flushes have completed.
+ * complete in any order, but the offsets advance only when all earlier flushes have completed. The
+ * {@link Journal} can make records durable before they are flushed.
  */
 final class Flushes {
   /** Shared by all logs with no flush in progress; never modified. */
@@ -19,6 +21,8 @@ final class Flushes {
   private final LogState state;
   private Deque<LogFlush> inProgress = NONE;
   private long syncedEndOffset;
+  private long journaledEndOffset;
+  private @Nullable JournaledAppends journaled;
   private long recoveryPoint;
   private long unsyncedSinceMs = -1;
   private boolean sealedUnsynced;
@@ -34,6 +38,38 @@ final class Flushes {
 
   long syncedEndOffset() {
     return syncedEndOffset;
+  }
+
+  long durableEndOffset() {
+    return Math.max(syncedEndOffset, journaledEndOffset);
+  }
+
+  void useJournal(JournaledAppends appends) {
+    journaled = appends;
+  }
+
+  /** Null if the log has no journal. */
+  @Nullable JournaledAppends journaled() {
+    return journaled;
+  }
+
+  /** Whether no file name or small file awaits a flush, even one that is in progress. */
+  boolean areOnlyBatchesUnsynced() {
+    for (LogFlush flush : inProgress) {
+      if (flush.syncsMoreThanSegments()) {
+        return false;
+      }
+    }
+    return state.unsynced.isEmpty();
+  }
+
+  /** All appends so far are being copied to the journal. */
+  void onJournaling() {
+    unsyncedSinceMs = -1;
+  }
+
+  void onJournaled(long endOffset) {
+    journaledEndOffset = Math.max(journaledEndOffset, endOffset);
   }
 
   /**
@@ -88,7 +124,7 @@ final class Flushes {
   }
 
   boolean isDue(LogConfig config, long monotonicMs) {
-    long unsynced = state.logEndOffset - syncedEndOffset;
+    long unsynced = state.logEndOffset - durableEndOffset();
     return sealedUnsynced
         || (unsynced > 0 && unsynced >= config.flushMessages())
         || (unsyncedSinceMs >= 0 && monotonicMs - unsyncedSinceMs >= config.flushMs());
@@ -103,6 +139,7 @@ final class Flushes {
   }
 
   LogFlush prepare() throws IOException {
+    MarkChange marks = journaled == null ? MarkChange.NONE : journaled.onFlush();
     List<Segment> segments = new ArrayList<>(1);
     List<LogFile> files = new ArrayList<>(2);
     for (int i = 0; i < state.segments.count(); i++) {
@@ -115,7 +152,9 @@ final class Flushes {
     state.writeEpochs();
     LogFlush flush =
         new LogFlush(
+            inProgress.peekLast(),
             nextTruncation,
+            marks,
             state.logEndOffset,
             nextRecoveryPoint(),
             segments,
@@ -167,6 +206,7 @@ final class Flushes {
       if (!outdated.contains(first)) {
         syncedEndOffset = Math.max(syncedEndOffset, first.endOffset());
         recoveryPoint = Math.max(recoveryPoint, first.recoveryPoint());
+        first.marks().onSynced();
         state.changed = true;
       }
       first = inProgress.peek();
@@ -193,6 +233,7 @@ final class Flushes {
 
   private void lowerTo(long synced, long recoverFrom) {
     syncedEndOffset = Math.min(syncedEndOffset, synced);
+    journaledEndOffset = Math.min(journaledEndOffset, synced);
     recoveryPoint = Math.min(recoveryPoint, recoverFrom);
     for (LogFlush flush : inProgress) {
       flush.invalidate();

@@ -35,9 +35,9 @@ final class LogAppender {
           validator,
           DecompressionBudget.of(DecompressionBudget.MAX_BATCH_BYTES),
           state.clock.wallMs());
-      return append(batch, leaderEpoch);
+      return append(batch, leaderEpoch, false);
     }
-    return write(records, leaderEpoch, origin);
+    return write(records, leaderEpoch, origin, false);
   }
 
   ClientBatch clientBatch(ByteBuffer records) {
@@ -52,8 +52,10 @@ final class LogAppender {
     return batch.validateIfSmall(validator, budget, state.clock.wallMs());
   }
 
-  /** Appends a validated batch. */
-  AppendResult append(ClientBatch batch, int leaderEpoch)
+  /**
+   * Appends a validated batch. With {@code mayWait}, it may throw {@link SegmentRollingException}.
+   */
+  AppendResult append(ClientBatch batch, int leaderEpoch, boolean mayWait)
       throws AppendRejectedException, IOException {
     ByteBuffer records = batch.validatedRecords();
     ProducerWindow.Batch duplicate = checkSequence(records);
@@ -66,10 +68,11 @@ final class LogAppender {
           state.logStartOffset,
           true);
     }
-    return write(records, leaderEpoch, AppendOrigin.CLIENT);
+    return write(records, leaderEpoch, AppendOrigin.CLIENT, mayWait);
   }
 
-  private AppendResult write(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
+  private AppendResult write(
+      ByteBuffer batches, int leaderEpoch, AppendOrigin origin, boolean mayWait)
       throws AppendRejectedException, IOException {
     int start = batches.position();
     int end = batches.limit();
@@ -85,7 +88,8 @@ final class LogAppender {
     }
     long base = state.logEndOffset;
     long last = assign(batches, leaderEpoch, origin);
-    writeRun(batches, start, end, base, last, header.maxTimestampMs(), false);
+    maybeRoll(end - start, base, last, header.maxTimestampMs(), mayWait);
+    writeRun(batches, start, end, false);
     long appendTimeMs =
         origin == AppendOrigin.CLIENT && state.config.logAppendTime()
             ? header.maxTimestampMs()
@@ -173,8 +177,12 @@ final class LogAppender {
     }
   }
 
-  /** Appends batches from the leader. A partial batch at the end is ignored. */
-  AppendResult appendReplicated(ByteBuffer records) throws AppendRejectedException, IOException {
+  /**
+   * Appends batches from the leader. A partial batch at the end is ignored. With {@code mayWait},
+   * it may throw {@link SegmentRollingException} before it has written any.
+   */
+  AppendResult appendReplicated(ByteBuffer records, boolean mayWait)
+      throws AppendRejectedException, IOException {
     int start = records.position();
     int end = records.limit();
     long base = -1;
@@ -194,7 +202,8 @@ final class LogAppender {
         runBase = header.baseOffset();
       } else if (at + size - runStart > state.config.segmentBytes()
           || header.lastOffset() - runBase > Integer.MAX_VALUE) {
-        writeRun(records, runStart, at, runBase, last, runMaxTimestampMs, runHasGap);
+        maybeRoll(at - runStart, runBase, last, runMaxTimestampMs, mayWait && runStart == start);
+        writeRun(records, runStart, at, runHasGap);
         runHasGap = false;
         header.wrap(records, at);
         runStart = at;
@@ -207,7 +216,8 @@ final class LogAppender {
       at += size;
     }
     if (at > runStart) {
-      writeRun(records, runStart, at, runBase, last, runMaxTimestampMs, runHasGap);
+      maybeRoll(at - runStart, runBase, last, runMaxTimestampMs, mayWait && runStart == start);
+      writeRun(records, runStart, at, runHasGap);
     }
     records.limit(end).position(start);
     return new AppendResult(base, last, -1, state.logStartOffset, false);
@@ -256,20 +266,8 @@ final class LogAppender {
   }
 
   /** Writes batches that belong to one segment, and then updates the log's state. */
-  private void writeRun(
-      ByteBuffer batches,
-      int from,
-      int to,
-      long base,
-      long last,
-      long maxTimestampMs,
-      boolean hasGap)
-      throws IOException {
+  private void writeRun(ByteBuffer batches, int from, int to, boolean hasGap) throws IOException {
     Segment active = state.segments.active();
-    if (active.mustRoll(to - from, last, maxTimestampMs, state.config, state.clock.wallMs())) {
-      rollFor(active, base, last);
-      active = state.segments.active();
-    }
     if (!active.exists()) {
       active.create();
       state.unsynced.markNamesChanged();
@@ -292,10 +290,19 @@ final class LogAppender {
     state.flushes.onAppend(state.clock.monotonicMs());
   }
 
-  private void rollFor(Segment active, long base, long last) throws IOException {
+  private void maybeRoll(int bytes, long base, long last, long maxTimestampMs, boolean mayWait)
+      throws SegmentRollingException, IOException {
+    Segment active = state.segments.active();
+    if (!active.mustRoll(bytes, last, maxTimestampMs, state.config, state.clock.wallMs())) {
+      return;
+    }
     boolean farGap = last - state.logEndOffset > Integer.MAX_VALUE;
     long newBase = farGap ? base : state.logEndOffset;
-    if (active.size() > 0) {
+    BackgroundFiles background = state.background;
+    if (active.size() > 0 && mayWait && !farGap && background != null) {
+      background.startRoll(newBase);
+      throw new SegmentRollingException(state.id);
+    } else if (active.size() > 0) {
       state.roll(newBase);
     } else {
       state.segments.removeLast();

@@ -1,9 +1,13 @@
 package dev.tidemark.log;
 
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Closes a log. After a clean close, the log can be opened without recovery. */
 final class LogClosing {
+  private static final Logger LOG = LoggerFactory.getLogger(LogClosing.class);
+
   private final LogState state;
   private final LogStatus status;
 
@@ -21,7 +25,17 @@ final class LogClosing {
         state.flushes.syncNow();
       }
     } finally {
+      finishRenames();
       state.closeFiles();
+    }
+  }
+
+  /** No rename may run later, when the directory could belong to another log. */
+  private void finishRenames() {
+    try {
+      state.dir.finish();
+    } catch (IOException e) {
+      LOG.debug("The renames of {} are left to recovery", state.id, e);
     }
   }
 
@@ -34,6 +48,7 @@ final class LogClosing {
     // Segments in a running flush are not marked dirty but may be unsynced, and their files are
     // about to be closed.
     state.flushes.completeAll();
+    state.dir.finish();
     if (state.isSaved()) {
       return false;
     }

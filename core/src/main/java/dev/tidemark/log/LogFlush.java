@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.JournaledAppends.MarkChange;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ final class LogFlush {
   private final List<String> smallFiles;
   private final boolean namesChanged;
   private final @Nullable TruncationStep truncation;
+  private final MarkChange marks;
+  private @Nullable LogFlush previous;
   private boolean done;
   private boolean synced;
   private @Nullable IOException failure;
@@ -25,8 +28,11 @@ final class LogFlush {
     void run() throws IOException;
   }
 
+  /** {@code previous} is the log's last flush that was still in progress, or null. */
   LogFlush(
+      @Nullable LogFlush previous,
       @Nullable TruncationStep truncation,
+      MarkChange marks,
       long endOffset,
       long recoveryPoint,
       List<Segment> segments,
@@ -34,7 +40,9 @@ final class LogFlush {
       Directory dir,
       List<String> smallFiles,
       boolean namesChanged) {
+    this.previous = previous;
     this.truncation = truncation;
+    this.marks = marks;
     this.endOffset = endOffset;
     this.recoveryPoint = recoveryPoint;
     this.segments = segments;
@@ -54,7 +62,15 @@ final class LogFlush {
   }
 
   boolean isEmpty() {
-    return files.isEmpty() && smallFiles.isEmpty() && !namesChanged;
+    return files.isEmpty() && !syncsMoreThanSegments();
+  }
+
+  boolean syncsMoreThanSegments() {
+    return !smallFiles.isEmpty() || namesChanged || marks.changesFiles();
+  }
+
+  MarkChange marks() {
+    return marks;
   }
 
   boolean hasTruncation() {
@@ -81,6 +97,8 @@ final class LogFlush {
       } catch (IOException e) {
         failure = e;
         throw e;
+      } finally {
+        previous = null;
       }
       synced = true;
     }
@@ -91,17 +109,41 @@ final class LogFlush {
    * content.
    */
   private void syncEach() throws IOException {
+    if (previous != null) {
+      previous.syncFiles(); // this flush leaves out that one's files, and so fails with it
+    }
     if (truncation != null) {
+      if (marks.ended() != null) { // or a replay could undo the truncation
+        syncSegments();
+        changeMarks();
+        dir.sync();
+      }
       truncation.run();
     }
-    for (LogFile file : files) {
-      file.sync();
-    }
+    syncSegments();
     for (String name : smallFiles) {
       dir.syncFile(name);
     }
-    if (namesChanged) {
+    if (truncation == null || marks.ended() == null) {
+      changeMarks();
+    }
+    if (namesChanged || marks.changesFiles()) {
       dir.sync();
+    }
+  }
+
+  private void syncSegments() throws IOException {
+    for (LogFile file : files) {
+      file.sync();
+    }
+  }
+
+  /** Call once the segment of the ended mark is synced. */
+  private void changeMarks() throws IOException {
+    if (marks.started() != null) {
+      marks.started().create(dir);
+    } else if (marks.ended() != null) {
+      dir.delete(marks.ended().fileName());
     }
   }
 

@@ -25,7 +25,7 @@ final class LogResumption {
     LogState state = new LogState(id, dir, config, clock);
     long nowMs = clock.wallMs();
     for (SegmentSummary segment : summary.segments) {
-      state.segments.add(Segment.resumed(dir, segment, nowMs));
+      state.segments.add(Segment.resumed(state.dir, segment, nowMs));
     }
     state.logStartOffset = summary.logStartOffset;
     state.logEndOffset = summary.logEndOffset;

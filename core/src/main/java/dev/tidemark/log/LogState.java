@@ -10,16 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The mutable state of a log, shared by the classes that append, read, truncate, delete and
  * recover.
  */
 final class LogState {
-  private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
-
   /**
    * Up to this size, the active segment is cheap to replay when the log is opened, and so needs no
    * producer snapshot.
@@ -27,7 +23,7 @@ final class LogState {
   private static final int MAX_REPLAY_BYTES = 1 << 20;
 
   final LogId id;
-  final Directory dir;
+  final DeferredRenames dir;
   final Clock clock;
   final Segments segments = new Segments();
   final UnsyncedFiles unsynced;
@@ -36,6 +32,10 @@ final class LogState {
   final Flushes flushes;
   List<String> filesToDelete = List.of();
   final CompactionProgress compactionProgress;
+
+  /** Null unless the log is served, in which case its shard must not wait for the file system. */
+  @Nullable BackgroundFiles background;
+
   LogConfig config;
   LeaderEpochs epochs = new LeaderEpochs();
   long logStartOffset;
@@ -53,12 +53,12 @@ final class LogState {
 
   LogState(LogId id, Directory dir, LogConfig config, Clock clock) {
     this.id = id;
-    this.dir = dir;
+    this.dir = new DeferredRenames(dir);
     this.config = config;
     this.clock = clock;
     this.compactionProgress = new CompactionProgress();
-    this.unsynced = new UnsyncedFiles(dir);
-    this.snapshots = new ProducerSnapshots(dir, unsynced);
+    this.unsynced = new UnsyncedFiles(this.dir);
+    this.snapshots = new ProducerSnapshots(this.dir, unsynced);
     this.producers = new ProducerState(id);
     this.flushes = new Flushes(this);
   }
@@ -127,28 +127,32 @@ final class LogState {
 
   /** Creates a new active segment, which is durable after the next flush. */
   void startSegment(long baseOffset) throws IOException {
+    JournaledAppends journaled = flushes.journaled();
+    if (journaled != null) {
+      journaled.beforeSegmentCreated(baseOffset);
+    }
     Segment segment = new Segment(dir, baseOffset, 0, clock.wallMs());
     segment.create();
     segments.add(segment);
     unsynced.markNamesChanged();
   }
 
+  /** Rolls on the calling thread. */
   void roll(long baseOffset) throws IOException {
-    changed = true;
-    segments.active().seal();
-    TxnIndexChecksum.update(dir, segments.active().baseOffset());
-    boolean followsGap = segments.active().endsBelow(baseOffset);
-    flushes.onSealed();
-    if (!snapshots.has(baseOffset)) {
-      snapshots.take(baseOffset, producers);
+    new SegmentRoll(this, baseOffset).finish();
+  }
+
+  /**
+   * Changes the files of segments that are already closed and removed from the log, in the
+   * background if the log is served.
+   */
+  void rename(String operation, List<Segment> removed, DeferredRenames.Step step)
+      throws IOException {
+    if (background == null) {
+      step.run(dir);
+    } else {
+      background.rename(operation, removed, step);
     }
-    startSegment(baseOffset);
-    SegmentMarkers.onRolled(this, followsGap);
-    LOG.info(
-        "[Log partition={}, dir={}] Rolled new log segment at offset {}",
-        id,
-        dir.path(),
-        baseOffset);
   }
 
   boolean hasOpenFiles() {
@@ -207,10 +211,16 @@ final class LogState {
 
   /** Renames a segment's files and queues them for deletion. */
   void drop(Segment segment) throws IOException {
+    onDropped(segment);
+    Segment.markDeleted(dir, segment.baseOffset());
+  }
+
+  /** Like {@link #drop}, but the caller renames the files with {@link Segment#markDeleted}. */
+  void onDropped(Segment segment) throws IOException {
     if (filesToDelete.isEmpty()) {
       filesToDelete = new ArrayList<>();
     }
-    filesToDelete.addAll(segment.markDeleted());
+    filesToDelete.addAll(segment.closeForDeletion());
     changed = true;
     unsynced.markNamesChanged();
   }

@@ -2,9 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
-import dev.tidemark.env.LogFile;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +11,10 @@ import org.jspecify.annotations.Nullable;
  * arrives earlier creates the directory on the shard, or waits for the thread that is creating it.
  * Thread-safe.
  */
-public final class NewLogDirectory implements Directory {
+public final class NewLogDirectory extends ForwardingDirectory {
   private static final String FIRST_SEGMENT = FileNames.of(0, FileNames.LOG);
 
   private final LogId id;
-  private final Directory dir;
 
   /** Null once the directory exists. */
   private volatile @Nullable Precondition precondition;
@@ -28,8 +25,8 @@ public final class NewLogDirectory implements Directory {
   }
 
   public NewLogDirectory(LogId id, Directory dir, Precondition precondition) {
+    super(dir);
     this.id = id;
-    this.dir = dir;
     this.precondition = precondition;
   }
 
@@ -54,16 +51,12 @@ public final class NewLogDirectory implements Directory {
     precondition = null;
   }
 
-  private Directory created() throws IOException {
+  @Override
+  Directory ready() throws IOException {
     if (!isCreated()) {
       create();
     }
     return dir;
-  }
-
-  @Override
-  public String path() {
-    return dir.path();
   }
 
   /**
@@ -80,80 +73,5 @@ public final class NewLogDirectory implements Directory {
   @Override
   public boolean isDirectory(String name) throws IOException {
     return isCreated() && dir.isDirectory(name);
-  }
-
-  @Override
-  public Directory directory(String name) {
-    return dir.directory(name);
-  }
-
-  @Override
-  public List<String> list() throws IOException {
-    return created().list();
-  }
-
-  @Override
-  public LogFile open(String name, OpenMode mode) throws IOException {
-    return created().open(name, mode);
-  }
-
-  @Override
-  public long size(String name) throws IOException {
-    return created().size(name);
-  }
-
-  @Override
-  public long lastModifiedMs(String name) throws IOException {
-    return created().lastModifiedMs(name);
-  }
-
-  @Override
-  public String fileIdentity(String name) throws IOException {
-    return created().fileIdentity(name);
-  }
-
-  @Override
-  public byte[] readAll(String name) throws IOException {
-    return created().readAll(name);
-  }
-
-  @Override
-  public void writeAtomically(String name, byte[] content) throws IOException {
-    created().writeAtomically(name, content);
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    created().rename(from, to);
-  }
-
-  @Override
-  public void delete(String name) throws IOException {
-    created().delete(name);
-  }
-
-  @Override
-  public void syncFile(String name) throws IOException {
-    created().syncFile(name);
-  }
-
-  @Override
-  public void sync() throws IOException {
-    created().sync();
-  }
-
-  @Override
-  public long totalBytes() throws IOException {
-    return created().totalBytes();
-  }
-
-  @Override
-  public boolean syncAll() throws IOException {
-    return created().syncAll();
-  }
-
-  @Override
-  public long usableBytes() throws IOException {
-    return created().usableBytes();
   }
 }

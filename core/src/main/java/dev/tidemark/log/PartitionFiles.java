@@ -114,7 +114,7 @@ record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean hasEpoc
     return ("version: 0\n" + TOPIC_ID + id.topicId() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  private static @Nullable Uuid topicIdIn(Directory dir) throws IOException {
+  static @Nullable Uuid topicIdIn(Directory dir) throws IOException {
     if (!dir.exists(FileNames.METADATA)) {
       return null;
     }

@@ -1,5 +1,8 @@
 package dev.tidemark.log;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.protocol.DecompressionBudget;
@@ -66,7 +69,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Creates an empty log, which does no I/O until it is written to or {@code dir} is created. */
   public static PartitionLog empty(LogId id, NewLogDirectory dir, LogConfig config, Clock clock) {
     LogState state = new LogState(id, dir, config, clock);
-    state.segments.add(new Segment(dir, 0, 0, clock.wallMs()));
+    state.segments.add(new Segment(state.dir, 0, 0, clock.wallMs()));
     state.unsynced.markWritten(FileNames.METADATA);
     return new PartitionLog(state);
   }
@@ -81,7 +84,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** False for an {@link #empty} log until its directory is created. */
   public boolean hasDirectory() {
-    return !(state.dir instanceof NewLogDirectory newDir) || newDir.isCreated();
+    return !(state.dir.dir instanceof NewLogDirectory newDir) || newDir.isCreated();
   }
 
   /** The input for {@link #resume}, or null if the log must be loaded from its files next time. */
@@ -99,6 +102,33 @@ public final class PartitionLog implements AutoCloseable {
 
   public LogConfig config() {
     return state.config;
+  }
+
+  /** Moves rolls and segment renames off the shard, into these queues. */
+  public void useBackground(Background background) {
+    state.background = new BackgroundFiles(this, status, background);
+  }
+
+  /** Whether a roll is in progress in the background. */
+  public boolean isRolling() {
+    return state.background != null && state.background.isRolling();
+  }
+
+  /** Runs {@code action} in a later event, once the roll in progress has succeeded or failed. */
+  public void afterRoll(Runnable action) {
+    requireNonNull(state.background).afterRoll(action);
+  }
+
+  /** Completes any roll in progress, which may block. Call before another thread gets the log. */
+  public void finishRoll() {
+    if (state.background != null) {
+      state.background.finishRoll();
+    }
+  }
+
+  /** Whether the files still have segments that retention or compaction has removed. */
+  public boolean hasPendingRenames() {
+    return state.dir.isPending();
   }
 
   public void updateConfig(LogConfig config) {
@@ -119,7 +149,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
       throws AppendRejectedException, IOException {
-    requireWritable();
+    requireWritable(false);
     try {
       return appender().append(records, leaderEpoch, origin);
     } catch (IOException e) {
@@ -145,12 +175,16 @@ public final class PartitionLog implements AutoCloseable {
     return appender().validateIfSmall(batch, budget);
   }
 
-  /** Appends a validated batch, as {@link #append(ByteBuffer, int, AppendOrigin)} does. */
+  /**
+   * Appends a validated batch, as {@link #append(ByteBuffer, int, AppendOrigin)} does.
+   *
+   * @throws SegmentRollingException if the log {@linkplain #useBackground rolls in the background}
+   */
   public AppendResult append(ClientBatch validated, int leaderEpoch)
       throws AppendRejectedException, IOException {
-    requireWritable();
+    requireWritable(true);
     try {
-      return appender().append(validated, leaderEpoch);
+      return appender().append(validated, leaderEpoch, true);
     } catch (IOException e) {
       throw status.failed("append", e);
     } catch (RuntimeException e) {
@@ -166,9 +200,17 @@ public final class PartitionLog implements AutoCloseable {
    */
   public AppendResult appendReplicated(ByteBuffer records)
       throws AppendRejectedException, IOException {
-    requireWritable();
+    return appendReplicated(records, false);
+  }
+
+  /**
+   * With {@code mayWait}, throws {@link SegmentRollingException} instead of rolling on the shard.
+   */
+  public AppendResult appendReplicated(ByteBuffer records, boolean mayWait)
+      throws AppendRejectedException, IOException {
+    requireWritable(mayWait);
     try {
-      return appender().appendReplicated(records);
+      return appender().appendReplicated(records, mayWait);
     } catch (IOException e) {
       throw status.failed("append", e);
     } catch (RuntimeException e) {
@@ -183,8 +225,12 @@ public final class PartitionLog implements AutoCloseable {
     return appender;
   }
 
-  private void requireWritable() throws AppendRejectedException {
+  private void requireWritable(boolean mayWait) throws AppendRejectedException {
     activity.touch();
+    if (mayWait && isRolling()) {
+      throw new SegmentRollingException(state.id);
+    }
+    finishRoll();
     status.requireWritable();
     if (state.flushes.isTruncationPending()) {
       throw new IllegalStateException(
@@ -245,6 +291,10 @@ public final class PartitionLog implements AutoCloseable {
       failureLog = limiter;
     }
     return limiter;
+  }
+
+  boolean isClosedOrFailed() {
+    return status.isClosedOrFailed();
   }
 
   /** Why the log has failed and rejects appends, or null. */
@@ -390,7 +440,12 @@ public final class PartitionLog implements AutoCloseable {
 
   // --- syncing ---
 
-  /** Everything below this offset survives a power loss. */
+  /** Everything below this offset survives a power loss, in a segment or in the journal. */
+  public long durableEndOffset() {
+    return state.flushes.durableEndOffset();
+  }
+
+  /** Everything below this offset is synced in the segments. At most the durable end offset. */
   public long syncedEndOffset() {
     return state.flushes.syncedEndOffset();
   }
@@ -433,6 +488,15 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
+  /**
+   * Starts to make everything appended so far durable in the {@link Journal}, and notifies {@code
+   * listener} in a later event. Returns false instead if the log must be flushed.
+   */
+  public boolean syncInJournal(Journal.Listener listener) {
+    JournaledAppends journaled = state.flushes.journaled();
+    return journaled != null && journaled.offer(listener);
+  }
+
   /** Flushes on the calling thread. Blocks. */
   public void flushAndWait() throws IOException {
     flush().runAndComplete();
@@ -461,10 +525,11 @@ public final class PartitionLog implements AutoCloseable {
 
   /**
    * Deletes the segments that are past retention or below the log start offset, and returns their
-   * number. The files are only renamed: see {@link #takeFilesToDelete}.
+   * number. The files are only renamed: see {@link #takeFilesToDelete}. If the log {@linkplain
+   * #isRolling is rolling} afterwards, more may be due after the roll.
    */
   public int deleteOldSegments(long highWatermark) throws IOException {
-    if (!status.allows(retention) || state.flushes.isTruncationPending()) {
+    if (!status.allows(retention) || state.flushes.isTruncationPending() || isRolling()) {
       return 0;
     }
     try {
@@ -550,6 +615,7 @@ public final class PartitionLog implements AutoCloseable {
   private void runTruncation(long lowestEndOffset, LogFlush.TruncationStep step)
       throws IOException {
     activity.touch();
+    finishRoll();
     boolean isDone = false;
     try {
       step.run();
@@ -571,6 +637,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Rolls a new segment, unless the active one is empty. */
   public void roll() throws IOException {
     activity.touch();
+    finishRoll();
     if (state.segments.active().size() > 0) {
       try {
         state.roll(state.logEndOffset);
@@ -640,6 +707,7 @@ public final class PartitionLog implements AutoCloseable {
    *     write a clean shutdown marker
    */
   public void close(boolean clean) throws IOException {
+    finishRoll();
     new LogClosing(state, status).close(clean);
   }
 

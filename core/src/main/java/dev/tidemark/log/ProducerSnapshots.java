@@ -75,6 +75,13 @@ final class ProducerSnapshots {
     unsynced.markNamesChanged();
   }
 
+  /** Like {@link #delete}, but the caller deletes the file. Returns its name. */
+  String remove(long offset) {
+    unregister(offset);
+    unsynced.markNamesChanged();
+    return name(offset);
+  }
+
   void deleteAbove(long offset) throws IOException {
     for (long stale : offsets) { // delete() replaces the array
       if (stale > offset) {

@@ -1,6 +1,8 @@
 package dev.tidemark.log;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Deletes the oldest segments by age, by size, or because they are below the log start offset. Only
@@ -27,31 +29,64 @@ final class Retention {
    * writing the files that recovery can rebuild.
    */
   int deleteOld(long highWatermark, boolean diskFull) throws IOException {
-    int deleted = 0;
+    List<Segment> deleted = new ArrayList<>();
     long bytes = state.segments.sizeInBytes();
-    while (isDeletable(bytes, highWatermark)) {
-      if (state.segments.count() == 1 && diskFull) {
-        state.snapshots.take(state.logEndOffset, state.producers);
-        state.startSegment(state.logEndOffset);
-      } else if (state.segments.count() == 1) {
-        state.roll(state.logEndOffset);
+    try {
+      while (isDeletable(bytes, highWatermark) && ensureSuccessor(diskFull)) {
+        Segment oldest = state.segments.first();
+        bytes -= oldest.size();
+        interrupted = true;
+        state.segments.removeFirst();
+        deleted.add(oldest);
+        state.onDropped(oldest);
+        String unused = state.snapshots.remove(oldest.baseOffset());
+        maybeIncrementLogStartOffset(state.segments.first().baseOffset());
+        interrupted = false;
       }
-      Segment oldest = state.segments.first();
-      bytes -= oldest.size();
-      interrupted = true;
-      state.segments.removeFirst();
-      state.drop(oldest);
-      if (state.snapshots.has(oldest.baseOffset())) {
-        state.snapshots.delete(oldest.baseOffset());
+      if (!deleted.isEmpty() && !diskFull) {
+        state.writeEpochs();
       }
-      maybeIncrementLogStartOffset(state.segments.first().baseOffset());
-      interrupted = false;
-      deleted++;
+    } finally {
+      if (!deleted.isEmpty() && !interrupted) {
+        interrupted = true;
+        renameFiles(deleted);
+        interrupted = false;
+      }
     }
-    if (deleted > 0 && !diskFull) {
-      state.writeEpochs();
+    return deleted.size();
+  }
+
+  /**
+   * Starts a new segment if the log has only one. Returns false if that happens in the background,
+   * so that the old one must stay for now.
+   */
+  private boolean ensureSuccessor(boolean diskFull) throws IOException {
+    if (state.segments.count() > 1) {
+      return true;
     }
-    return deleted;
+    if (diskFull) {
+      state.snapshots.take(state.logEndOffset, state.producers);
+      state.startSegment(state.logEndOffset);
+    } else if (state.background == null) {
+      state.roll(state.logEndOffset);
+    } else {
+      state.background.startRoll(state.logEndOffset);
+      return false;
+    }
+    return true;
+  }
+
+  private void renameFiles(List<Segment> deleted) throws IOException {
+    List<Long> baseOffsets = deleted.stream().map(Segment::baseOffset).toList();
+    state.rename(
+        "retention",
+        deleted,
+        dir -> {
+          for (long baseOffset : baseOffsets) {
+            Segment.markDeleted(dir, baseOffset);
+            dir.delete(ProducerSnapshots.name(baseOffset));
+          }
+        });
   }
 
   private boolean isDeletable(long bytes, long highWatermark) throws IOException {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Segment {
   static final long UNKNOWN = Long.MIN_VALUE;
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+  private static final List<String> DELETION_ORDER =
+      List.of(FileNames.LOG, FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX);
 
   private final Directory dir;
   private final long baseOffset;
@@ -31,6 +33,8 @@ final class Segment {
   private long offsetOfMaxTimestamp;
   private long firstTimestampMs = UNKNOWN;
   private @Nullable LogFile file;
+  private @Nullable LogFile keptFile; // idle, but open: see keepOpenUntilSynced
+  private boolean keepsFile;
   private boolean used;
   private boolean dirty;
   private boolean indexesDirty;
@@ -115,6 +119,10 @@ final class Segment {
   LogFile file() throws IOException {
     used = true;
     closeWhenUnpinned = false;
+    if (keptFile != null) {
+      file = keptFile;
+      keptFile = null;
+    }
     LogFile opened = file;
     if (opened == null) {
       if (isUnchecked || size > 0) {
@@ -162,6 +170,12 @@ final class Segment {
     created.truncate(0);
     clearIndexes();
     dirty = true;
+  }
+
+  /** Creates the empty index files of a new segment, so that no append has to. */
+  void createIndexes() throws IOException {
+    offsetIndex().entries.complete();
+    timeIndex().entries.complete();
   }
 
   // --- appending ---
@@ -445,23 +459,30 @@ final class Segment {
     dirty = true;
   }
 
-  /** Renames the files to {@code .deleted}, and returns the new names. */
-  List<String> markDeleted() throws IOException {
+  /**
+   * Closes the segment for good. Returns the names that {@link #markDeleted} may give its files.
+   */
+  List<String> closeForDeletion() throws IOException {
+    keepsFile = false;
     close();
-    if (!dir.exists(name() + FileNames.SWAP)) { // otherwise a cleaned segment inherits the marker
+    return DELETION_ORDER.stream()
+        .map(suffix -> FileNames.of(baseOffset, suffix) + FileNames.DELETED)
+        .toList();
+  }
+
+  /** Renames a segment's files to {@code .deleted}. */
+  static void markDeleted(Directory dir, long baseOffset) throws IOException {
+    // A cleaned segment inherits the markers.
+    if (!dir.exists(FileNames.of(baseOffset, FileNames.LOG) + FileNames.SWAP)) {
       SegmentMarkers.delete(dir, baseOffset);
     }
     TxnIndexChecksum.delete(dir, baseOffset);
-    List<String> deleted = new ArrayList<>();
-    for (String suffix :
-        List.of(FileNames.LOG, FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX)) {
+    for (String suffix : DELETION_ORDER) {
       String old = FileNames.of(baseOffset, suffix);
       if (dir.exists(old)) {
         dir.rename(old, old + FileNames.DELETED);
-        deleted.add(old + FileNames.DELETED);
       }
     }
-    return deleted;
   }
 
   // --- syncing and closing ---
@@ -477,6 +498,14 @@ final class Segment {
 
   void markDirty() {
     dirty = true;
+  }
+
+  /**
+   * Keeps the log file open until its next sync, even if it is idle. Only then is that sync sure to
+   * report a failure of the kernel's own write-back.
+   */
+  void keepOpenUntilSynced() {
+    keepsFile = dirty;
   }
 
   /** Records that the caller has synced all of the segment's files by other means. */
@@ -502,6 +531,7 @@ final class Segment {
       files.add(aborted);
     }
     dirty = false;
+    keepsFile = false;
     pins++;
     return files;
   }
@@ -532,11 +562,22 @@ final class Segment {
       closeWhenUnpinned = true;
       return;
     }
-    closeNow();
+    closeIndexes();
+    if (!keepsFile) {
+      closeFile();
+    } else if (file != null) {
+      keptFile = file;
+      file = null;
+    }
   }
 
   /** Closes the files even if a flush is in progress. */
   void closeNow() throws IOException {
+    closeIndexes();
+    closeFile();
+  }
+
+  private void closeIndexes() throws IOException {
     closeWhenUnpinned = false;
     if (offsetIndex != null) {
       offsetIndex.entries.close();
@@ -550,9 +591,14 @@ final class Segment {
       txnIndex.close();
       txnIndex = null;
     }
-    if (file != null) {
-      file.close();
+  }
+
+  private void closeFile() throws IOException {
+    LogFile open = file == null ? keptFile : file;
+    if (open != null) {
+      open.close();
       file = null;
+      keptFile = null;
     }
   }
 }

@@ -77,16 +77,20 @@ final class SegmentMarkers {
     return offsets;
   }
 
-  /** Marks the segment that a roll has just created. */
-  static void onRolled(LogState state, boolean followsGap) throws IOException {
-    long baseOffset = state.segments.active().baseOffset();
-    if (state.segments.count() == 2) {
-      create(state.dir, SEGMENT, state.segments.first().baseOffset());
+  /**
+   * Marks the segment that a roll has just created.
+   *
+   * @param firstBaseOffset that of the log's only other segment; -1 if there are several
+   */
+  static void onRolled(Directory dir, long firstBaseOffset, long baseOffset, boolean followsGap)
+      throws IOException {
+    if (firstBaseOffset >= 0) {
+      create(dir, SEGMENT, firstBaseOffset);
     }
     if (followsGap) {
-      create(state.dir, GAP, baseOffset);
+      create(dir, GAP, baseOffset);
     }
-    create(state.dir, SEGMENT, baseOffset);
+    create(dir, SEGMENT, baseOffset);
   }
 
   /**

@@ -68,6 +68,10 @@ final class UnsyncedFiles {
     return was;
   }
 
+  boolean isEmpty() {
+    return written.isEmpty() && !namesChanged;
+  }
+
   boolean hasChangedNames() {
     return namesChanged;
   }

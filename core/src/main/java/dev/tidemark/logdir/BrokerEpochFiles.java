@@ -17,15 +17,17 @@ import org.slf4j.LoggerFactory;
  * identity shows that it is a copy. All methods block.
  *
  * <p>The lines of the second file are the broker epoch, the file identity of {@code
- * meta.properties}, and the id of each topic whose records are synced before they are acknowledged.
- * A clean shutdown renames that file. If it exists next to the clean shutdown marker, a backup of a
- * running broker was copied over the directory, and the marker is not trusted.
+ * tidemark-identity} or else of {@code meta.properties}, and the id of each topic whose records are
+ * synced before they are acknowledged. A clean shutdown renames that file. If it exists next to the
+ * clean shutdown marker, a backup of a running broker was copied over the directory, and the marker
+ * is not trusted.
  */
 public final class BrokerEpochFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochFiles.class);
   public static final String CLEAN_MARKER = ".kafka_cleanshutdown";
   private static final String FILE = "tidemark-broker-epoch";
   private static final String STOPPED_FILE = FILE + ".stopped";
+  private static final String IDENTITY_FILE = "tidemark-identity";
   private static final String MARKER_PREFIX = "{\"version\":0,\"brokerEpoch\":";
 
   /** No broker epoch is stored, as with release 0.1.0 and standalone nodes. */
@@ -54,7 +56,8 @@ public final class BrokerEpochFiles {
         return new Stored(NO_EPOCH, Set.of());
       }
       List<String> lines = text(directory, name).lines().toList();
-      if (lines.get(1).equals(directory.fileIdentity(LogDirIdentity.FILE))) {
+      if (lines.get(1).equals(identity(directory))
+          || lines.get(1).equals(directory.fileIdentity(LogDirIdentity.FILE))) {
         return new Stored(
             Long.parseLong(lines.get(0)),
             lines.stream().skip(2).map(Uuid::fromString).collect(Collectors.toSet()));
@@ -71,6 +74,31 @@ public final class BrokerEpochFiles {
     return UNTRUSTED;
   }
 
+  private static String identity(Directory directory) throws IOException {
+    return directory.exists(IDENTITY_FILE)
+        ? IDENTITY_FILE + " " + directory.fileIdentity(IDENTITY_FILE)
+        : directory.fileIdentity(LogDirIdentity.FILE);
+  }
+
+  /**
+   * Call before rewriting {@code meta.properties}, after which the directory would look like a
+   * copy. From then on, a file that is never rewritten gives the directory's identity.
+   */
+  static void detachFromMetaProperties(Directory directory) throws IOException {
+    if (!directory.exists(IDENTITY_FILE)) {
+      directory.writeAtomically(IDENTITY_FILE, new byte[0]);
+    }
+    String old = directory.fileIdentity(LogDirIdentity.FILE);
+    for (String name : List.of(FILE, STOPPED_FILE)) {
+      String[] parts =
+          directory.exists(name) ? text(directory, name).split("\n", 3) : new String[0];
+      if (parts.length == 3 && parts[1].equals(old)) {
+        parts[1] = identity(directory);
+        directory.writeAtomically(name, String.join("\n", parts).getBytes(StandardCharsets.UTF_8));
+      }
+    }
+  }
+
   private static String text(Directory directory, String name) throws IOException {
     return new String(directory.readAll(name), StandardCharsets.UTF_8);
   }
@@ -78,7 +106,7 @@ public final class BrokerEpochFiles {
   public static void write(Directory directory, Stored stored) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append(stored.brokerEpoch).append('\n');
-    text.append(directory.fileIdentity(LogDirIdentity.FILE)).append('\n');
+    text.append(identity(directory)).append('\n');
     stored.syncedTopics.stream().sorted().forEach(id -> text.append(id).append('\n'));
     directory.writeAtomically(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
   }

@@ -18,8 +18,13 @@ import org.apache.kafka.common.Uuid;
  * @param formatVersion the version of the directory's layout
  */
 public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int formatVersion) {
-  /** The layout that this release writes, and the newest that it reads. */
-  public static final int CURRENT_FORMAT = 1;
+  /** The layout of a directory without a journal. */
+  public static final int BASE_FORMAT = 1;
+
+  /**
+   * The layout of a directory with {@link JournalFiles}, and the newest that this release reads.
+   */
+  public static final int JOURNAL_FORMAT = 2;
 
   public static final String FILE = "meta.properties";
 
@@ -70,6 +75,10 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
     return !NOT_DATA.contains(name);
   }
 
+  LogDirIdentity withFormat(int version) {
+    return new LogDirIdentity(clusterId, nodeId, directoryId, version);
+  }
+
   /** Writes the file. The directory must exist. */
   public void write(Directory dir) throws IOException {
     String text =
@@ -99,10 +108,10 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
               .formatted(path, FILE, FORMAT_KEY));
     }
     int formatVersion = number(path, properties, FORMAT_KEY);
-    if (formatVersion > CURRENT_FORMAT) {
+    if (formatVersion > JOURNAL_FORMAT) {
       throw new LogDirRejectedException(
           "%s was written by a newer Tidemark (format %d, this version reads up to %d). Nothing was changed; start the newer version."
-              .formatted(path, formatVersion, CURRENT_FORMAT));
+              .formatted(path, formatVersion, JOURNAL_FORMAT));
     }
     return new LogDirIdentity(
         text(path, properties, "cluster.id"),

@@ -4,6 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.Journal;
 import dev.tidemark.replica.PartitionLeader;
 
 /**
@@ -29,6 +30,7 @@ public final class LogDirWork implements Background {
   private final Background shared;
   private final String suffix;
   private final IoWatchdog syncs;
+  private final IoWatchdog journalSyncs;
   private final IoWatchdog probes;
 
   /**
@@ -42,6 +44,7 @@ public final class LogDirWork implements Background {
     this.background = shard.background();
     this.suffix = " " + dir.path();
     this.syncs = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
+    this.journalSyncs = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
     this.probes = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
   }
 
@@ -62,6 +65,8 @@ public final class LogDirWork implements Background {
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     if (queue.equals(PartitionLeader.SYNCS)) {
       background.run(queue + suffix, work, watched(syncs, reply));
+    } else if (queue.equals(Journal.QUEUE)) {
+      background.run(queue + suffix, work, watched(journalSyncs, reply));
     } else if (queue.equals(PROBES)) {
       shared.run(queue, work, watched(probes, reply));
     } else {

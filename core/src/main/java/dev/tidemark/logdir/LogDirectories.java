@@ -81,8 +81,7 @@ public final class LogDirectories {
       LogDirIdentity identity = found.get(i).orElse(null);
       if (identity == null) {
         Uuid directoryId = i == 0 ? metadataDirId : RandomIds.next(randomness);
-        identity =
-            new LogDirIdentity(clusterId, nodeId, directoryId, LogDirIdentity.CURRENT_FORMAT);
+        identity = new LogDirIdentity(clusterId, nodeId, directoryId, LogDirIdentity.BASE_FORMAT);
         identity.write(dirs.get(i));
       }
       identities.add(identity);

@@ -40,6 +40,7 @@ public final class LogDirectory {
 
   private final Directory directory;
   private final CheckpointFiles checkpoint;
+  private final JournalFiles journal;
   private final Uuid directoryId;
   private final Set<String> partitionDirs;
   private final Set<String> futureLogs;
@@ -68,6 +69,7 @@ public final class LogDirectory {
       String bootId) {
     this.directory = directory;
     this.checkpoint = new CheckpointFiles(directory, bootId);
+    this.journal = new JournalFiles(directory);
     this.directoryId = directoryId;
     this.partitionDirs = partitionDirs;
     this.futureLogs = futureLogs;
@@ -166,6 +168,10 @@ public final class LogDirectory {
 
   CheckpointFiles checkpoint() {
     return checkpoint;
+  }
+
+  public JournalFiles journal() {
+    return journal;
   }
 
   /** The id from {@code meta.properties}, which does not depend on the mount point. */

@@ -135,6 +135,9 @@ public final class Maintenance {
   }
 
   private void applyRetention(PartitionReplica partition) {
+    if (stopped || partition.isStopped()) {
+      return;
+    }
     LogId id = partition.log().id();
     try {
       int deleted = partition.log().deleteOldSegments(partition.highWatermark());
@@ -148,6 +151,9 @@ public final class Maintenance {
             partition.log().logStartOffset());
       }
       partition.deleteRemovedFiles();
+      if (partition.log().isRolling()) {
+        partition.log().afterRoll(() -> applyRetention(partition));
+      }
     } catch (IOException e) {
       LOG.warn("Retention of {} failed and will be retried: {}", id, e.getMessage());
     }
@@ -221,7 +227,7 @@ public final class Maintenance {
     forEachActive(
         partition -> {
           if (partition.log().needsFlush() && due[0]++ < MAX_FLUSHES_PER_ROUND) {
-            partition.startFlush();
+            partition.startSync();
           }
         },
         () -> {

@@ -279,6 +279,9 @@ public final class Broker {
     for (int i = 0; i < directories.size(); i++) {
       logDirs.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));
     }
+    for (LogDirectory logDir : logDirs) {
+      logDir.journal().replay(directories, logDir.cleanShutdown(), control.clock());
+    }
     LogDirIdentity first = identities.get(0);
     controlPlane.open(directories.get(0), first, advertisedController);
     whenControllerServes.run();

@@ -116,7 +116,7 @@ final class NodeStorage {
     return new LogDirStates(online, offline);
   }
 
-  /** Writes the clean shutdown markers, after every shard has stopped. */
+  /** Removes the journals and writes the clean shutdown markers, after every shard has stopped. */
   void markClean(long brokerEpoch, Runnable done) {
     first.requireCurrent();
     List<LogDirectory> clean =
@@ -129,6 +129,7 @@ final class NodeStorage {
           .run(
               LogDirWork.CHECKPOINTS,
               () -> {
+                boolean unused = logDir.journal().tryToRemove();
                 BrokerEpochFiles.writeCleanMarker(logDir.directory(), brokerEpoch);
                 return logDir;
               },

@@ -109,6 +109,7 @@ final class ShardStorage {
             view,
             calls,
             replication,
+            config.get(SupportedConfigs.TIDEMARK_JOURNAL_BYTES),
             new DiskOwner());
     this.checkpoints = new Checkpoints(partitions, logs);
     this.maintenance =

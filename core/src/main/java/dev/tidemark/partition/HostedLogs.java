@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.Journal;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
@@ -59,6 +60,7 @@ public final class HostedLogs implements MetadataListener {
   private final LogDirMoves moves;
   private final Map<LogDirectory, ShardCheckpoint> checkpoints = new LinkedHashMap<>();
   private final Map<LogDirectory, DirectoryDeletion> deletions = new LinkedHashMap<>();
+  private final Map<LogDirectory, Journal> journals = new LinkedHashMap<>();
   private final int nodeId;
   private final Owner owner;
   private final AssignmentCorrections corrections;
@@ -83,6 +85,7 @@ public final class HostedLogs implements MetadataListener {
       MetadataView view,
       LedPartitionCalls calls,
       Replication replication,
+      long journalBytes,
       Owner owner) {
     this.shard = shard;
     this.logDirs = logDirs;
@@ -115,6 +118,9 @@ public final class HostedLogs implements MetadataListener {
           new DirectoryDeletion(shard.timers(), logDir, work, checkpoint, this::onNamesFreed));
       replicaContexts.put(
           logDir, replication.context(work, new ReplicaCheckpoints(checkpoint, partitions)));
+      if (journalBytes > 0 && logDir.journal().isUsable()) {
+        journals.put(logDir, HostedJournal.of(shard, logDir, work, partitions, journalBytes));
+      }
     }
   }
 
@@ -132,6 +138,7 @@ public final class HostedLogs implements MetadataListener {
     corrections.stop();
     withdrawals.stop();
     replication.stop();
+    journals.values().forEach(Journal::stop);
     failed.values().forEach(logDir -> unclean.addAll(logDir.stop()));
     return unclean;
   }
@@ -224,6 +231,11 @@ public final class HostedLogs implements MetadataListener {
     log.onFailure(failureListener);
     LogDirectory logDir = logDirs.containing(log);
     ReplicaContext context = requireNonNull(replicaContexts.get(logDir), log.dir().path());
+    log.useBackground(context.background());
+    Journal journal = journals.get(logDir);
+    if (journal != null) {
+      journal.attach(log);
+    }
     HostedReplica replica = roles.createReplica(log, knownHighWatermark, context);
     partitions.host(replica);
     return replica;
@@ -286,9 +298,17 @@ public final class HostedLogs implements MetadataListener {
     List<LogDirectory> online = onlineLogDirs();
     Join join = Join.of(online.size(), then);
     for (LogDirectory logDir : online) {
-      failedIn(logDir)
-          .work()
-          .afterQueued(PartitionLeader.SYNCS, () -> deletionIn(logDir).whenIdle(join::arrive));
+      LogDirWork work = failedIn(logDir).work();
+      Runnable afterFlushes =
+          () ->
+              work.afterQueued(
+                  PartitionLeader.SYNCS, () -> deletionIn(logDir).whenIdle(join::arrive));
+      Journal journal = journals.get(logDir);
+      if (journal == null) {
+        afterFlushes.run();
+      } else {
+        journal.afterWrites(afterFlushes);
+      }
     }
   }
 
@@ -308,6 +328,7 @@ public final class HostedLogs implements MetadataListener {
       try {
         LogDirectory logDir = logDirs.locate(one.id(), one.directoryId());
         logDir.requireNotMissing(one.id());
+        logDir.journal().requireRestored(one.id());
         if (isNew(logDir, one.id())) {
           partitions.addPending(one);
         } else {

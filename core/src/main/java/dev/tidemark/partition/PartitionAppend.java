@@ -7,6 +7,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
+import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The append of one batch, on the shard that owns its partition: validates the batch, appends it to
  * the leader and waits for the acknowledgement. A batch that is expensive to decompress is
- * validated in the background.
+ * validated in the background, and one that needs a new segment waits for the roll.
  */
 final class PartitionAppend implements WaitingAcknowledgement {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionAppend.class);
@@ -49,6 +50,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
   private final int recordsAt;
   private Runnable ifUnacknowledged = () -> {};
   private boolean awaitsAck;
+  private boolean awaitsRoll;
   private boolean reported;
 
   PartitionAppend(
@@ -135,7 +137,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     return leader;
   }
 
-  /** Returns false if validation continues in the background. */
+  /** Returns false if the append continues after work in the background. */
   private boolean validateAndAppend(PartitionLeader leader, ByteBuffer records) {
     AppendRejectedException outOfOrder =
         sequences.checkOrder(batch.topicKey(), batch.partition(), records, recordsAt, leader);
@@ -153,7 +155,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     }
-    return true;
+    return !awaitsRoll;
   }
 
   private record Validation(@Nullable AppendRejectedException rejection) {}
@@ -180,8 +182,9 @@ final class PartitionAppend implements WaitingAcknowledgement {
     }
   }
 
-  /** Continues after background validation, unless the client has disconnected. */
+  /** Continues after work in the background, unless the client has disconnected. */
   private void resume(Runnable next) {
+    awaitsRoll = false;
     try {
       if (listener.isCancelled()) {
         fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
@@ -193,7 +196,9 @@ final class PartitionAppend implements WaitingAcknowledgement {
       listener.onFailure(e);
       return;
     }
-    report();
+    if (!awaitsRoll) {
+      report();
+    }
   }
 
   private void onValidationFailed(PartitionLeader leader, Throwable failure) {
@@ -205,7 +210,13 @@ final class PartitionAppend implements WaitingAcknowledgement {
   private void onValidated(PartitionLeader leader, ClientBatch parsed, Validation validation) {
     if (validation.rejection() != null) {
       onRejected(leader, validation.rejection());
-    } else if (leader.isStopped()) {
+    } else {
+      appendIfLeader(leader, parsed);
+    }
+  }
+
+  private void appendIfLeader(PartitionLeader leader, ClientBatch parsed) {
+    if (leader.isStopped()) {
       leader.countProduce(false);
       failBeforeRetry(
           Errors.NOT_LEADER_OR_FOLLOWER, leader.log().id() + " is no longer served by this broker");
@@ -234,12 +245,25 @@ final class PartitionAppend implements WaitingAcknowledgement {
       ifUnacknowledged =
           sequences.ifUnacknowledged(topic, batch.partition(), batch.records(), recordsAt);
       awaitAck(leader, appended.lastOffset() + 1);
+    } catch (SegmentRollingException e) {
+      appendAfterRoll(leader, valid);
     } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     } catch (IOException e) {
       listener.onMayBeWritten(); // recovery keeps a batch that reached the file whole
       leader.countProduce(false);
       failBeforeRetry(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
+    }
+  }
+
+  /** With acks=0 the client may disconnect at once, which would cancel a waiting append. */
+  private void appendAfterRoll(PartitionLeader leader, ClientBatch valid) {
+    if (batch.options().expectsResponse()) {
+      leader.log().afterRoll(() -> resume(() -> appendIfLeader(leader, valid)));
+      awaitsRoll = true;
+    } else {
+      leader.log().finishRoll();
+      append(leader, valid);
     }
   }
 

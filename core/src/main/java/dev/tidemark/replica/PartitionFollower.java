@@ -8,6 +8,7 @@ import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.SegmentRollingException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
@@ -67,6 +68,7 @@ public final class PartitionFollower extends PartitionReplica {
   private State state;
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
+  private boolean awaitsRoll;
   private Runnable stepListener = () -> {};
 
   /**
@@ -117,8 +119,8 @@ public final class PartitionFollower extends PartitionReplica {
    * may be reported to the leader.
    */
   private void syncUnsynced() {
-    if (syncsBeforeAcknowledging() && log().syncedEndOffset() < log().logEndOffset()) {
-      startFlush();
+    if (storedEndOffset() < log().logEndOffset()) {
+      startSync();
     }
   }
 
@@ -220,6 +222,9 @@ public final class PartitionFollower extends PartitionReplica {
     }
     if (isWriting()) {
       return FollowerStep.AWAIT_TRUNCATION;
+    }
+    if (state == State.FETCHING && awaitsRoll) {
+      return FollowerStep.AWAIT_ROLL;
     }
     if (state == State.FETCHING && storedEndOffset() < log().logEndOffset()) {
       return FollowerStep.AWAIT_SYNC;
@@ -357,7 +362,7 @@ public final class PartitionFollower extends PartitionReplica {
     isPrefixOfLeader = true;
 
     if (hasRecords && !append(requireNonNull(records))) {
-      return log().failure() == null ? FollowerStep.BACK_OFF : step();
+      return log().failure() == null && !awaitsRoll ? FollowerStep.BACK_OFF : step();
     }
     leaderHighWatermark = response.highWatermark();
     advanceHighWatermark();
@@ -382,12 +387,17 @@ public final class PartitionFollower extends PartitionReplica {
   private boolean append(ByteBuffer records) throws IOException {
     int bytes = records.remaining();
     try {
-      AppendResult result = log().appendReplicated(records);
+      // A follower that was allowed a single fetch could not repeat it after a roll.
+      AppendResult result = log().appendReplicated(records, hold == FetchHold.NONE);
       if (result.lastOffset() >= 0) {
         countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
       }
       syncIfDue();
       return true;
+    } catch (SegmentRollingException e) {
+      awaitsRoll = true;
+      log().afterRoll(this::onRolled);
+      return false;
     } catch (AppendRejectedException e) {
       LOG.error(
           "[Partition {}] Rejected records from leader {}: {}",
@@ -395,6 +405,13 @@ public final class PartitionFollower extends PartitionReplica {
           leaderId,
           e.getMessage());
       return false;
+    }
+  }
+
+  private void onRolled() {
+    awaitsRoll = false;
+    if (!isStopped()) {
+      stepListener.run();
     }
   }
 

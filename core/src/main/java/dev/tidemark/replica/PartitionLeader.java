@@ -68,8 +68,8 @@ public final class PartitionLeader extends PartitionReplica {
           new ElectionLoss(
               previousLeader, committed.leaderEpoch(), epochStartOffset, context.clock());
     }
-    if (syncsBeforeAcknowledging() && log.syncedEndOffset() < log.logEndOffset()) {
-      startFlush();
+    if (storedEndOffset() < log.logEndOffset()) {
+      startSync();
     }
     advanceHighWatermark();
   }

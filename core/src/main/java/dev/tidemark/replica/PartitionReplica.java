@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On a topic that syncs before acknowledging ({@code flush.messages=1}), a replica treats only
  * synced records as stored, and a follower reports only those in its fetch offset. Records appended
- * during a sync are all covered by the next sync (group commit).
+ * during a sync are all covered by the next sync (group commit). A sync is a write to the journal,
+ * which covers other partitions too, or else a flush of the log.
  */
 public abstract sealed class PartitionReplica implements AutoCloseable
     permits PartitionLeader, PartitionFollower {
@@ -41,6 +42,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   private int leaderEpoch;
   private long highWatermark;
   private boolean flushing;
+  private boolean journaling;
   private Timers.@Nullable Timer flushTimer;
   private boolean stopped;
 
@@ -210,12 +212,11 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   }
 
   /**
-   * The end offset of the records that may be acknowledged, exclusive: the synced end offset if the
-   * topic syncs before acknowledging, otherwise the log end offset.
+   * The end offset of the records that may be acknowledged, exclusive: the durable end offset if
+   * the topic syncs before acknowledging, otherwise the log end offset.
    */
   public final long storedEndOffset() {
-
-    return log.config().syncBeforeAck() ? log.syncedEndOffset() : log.logEndOffset();
+    return log.config().syncBeforeAck() ? log.durableEndOffset() : log.logEndOffset();
   }
 
   /** Applies a changed topic config immediately, including to pending acknowledgements. */
@@ -236,7 +237,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   /** After an append: starts or schedules a sync if the config requires one. */
   final void syncIfDue() {
     if (log.needsFlush()) {
-      startFlush();
+      startSync();
     } else if (flushTimer == null && log.config().flushMs() < Long.MAX_VALUE) {
       flushTimer = context.timers().schedule(log.config().flushMs(), this::onFlushTimer);
     }
@@ -247,7 +248,34 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     startFlush();
   }
 
-  /** Starts a sync of the written records, unless one is running. */
+  /** Starts to make the written records durable, unless a sync is running. */
+  public final void startSync() {
+    if (journaling || flushing || stopped) {
+      return;
+    }
+    journaling = log.syncInJournal(this::onJournaled);
+    if (!journaling) {
+      startFlush();
+    }
+  }
+
+  private void onJournaled(boolean isDurable) {
+    journaling = false;
+    if (!isDurable) {
+      startFlush();
+    } else if (!stopped) {
+      onDurable();
+    }
+  }
+
+  private void onDurable() {
+    onSynced();
+    if (storedEndOffset() < log.logEndOffset()) {
+      startSync();
+    }
+  }
+
+  /** Starts a sync of the log's own files, unless one is running. */
   public final void startFlush() {
     if (flushing || stopped) {
       return;
@@ -283,14 +311,11 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     if (failure != null) {
       onSyncFailed();
     } else {
-      onSynced();
-      if (storedEndOffset() < log.logEndOffset()) {
-        startFlush();
-      }
+      onDurable();
     }
   }
 
-  /** The synced end offset has advanced. */
+  /** The durable end offset has advanced. */
   abstract void onSynced();
 
   /** A sync failed, and the log rejects further appends. */
@@ -346,6 +371,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
       stopped = true;
       onStopped();
       notifyListeners();
+      log.finishRoll();
     }
   }
 

@@ -34,6 +34,25 @@ class BrokerEpochFilesTest {
   }
 
   @Test
+  void rewritingMetaPropertiesIsNotMistakenForACopy() throws IOException {
+    VirtualDisk disk = new VirtualDisk(1);
+    Directory original = disk.root();
+    original.writeAtomically("meta.properties", new byte[0]);
+    disk.backUp();
+    disk.restore(); // so that a rewritten file has another identity than this copy
+    Directory copy = disk.root();
+    BrokerEpochFiles.write(copy, RUNNING);
+
+    BrokerEpochFiles.detachFromMetaProperties(copy);
+    copy.writeAtomically("meta.properties", new byte[1]);
+    assertThat(BrokerEpochFiles.read(copy)).isEqualTo(RUNNING);
+
+    disk.backUp();
+    disk.restore();
+    assertThat(BrokerEpochFiles.read(disk.root())).isEqualTo(BrokerEpochFiles.UNTRUSTED);
+  }
+
+  @Test
   void aHotBackupCopiedOverACleanDirectoryIsNotTrusted() throws IOException {
     byte[] backup = directory.readAll("tidemark-broker-epoch");
     BrokerEpochFiles.writeCleanMarker(directory, 7);

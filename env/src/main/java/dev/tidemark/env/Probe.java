@@ -13,6 +13,16 @@ public enum Probe {
    * them.
    */
   RECOVERY_REBUILDS_EPOCHS,
+  /** A journal entry is written into its segment again. */
+  JOURNAL_REPLAYED,
+  /** A replay skips journal entries, because their segment has rolled or was truncated. */
+  JOURNAL_ENTRY_OUTDATED,
+  /** A log is flushed because the journal has no free space. */
+  JOURNAL_FULL,
+  /** The journal cannot be created or written. */
+  JOURNAL_FAILS,
+  /** The shard completes a roll, because it cannot wait for the background. */
+  ROLL_FINISHED_ON_SHARD,
   /** A truncation removes whole segments. */
   TRUNCATION_DROPS_A_SEGMENT,
   /** A truncation removes epochs but no records. */

@@ -41,6 +41,9 @@ final class NodeFeatures {
   private static final int PERCENT_DRAWN_CONFIGS = 75;
   private static final List<String> LOG_DIRS = List.of("data", "second", "third");
 
+  /** No journal, one that is often full, and two that wrap during a run. */
+  private static final List<String> JOURNAL_BYTES = List.of("0", "40000", "400000", "4000000");
+
   private final SimulatedCluster cluster;
   private final SeededRandomness randomness;
   private final Coverage coverage;
@@ -77,6 +80,11 @@ final class NodeFeatures {
     Map<String, String> configs = new TreeMap<>(common);
     if (has(Feature.DRAWN_CONFIGS)) {
       DrawnConfigs.ofNode(own).forEach(configs::putIfAbsent);
+    }
+    if (has(Feature.SYNCS) && !has(Feature.DEFAULTS)) {
+      SeededRandomness sizes = own.fork("journal");
+      configs.putIfAbsent(
+          "tidemark.journal.bytes", JOURNAL_BYTES.get(sizes.nextInt(JOURNAL_BYTES.size())));
     }
     if (has(Feature.LOG_DIRS) && roles.contains("broker")) {
       configs.put(

@@ -27,6 +27,10 @@ final class DirectoryInode {
     return entries.containsKey(name);
   }
 
+  boolean hasSynced(String name) {
+    return synced.containsKey(name);
+  }
+
   @Nullable Inode fileIfAny(String name) {
     return entries.get(name) instanceof Inode inode ? inode : null;
   }

@@ -23,6 +23,11 @@ public final class StoredFiles {
     return dir.nameSet();
   }
 
+  /** Whether the entry exists, and did at the directory's last sync. */
+  public boolean isNameDurable(String name) {
+    return dir.has(name) && dir.hasSynced(name);
+  }
+
   /** A copy of up to {@code length} bytes; empty if there is no such file. */
   public ByteBuffer read(String name, int position, int length) {
     Inode file = dir.fileIfAny(name);

@@ -224,6 +224,6 @@ final class VirtualDirectory implements Directory {
 
   @Override
   public String fileIdentity(String name) throws IOException {
-    return "copy " + file(name).generation();
+    return "copy " + file(name).generation() + " of " + file(name).modifiedMs();
   }
 }

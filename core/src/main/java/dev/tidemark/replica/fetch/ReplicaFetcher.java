@@ -140,7 +140,19 @@ public final class ReplicaFetcher {
   private void onStepChanged(FollowerFetchState state) {
     if (isActive(state) && !state.suspended) {
       applyStep(state, state.follower.step());
+      resumeSynced();
       maybeSend();
+    }
+  }
+
+  /** One sync of the journal covers many followers, so one request should report them all. */
+  private void resumeSynced() {
+    while (!syncing.isEmpty()) {
+      FollowerFetchState oldest = syncing.iterator().next();
+      if (oldest.follower.step() != FollowerStep.FETCH) {
+        return;
+      }
+      applyStep(oldest, FollowerStep.FETCH);
     }
   }
 

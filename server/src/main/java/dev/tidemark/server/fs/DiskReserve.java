@@ -2,6 +2,7 @@ package dev.tidemark.server.fs;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.JournalReplay;
 import dev.tidemark.logdir.LogDirIdentity;
 import java.io.File;
 import java.io.IOException;
@@ -53,7 +54,10 @@ public final class DiskReserve {
    */
   static boolean holdsRecords(Path path) {
     String name = String.valueOf(path.getFileName());
-    return (name.contains(".log") || name.contains(".losttail")) && !OpenFiles.isMetadata(path);
+    return (name.contains(".log")
+            || name.contains(".losttail")
+            || JournalReplay.isJournalFile(name))
+        && !OpenFiles.isMetadata(path);
   }
 
   /** Grows the reserve as needed, in the background, until the shard stops. */

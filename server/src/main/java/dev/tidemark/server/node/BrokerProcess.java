@@ -62,16 +62,16 @@ public final class BrokerProcess {
   private static final int BACKGROUND_THREADS = 4;
 
   /**
-   * Extra background threads per shard, for reads that miss the page cache and other work that each
-   * shard does separately.
+   * Extra background threads per shard, for the journal, rolls, reads that miss the page cache and
+   * other work that each shard does separately.
    */
-  private static final int THREADS_PER_SHARD = 2;
+  private static final int THREADS_PER_SHARD = 4;
 
   /**
    * Extra background threads per shard for each log directory after the first. A hung directory
    * blocks one thread for each kind of work on it.
    */
-  private static final int THREADS_PER_EXTRA_LOG_DIR = 8;
+  private static final int THREADS_PER_EXTRA_LOG_DIR = 10;
 
   /** Recovery after an unclean shutdown may have to read a lot. */
   private static final long START_TIMEOUT_MS = 3_600_000;

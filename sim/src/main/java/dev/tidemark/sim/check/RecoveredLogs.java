@@ -84,7 +84,7 @@ final class RecoveredLogs {
           new LogBeforeCrash(
               batches,
               log.logStartOffset(),
-              isBeingEmptied ? 0 : log.syncedEndOffset(),
+              isBeingEmptied ? 0 : log.durableEndOffset(),
               replica.safeEndOffset(),
               mayUndo ? replica.endBeforeTruncation : -1,
               losesPower));

@@ -27,6 +27,7 @@ final class ReplicaContents {
   private final SegmentReader newBatches;
   private long checkedOffset;
   private long logStartOffset;
+  private long syncsFromOffset;
 
   ReplicaContents(ClusterNode node, PartitionLog log, CommittedLog model, Violations violations) {
     this.node = node;
@@ -50,6 +51,11 @@ final class ReplicaContents {
     checkedOffset = Math.min(checkedOffset, log.logEndOffset());
   }
 
+  /** The topic has begun to sync, which promises nothing for the records committed so far. */
+  void onSyncsEnabled(long highWatermark) {
+    syncsFromOffset = highWatermark;
+  }
+
   /** Checks the batches that the high watermark has passed since the last call. */
   void checkNew(long highWatermark) {
     long start = Math.max(checkedOffset, log.logStartOffset());
@@ -61,7 +67,9 @@ final class ReplicaContents {
           CommittedBatch unused = sequence.accept(batch);
           // This holds for compacted segments too, because the cleaner syncs its output before it
           // replaces any segment.
-          if (log.config().syncBeforeAck() && !newBatches.isDurable()) {
+          if (log.config().syncBeforeAck()
+              && batch.lastOffset() >= syncsFromOffset
+              && !newBatches.isDurable()) {
             sequence.add(
                 Invariant.COMMITTED_IS_SYNCED,
                 "would lose %s in a power loss".formatted(CommittedBatch.describe(batch)));
@@ -122,7 +130,8 @@ final class ReplicaContents {
             span ->
                 sequence.add(
                     Invariant.TORN_TRANSACTION, "has %s without its marker".formatted(span)));
-    if (!firstOffsets.isEmpty()) {
+    // Until the renames have run, the files are those from before a compaction, unlike the index.
+    if (!firstOffsets.isEmpty() && !log.hasPendingRenames()) {
       checkAbortedIndex(sequence, firstOffsets, highWatermark);
     }
   }

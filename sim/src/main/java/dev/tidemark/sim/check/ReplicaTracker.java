@@ -73,6 +73,9 @@ final class ReplicaTracker {
   /** Records the current state, and reports the changes to {@code checks}. */
   void check(ClusterChecks checks, int nodeId, boolean mayServe) {
     if (!log.config().equals(config)) {
+      if (config != null && !config.syncBeforeAck() && log.config().syncBeforeAck()) {
+        contents.onSyncsEnabled(replica.highWatermark());
+      }
       config = log.config();
       model.committed.onConfig(config);
     }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the batches in a replica's files. A read that continues where the last one ended reads only
@@ -21,6 +22,7 @@ final class SegmentReader {
   private final VirtualDisk disk;
   private final PartitionLog log;
   private String segment = "";
+  private @Nullable StoredJournals journals;
   private int position;
   private int size;
 
@@ -68,9 +70,17 @@ final class SegmentReader {
     return "";
   }
 
-  /** Whether the current batch would survive a power loss. */
+  /** Whether the current batch would survive a power loss, in its segment or in the journal. */
   boolean isDurable() {
-    return disk.isDurable(log.dir().path() + "/" + segment, position, position + size);
+    String path = log.dir().path();
+    if (disk.isDurable(path + "/" + segment, position, position + size)) {
+      return true;
+    }
+    if (journals == null) {
+      journals = new StoredJournals(disk, log.id(), path);
+    }
+    long baseOffset = Long.parseLong(segment.substring(0, NAME_DIGITS));
+    return journals.hasDurable(baseOffset, position, disk.peek(path).read(segment, position, size));
   }
 
   /** Returns the next offset to read. */

@@ -2,6 +2,7 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.CleanerCheckpoint;
 import dev.tidemark.logdir.LogDirCheckpoint;
@@ -34,7 +35,7 @@ final class FileDamage {
   enum Target {
     NEWEST_SEGMENT,
     OLD_SEGMENT,
-    /** An index, a snapshot, a marker, or a checkpoint of the replica or of its log directory. */
+    /** An index, a snapshot, a marker or a checkpoint, or the journal of the log directory. */
     OTHER_FILE
   }
 
@@ -79,6 +80,9 @@ final class FileDamage {
   private final Moment moment;
   private @Nullable ClusterNode alsoDown;
   private @Nullable SegmentRot rot;
+
+  /** A journal holds records of all replicas that sync, so each needs a peer that has them too. */
+  private boolean mayLoseJournal;
 
   FileDamage(
       FaultContext context,
@@ -137,8 +141,12 @@ final class FileDamage {
     return !id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
         && replica.log().segmentCount() > (target == Target.OLD_SEGMENT ? 1 : 0)
         && replica.log().sizeInBytes() > 0
-        && context.cluster.brokers().stream()
-            .anyMatch(peer -> peer != node && peer.isReady() && isInIsr(peer, id));
+        && hasPeerInIsr(id);
+  }
+
+  private boolean hasPeerInIsr(LogId id) {
+    return context.cluster.brokers().stream()
+        .anyMatch(peer -> peer != node && peer.isReady() && isInIsr(peer, id));
   }
 
   private void chooseReplica(int durationMs) {
@@ -148,6 +156,9 @@ final class FileDamage {
       return;
     }
     HostedReplica replica = context.pick(candidates);
+    mayLoseJournal =
+        replicas().stream()
+            .allMatch(one -> !one.log().config().syncBeforeAck() || hasPeerInIsr(one.log().id()));
     Runnable damage = () -> damage(replica);
     ProcessFaults processes = new ProcessFaults(context, this::awaitRepair);
     switch (moment) {
@@ -246,11 +257,21 @@ final class FileDamage {
         .filter(shared::contains)
         .forEach(one -> filesByKind.put(one, List.of(one)));
     filesByKind.remove(".log");
+    if (mayLoseJournal) {
+      logDir.list().stream()
+          .filter(JournalReplay::isJournalFile)
+          .forEach(
+              one -> filesByKind.computeIfAbsent("journal", kind -> new ArrayList<>()).add(one));
+    }
     if (filesByKind.isEmpty()) {
       return;
     }
     String file = context.pick(context.pick(List.copyOf(filesByKind.values())));
-    Directory parent = shared.contains(file) ? logDir : dir;
+    boolean isJournal = JournalReplay.isJournalFile(file);
+    if (isJournal) {
+      logDir.list().forEach(node::notifyDamage);
+    }
+    Directory parent = isJournal || shared.contains(file) ? logDir : dir;
     // A changed topic id would make this another topic's directory, which only an operator may move
     // away.
     boolean mayChange = !file.equals("partition.metadata");

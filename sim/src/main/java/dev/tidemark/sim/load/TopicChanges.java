@@ -27,7 +27,9 @@ public final class TopicChanges {
   public enum Change {
     REASSIGN,
     DELETE_RECORDS,
-    CLEANUP_POLICY
+    CLEANUP_POLICY,
+    /** Sets {@code flush.messages} to 1, or returns it to the broker's value. */
+    SYNCS
   }
 
   private final ClusterClient client;
@@ -61,6 +63,7 @@ public final class TopicChanges {
       case REASSIGN -> reassign(client.pick(partitions));
       case DELETE_RECORDS -> deleteRecords(client.pick(partitions));
       case CLEANUP_POLICY -> setPolicy(client.pick(List.of("compact", "delete", "compact,delete")));
+      case SYNCS -> setSyncs(randomness.chance(50));
     }
     scheduleNext();
   }
@@ -90,6 +93,16 @@ public final class TopicChanges {
         client.anyNode(),
         AdminRequests.alterConfig(
             ConfigResource.Type.TOPIC, client.topic(), TopicConfig.CLEANUP_POLICY_CONFIG, policy));
+  }
+
+  private void setSyncs(boolean isOn) {
+    send(
+        client.anyNode(),
+        AdminRequests.alterConfig(
+            ConfigResource.Type.TOPIC,
+            client.topic(),
+            TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG,
+            isOn ? "1" : null));
   }
 
   private void send(int nodeId, ApiMessage request) {

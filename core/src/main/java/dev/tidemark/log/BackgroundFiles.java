@@ -1,0 +1,116 @@
+package dev.tidemark.log;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Probe;
+import dev.tidemark.env.Reply;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a served log's rolls and segment renames in the background, because a file system can stall
+ * such calls for seconds. An operation that cannot wait for one runs it on the shard instead, or
+ * blocks until it has run. Owned by the log's shard.
+ */
+final class BackgroundFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(BackgroundFiles.class);
+
+  /** Not the queue of the flushes, in which an append would wait behind other logs' syncs. */
+  private static final String QUEUE = "segments";
+
+  private final PartitionLog log;
+  private final LogStatus status;
+  private final Background background;
+  private @Nullable SegmentRoll roll;
+
+  BackgroundFiles(PartitionLog log, LogStatus status, Background background) {
+    this.log = log;
+    this.status = status;
+    this.background = background;
+  }
+
+  boolean isRolling() {
+    return roll != null;
+  }
+
+  void startRoll(long baseOffset) throws IOException {
+    SegmentRoll started = new SegmentRoll(log.state(), baseOffset);
+    background.run(
+        QUEUE,
+        () -> {
+          started.writeFiles();
+          return started;
+        },
+        Reply.whenDone(failure -> onRollWritten(started, failure)));
+    roll = started;
+  }
+
+  /** Runs {@code action} in a later event, once the current roll has succeeded or failed. */
+  void afterRoll(Runnable action) {
+    requireNonNull(roll, "no roll is in progress").waiters.add(action);
+  }
+
+  private void onRollWritten(SegmentRoll written, @Nullable Throwable failure) {
+    try {
+      if (roll == written) {
+        if (failure instanceof RuntimeException bug) {
+          onBug("roll", bug);
+        }
+        finish(written);
+      }
+    } finally {
+      Callbacks.runAll(written.waiters);
+    }
+  }
+
+  private void onBug(String operation, RuntimeException bug) {
+    LOG.error(
+        "The {} of {} failed", operation, log.id(), status.failedUnexpectedly(operation, bug));
+  }
+
+  /**
+   * Completes a roll that is in progress, without waiting for its reply. A failure fails the log.
+   */
+  void finishRoll() {
+    if (roll != null) {
+      Probe.ROLL_FINISHED_ON_SHARD.reached();
+      finish(roll);
+    }
+  }
+
+  private void finish(SegmentRoll started) {
+    roll = null;
+    try {
+      started.finish();
+      log.activity().touch();
+    } catch (IOException e) {
+      IOException unused = status.failed("roll", e);
+    } catch (RuntimeException e) {
+      throw status.failedUnexpectedly("roll", e);
+    }
+  }
+
+  /** Starts renames that the log's state already reflects. A failure fails the log. */
+  void rename(String operation, List<Segment> segments, DeferredRenames.Step step) {
+    DeferredRenames dir = log.state().dir;
+    dir.defer(segments, step);
+    background.run(
+        QUEUE,
+        () -> {
+          dir.finish();
+          return dir;
+        },
+        Reply.onFailure(
+            failure -> {
+              if (failure instanceof RuntimeException bug) {
+                onBug(operation, bug);
+              }
+              IOException unused =
+                  status.failedHalfway(operation, new IOException(failure.getMessage(), failure));
+            }));
+  }
+}

@@ -1,0 +1,94 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition directory in which the renames of retention and compaction may be pending. Callers
+ * see it as if they had run: any call that could notice the difference runs them first, or waits
+ * for the thread that does. Only opening or inspecting a file of another segment need not. So the
+ * disk goes through the same states as with immediate renames, only later. Thread-safe.
+ */
+final class DeferredRenames extends ForwardingDirectory {
+  /** Changes the files of some segments, in the directory that it is given. */
+  interface Step {
+    void run(Directory dir) throws IOException;
+  }
+
+  private static final class Pending {
+    final List<String> baseOffsets;
+    final Step step;
+    volatile boolean isDone;
+    boolean hasStarted;
+    @Nullable IOException failure;
+
+    Pending(List<String> baseOffsets, Step step) {
+      this.baseOffsets = baseOffsets;
+      this.step = step;
+    }
+  }
+
+  /** Replaced only by the shard, which so never waits for the lock to add a step. */
+  private volatile List<Pending> steps = List.of();
+
+  DeferredRenames(Directory dir) {
+    super(dir);
+  }
+
+  /** Queues a step that changes only files with these segments' base offsets in their names. */
+  void defer(List<Segment> segments, Step step) {
+    List<Pending> next = new ArrayList<>(steps);
+    next.removeIf(pending -> pending.isDone);
+    next.add(
+        new Pending(
+            segments.stream().map(one -> FileNames.of(one.baseOffset(), "")).toList(), step));
+    steps = next;
+  }
+
+  boolean isPending() {
+    List<Pending> current = steps;
+    return !current.isEmpty() && !current.get(current.size() - 1).isDone;
+  }
+
+  /** Runs the pending steps. After one has failed this always throws, since order matters. */
+  synchronized void finish() throws IOException {
+    for (Pending pending : steps) {
+      if (!pending.hasStarted) {
+        pending.hasStarted = true;
+        try {
+          pending.step.run(dir);
+          pending.isDone = true;
+        } catch (IOException e) {
+          pending.failure = e;
+        }
+      }
+      if (!pending.isDone) {
+        IOException cause = pending.failure;
+        throw cause == null
+            ? new IOException("Renaming segments in " + path() + " failed")
+            : new IOException(cause.getMessage(), cause);
+      }
+    }
+  }
+
+  @Override
+  Directory ready() throws IOException {
+    if (isPending()) {
+      finish();
+    }
+    return dir;
+  }
+
+  @Override
+  Directory readyFor(String name) throws IOException {
+    for (Pending pending : steps) {
+      if (!pending.isDone && pending.baseOffsets.stream().anyMatch(name::contains)) {
+        return ready();
+      }
+    }
+    return dir;
+  }
+}

@@ -1,0 +1,338 @@
+package dev.tidemark.log;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Probe;
+import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Reply;
+import dev.tidemark.env.Shard;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the appends of many logs durable with one sync, like BookKeeper's journal. The new batches
+ * of all logs that wait are copied into one file, and only that file is synced. The segments are
+ * synced later ({@link JournalSections}), and after a crash {@link JournalReplay} writes the
+ * batches into them again. Each data shard has one journal for each log directory, and owns it.
+ *
+ * <p>The journal never makes a log wait for more than its own sync, and never fails a log. Whatever
+ * it cannot take, because it is full, has failed or does not exist yet, is flushed directly. See
+ * docs/decisions/0042-one-journal-sync-for-many-partitions.md.
+ */
+public final class Journal {
+  private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
+
+  /** The background queue of the journal's own writes. */
+  public static final String QUEUE = "journal";
+
+  /** A section ends after this time at the latest, so that recovery points keep advancing. */
+  private static final long MAX_SECTION_MS = 30_000;
+
+  private static final long RETRY_MS = 5_000;
+  private static final long FULL_WARNING_INTERVAL_MS = 600_000;
+
+  /** What a journal needs from the log directory's owner. Replies run on the shard. */
+  public interface Port {
+    /** Creates the journal's file. Called when it is first needed, and again after a failure. */
+    void create(Reply<JournalWriter> reply);
+
+    /** Whether the shard still owns the log, and so may flush it. */
+    boolean serves(PartitionLog log);
+
+    /** Runs work in the queue of the log directory's flushes. */
+    <T> void runWithFlushes(Background.Work<T> work, Reply<T> reply);
+  }
+
+  /** Receives the result of {@link PartitionLog#syncInJournal}. */
+  @FunctionalInterface
+  public interface Listener {
+    /** If {@code isDurable} is false, the log must be flushed instead. */
+    void onJournaled(boolean isDurable);
+  }
+
+  private static final class Waiter implements Runnable {
+    final PartitionLog log;
+    final Listener listener;
+    @Nullable JournalCopy copy;
+
+    Waiter(PartitionLog log, Listener listener) {
+      this.log = log;
+      this.listener = listener;
+    }
+
+    @Override
+    public void run() {
+      listener.onJournaled(copy != null);
+    }
+  }
+
+  private record Open(JournalWriter writer, JournalRing ring, JournalSections sections) {}
+
+  private final Shard shard;
+  private final Directory logDir;
+  private final Background background;
+  private final Randomness tokens;
+  private final Port port;
+  private @Nullable Open open;
+  private List<Waiter> waiting = new ArrayList<>();
+  private JournalRing.Point sectionStart = new JournalRing.Point(0, 0);
+  private boolean isSectionOld;
+  private boolean isSectionTimerSet;
+
+  /** True while the file is being created, or a group is about to be written or being written. */
+  private boolean isBusy;
+
+  private boolean hasFailed;
+  private boolean isStopped;
+  private long retryAtMs = Long.MIN_VALUE;
+  private long nextFullWarningMs = Long.MIN_VALUE;
+
+  /** Does no I/O. {@code background} has the queues of {@code logDir}. */
+  public Journal(Shard shard, Directory logDir, Background background, Port port) {
+    this.shard = shard;
+    this.logDir = logDir;
+    this.background = background;
+    this.tokens = shard.randomness().fork("journal of " + logDir.path());
+    this.port = port;
+  }
+
+  /** Lets {@code log} use this journal whenever its topic syncs before acknowledging. */
+  public void attach(PartitionLog log) {
+    log.state().flushes.useJournal(new JournaledAppends(log, this));
+  }
+
+  /** A mark for a log that is about to use the journal. */
+  JournalMark newMark(PartitionLog log) {
+    return new JournalMark(log, tokens.nextLong());
+  }
+
+  /** Adds a log to the next group. Returns false if it must be flushed instead. */
+  boolean offer(PartitionLog log, Listener listener) {
+    if (!isAvailable()) {
+      return false;
+    }
+    if (open == null) {
+      create();
+      return false;
+    }
+    writeSoon();
+    waiting.add(new Waiter(log, listener));
+    return true;
+  }
+
+  private boolean isAvailable() {
+    return !isStopped && (!hasFailed || shard.clock().monotonicMs() >= retryAtMs);
+  }
+
+  private void create() {
+    if (!isBusy) {
+      port.create(Reply.of(this::onCreated, this::onFailed, () -> isBusy = false));
+      isBusy = true;
+    }
+  }
+
+  private void onCreated(JournalWriter writer) {
+    JournalRing ring = new JournalRing(writer.capacityBytes());
+    JournalSections sections =
+        new JournalSections(
+            logDir,
+            writer,
+            shard.timers(),
+            port,
+            end -> {
+              ring.release(end);
+              writeSoon();
+            });
+    open = new Open(writer, ring, sections);
+  }
+
+  /** Writes in a later event, so that one group has all partitions of a request. */
+  private void writeSoon() {
+    if (!isBusy) {
+      shard.execute(this::write);
+      isBusy = true;
+    }
+  }
+
+  private void write() {
+    Open journal = requireNonNull(open);
+    List<Waiter> waiters = waiting;
+    waiting = new ArrayList<>();
+    JournalRing.Group group = journal.ring().newGroup();
+    boolean isSubmitted = false;
+    try {
+      isSubmitted = isAvailable() && submit(journal, group, waiters);
+    } finally {
+      if (!isSubmitted) {
+        release(group);
+        finish(waiters, false);
+      }
+    }
+  }
+
+  private boolean submit(Open journal, JournalRing.Group group, List<Waiter> waiters) {
+    waiters.forEach(waiter -> waiter.copy = add(journal, group, waiter.log));
+    if (group.slots().isEmpty() && !journal.ring().hasUnrecordedRelease()) {
+      return false;
+    }
+    if (group.slots().isEmpty()) {
+      journal.ring().reserveEmpty(group);
+    }
+    background.run(
+        QUEUE,
+        () -> {
+          journal.writer().write(group);
+          return group;
+        },
+        Reply.whenDone(failure -> onWritten(journal, group, waiters, failure)));
+    return true;
+  }
+
+  private @Nullable JournalCopy add(Open journal, JournalRing.Group group, PartitionLog log) {
+    JournaledAppends appends = port.serves(log) ? log.state().flushes.journaled() : null;
+    JournalEntry entry = appends == null ? null : appends.nextEntry();
+    if (appends == null || entry == null || !journal.ring().fitsInFrame(entry)) {
+      return null;
+    }
+    if (!journal.ring().reserve(group, entry)) {
+      onFull();
+      return null;
+    }
+    try {
+      JournalCopy copy = appends.copy(entry);
+      group.slots().get(group.slots().size() - 1).copies.add(copy);
+      return copy;
+    } catch (IOException e) {
+      return null; // the flush reports it
+    }
+  }
+
+  private void onFull() {
+    Probe.JOURNAL_FULL.reached();
+    long nowMs = shard.clock().monotonicMs();
+    if (nowMs >= nextFullWarningMs) {
+      nextFullWarningMs = nowMs + FULL_WARNING_INTERVAL_MS;
+      LOG.warn(
+          "The journal of {} is full, so partitions are synced one by one, which is slower. Unless a partition there has failed, the disk cannot keep up or tidemark.journal.bytes is too low",
+          logDir.path());
+    }
+  }
+
+  private void onWritten(
+      Open journal, JournalRing.Group group, List<Waiter> waiters, @Nullable Throwable failure) {
+    try {
+      if (failure == null) {
+        onSynced(journal, group, waiters);
+      } else {
+        onFailed(failure);
+      }
+    } finally {
+      release(group);
+      finish(waiters, failure == null);
+    }
+  }
+
+  private void onSynced(Open journal, JournalRing.Group group, List<Waiter> waiters) {
+    journal.ring().onSynced(group);
+    for (Waiter waiter : waiters) {
+      JournalCopy copy = waiter.copy;
+      if (copy != null && copy.isCopied()) {
+        journal.sections().add(copy.mark);
+      }
+    }
+    if (hasFailed) {
+      hasFailed = false;
+      LOG.info("The journal of {} works again", logDir.path());
+    }
+  }
+
+  private void onFailed(Throwable failure) {
+    Probe.JOURNAL_FAILS.reached();
+    retryAtMs = shard.clock().monotonicMs() + RETRY_MS;
+    if (!hasFailed) {
+      hasFailed = true;
+      LOG.warn(
+          "Cannot write the journal of {}, so partitions are synced one by one until it works again. No record is lost: {}",
+          logDir.path(),
+          failure.getMessage());
+    }
+  }
+
+  private static void release(JournalRing.Group group) {
+    group.slots().forEach(slot -> slot.copies.forEach(JournalCopy::release));
+  }
+
+  /** Ends a group. Each log is updated before any listener runs, since one may look at others. */
+  private void finish(List<Waiter> waiters, boolean isSynced) {
+    isBusy = false;
+    for (Waiter waiter : waiters) {
+      JournalCopy copy = waiter.copy;
+      boolean isDurable = isSynced && copy != null && copy.isCopied() && port.serves(waiter.log);
+      if (!isDurable || !JournaledAppends.onDurable(requireNonNull(copy))) {
+        waiter.copy = null;
+      }
+    }
+    try {
+      Callbacks.runAll(waiters);
+    } finally {
+      Open journal = requireNonNull(open);
+      if (!waiting.isEmpty() || (isSynced && journal.ring().hasUnrecordedRelease())) {
+        writeSoon();
+      }
+      maybeSeal(journal);
+    }
+  }
+
+  /** A group that is being written belongs to the next section, as it is beyond the ring's end. */
+  private void maybeSeal(Open journal) {
+    if (isStopped || journal.sections().isCurrentEmpty()) {
+      return;
+    }
+    if (isSectionOld || journal.ring().isHalfRingAfter(sectionStart)) {
+      isSectionOld = false;
+      sectionStart = journal.ring().end();
+      journal.sections().seal(sectionStart);
+    } else if (!isSectionTimerSet) {
+      JournalRing.Point timed = sectionStart;
+      shard.timers().schedule(MAX_SECTION_MS, () -> onSectionTimer(journal, timed));
+      isSectionTimerSet = true;
+    }
+  }
+
+  private void onSectionTimer(Open journal, JournalRing.Point timed) {
+    isSectionTimerSet = false;
+    isSectionOld = timed.equals(sectionStart);
+    maybeSeal(journal);
+  }
+
+  /** Starts no more writes or flushes, and closes the file after the last write. */
+  public void stop() {
+    isStopped = true;
+    Open journal = open;
+    if (journal != null) {
+      journal.sections().stop();
+      background.run(
+          QUEUE,
+          () -> {
+            journal.writer().close();
+            return journal;
+          },
+          Reply.onFailure(this::onFailed));
+    }
+  }
+
+  /** Runs {@code action} once the queued writes have completed, or immediately without a file. */
+  public void afterWrites(Runnable action) {
+    if (open == null) {
+      action.run();
+    } else {
+      background.run(QUEUE, () -> QUEUE, Reply.whenDone(failure -> action.run()));
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Probe;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores closed logs from a log directory's journal files. For each log it writes the entries
+ * into their segment, syncs that, and durably deletes the log's marks. The files are then as if
+ * every acknowledged append had been flushed, and recovery follows as usual. A replay that is
+ * interrupted can be repeated. Blocks.
+ */
+public final class JournalReplay {
+  private static final int MAX_BUFFERED_BYTES = 16 << 20;
+
+  private final Directory logDir;
+  private final List<Directory> allLogDirs;
+  private final Map<LogId, Restored> logs = new LinkedHashMap<>();
+  private int bufferedBytes;
+  private long bytes;
+
+  /**
+   * The result of {@link #atStartup}.
+   *
+   * @param failed the logs that could not be restored, and must not be opened until they are
+   * @param damage why the journal may lack acknowledged records; null if it is intact
+   * @param suspect the partition directories that may lack such records
+   */
+  public record Outcome(
+      long bytes,
+      int logs,
+      Map<LogId, IOException> failed,
+      @Nullable String damage,
+      List<String> suspect) {}
+
+  private static final class Restored {
+    final Map<Long, Optional<JournalTarget>> targets = new HashMap<>();
+    final List<JournalTarget> open = new ArrayList<>(1);
+    @Nullable Directory partition;
+    @Nullable IOException failure;
+    long endOffset;
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private JournalReplay(Directory logDir, List<Directory> allLogDirs) {
+    this.logDir = logDir;
+    this.allLogDirs = allLogDirs;
+  }
+
+  /** The names of a log directory's journal files. */
+  public static List<String> filesIn(Directory logDir) throws IOException {
+    return logDir.list().stream()
+        .filter(name -> isJournalFile(name) && !name.endsWith(FileNames.TEMPORARY))
+        .toList();
+  }
+
+  public static boolean isJournalFile(String name) {
+    return name.startsWith(JournalFormat.FILE_PREFIX) && name.lastIndexOf('-') < name.indexOf('.');
+  }
+
+  /** Whether a journal file has ever been written to since it was created or emptied. */
+  public static boolean hasFrames(Directory logDir, String name) throws IOException {
+    return logDir.size(name) > JournalFormat.BLOCK_BYTES;
+  }
+
+  /** Durably removes all frames, which needs no free space. */
+  public static void empty(Directory logDir, String name) throws IOException {
+    try (LogFile file = logDir.open(name, Directory.OpenMode.READ_WRITE)) {
+      file.truncate(JournalFormat.Header.BYTES);
+      file.sync();
+    }
+  }
+
+  /**
+   * Restores all logs, before any is opened.
+   *
+   * @param allLogDirs where to look for a partition directory that an operator has moved
+   * @param mayBeNeeded false if all logs are known to be synced, so that damage does not matter
+   */
+  public static Outcome atStartup(Directory logDir, List<Directory> allLogDirs, boolean mayBeNeeded)
+      throws IOException {
+    JournalReplay replay = new JournalReplay(logDir, allLogDirs);
+    try {
+      String found = replay.readAll(id -> true);
+      String damage = mayBeNeeded ? found : null;
+      List<String> suspect = damage == null ? List.of() : suspectAll(logDir);
+      Map<LogId, IOException> failed = replay.finish(mayBeNeeded);
+      return new Outcome(replay.bytes, replay.logs.size(), failed, damage, suspect);
+    } finally {
+      replay.closeAll();
+    }
+  }
+
+  /** Restores one log after a failure, in which its unsynced pages may have been lost. */
+  public static void beforeReopening(Directory logDir, LogId id) throws IOException {
+    Directory partition = logDir.directory(id.dirName());
+    if (!logDir.exists(id.dirName()) || JournalMark.allIn(partition).isEmpty()) {
+      return;
+    }
+    JournalReplay replay = new JournalReplay(logDir, List.of());
+    try {
+      // The journal is being written meanwhile, so what looks like damage may not be.
+      String unused = replay.readAll(id::equals);
+      IOException failure = replay.finish(false).get(id);
+      if (failure != null) {
+        throw failure;
+      }
+    } finally {
+      replay.closeAll();
+    }
+    deleteMarks(partition); // also those of a write that is still in progress
+  }
+
+  /**
+   * Marks every log that has used the journal as possibly short, so that its replica is not elected
+   * until it has caught up. Returns the names of their directories.
+   */
+  public static List<String> suspectAll(Directory logDir) throws IOException {
+    List<String> suspect = new ArrayList<>();
+    for (String name : logDir.list()) {
+      Directory partition = logDir.directory(name);
+      if (name.matches(".+-\\d+")
+          && logDir.isDirectory(name)
+          && !JournalMark.allIn(partition).isEmpty()) {
+        ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
+        suspect.add(name);
+      }
+    }
+    return suspect;
+  }
+
+  /** Returns the damage that was found, or null. */
+  private @Nullable String readAll(Predicate<LogId> isWanted) throws IOException {
+    List<String> names = filesIn(logDir);
+    int expectedFiles = 1;
+    String damage = null;
+    for (String name : names) {
+      JournalReader.Result result =
+          JournalReader.read(
+              logDir,
+              name,
+              (entry, batches) -> {
+                if (isWanted.test(entry.id())) {
+                  add(entry, batches);
+                }
+              });
+      expectedFiles = Math.max(expectedFiles, result.files());
+      damage = damage == null ? result.damage() : damage;
+    }
+    return names.size() < expectedFiles ? "a journal file is missing" : damage;
+  }
+
+  private void add(JournalEntry entry, ByteBuffer batches) {
+    Restored log = logs.computeIfAbsent(entry.id(), id -> new Restored());
+    log.endOffset = entry.endOffset();
+    attempt(log, () -> addTo(log, entry, batches));
+    if (bufferedBytes > MAX_BUFFERED_BYTES) {
+      bufferedBytes = 0;
+      logs.values().forEach(one -> one.open.forEach(target -> attempt(one, target::writePending)));
+    }
+  }
+
+  private void addTo(Restored log, JournalEntry entry, ByteBuffer batches) throws IOException {
+    if (log.targets.isEmpty()) {
+      log.partition = locate(entry.id());
+    }
+    Optional<JournalTarget> target = log.targets.get(entry.token());
+    if (target == null) {
+      Directory partition = log.partition;
+      target = Optional.ofNullable(partition == null ? null : JournalTarget.open(partition, entry));
+      log.targets.put(entry.token(), target);
+      target.ifPresent(log.open::add);
+    }
+    if (target.isPresent()) {
+      Probe.JOURNAL_REPLAYED.reached();
+      target.get().add(entry, batches);
+      bufferedBytes += entry.length();
+      bytes += entry.length();
+    }
+  }
+
+  private @Nullable Directory locate(LogId id) throws IOException {
+    if (logDir.exists(id.dirName())) {
+      return logDir.directory(id.dirName());
+    }
+    for (Directory other : allLogDirs) {
+      if (other.exists(id.dirName())) {
+        return other.directory(id.dirName());
+      }
+    }
+    return null;
+  }
+
+  /** A log that cannot be written does not keep the others from being restored. */
+  private static void attempt(Restored log, Step step) {
+    if (log.failure == null) {
+      try {
+        step.run();
+      } catch (IOException e) {
+        log.failure = e;
+      }
+    }
+  }
+
+  private Map<LogId, IOException> finish(boolean checksForLostMarks) {
+    Map<LogId, IOException> failed = new LinkedHashMap<>();
+    logs.forEach(
+        (id, log) -> {
+          attempt(log, () -> finish(id, log, checksForLostMarks));
+          if (log.failure != null) {
+            failed.put(id, log.failure);
+          }
+        });
+    return failed;
+  }
+
+  private void finish(LogId id, Restored log, boolean checksForLostMarks) throws IOException {
+    Directory partition = log.partition;
+    if (partition == null) {
+      return;
+    }
+    for (JournalTarget target : log.open) {
+      target.sync();
+    }
+    if (checksForLostMarks
+        && JournalMark.allIn(partition).isEmpty()
+        && logDir.exists(id.dirName())
+        && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
+      // The entries were skipped, so the log must have their records already.
+      ExpectedEndMarker.raise(partition, log.endOffset);
+    }
+    deleteMarks(partition);
+  }
+
+  /** Always syncs, so that a power loss cannot bring back a mark or segment that is gone now. */
+  private static void deleteMarks(Directory partition) throws IOException {
+    for (String name : JournalMark.allIn(partition)) {
+      partition.delete(name);
+    }
+    partition.sync();
+  }
+
+  private void closeAll() throws IOException {
+    for (Restored log : logs.values()) {
+      for (JournalTarget target : log.open) {
+        target.close();
+      }
+    }
+  }
+}

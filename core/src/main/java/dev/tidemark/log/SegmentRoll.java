@@ -1,0 +1,97 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One roll, in three steps: the shard seals the active segment, any thread writes the new files,
+ * and the shard makes the new segment active. Nothing may be appended in between.
+ */
+final class SegmentRoll {
+  // Differs from the class name, because logger names must stay the same across releases.
+  private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
+
+  private final LogState state;
+  private final Directory dir;
+  private final long sealedBaseOffset;
+  private final boolean isFirstRoll;
+  private final boolean followsGap;
+  private final byte @Nullable [] snapshot;
+  private final Segment next;
+
+  /** What waits for a roll in the background. Owned by the shard. */
+  final List<Runnable> waiters = new ArrayList<>(1);
+
+  private boolean hasStarted;
+  private boolean isWritten;
+  private @Nullable IOException failure;
+
+  /** Seals the active segment. */
+  SegmentRoll(LogState state, long baseOffset) throws IOException {
+    Segment active = state.segments.active();
+    state.changed = true;
+    active.seal();
+    this.state = state;
+    this.dir = state.dir;
+    this.sealedBaseOffset = active.baseOffset();
+    this.isFirstRoll = state.segments.count() == 1;
+    this.followsGap = active.endsBelow(baseOffset);
+    this.snapshot =
+        state.snapshots.has(baseOffset) ? null : ProducerSnapshot.toFile(state.producers);
+    this.next = new Segment(dir, baseOffset, 0, state.clock.wallMs());
+  }
+
+  /** Writes the files, on any thread. A second caller waits for the first, and gets its result. */
+  synchronized void writeFiles() throws IOException {
+    if (!hasStarted) {
+      hasStarted = true;
+      try {
+        writeEach();
+        isWritten = true;
+      } catch (IOException e) {
+        failure = e;
+      } finally {
+        if (!isWritten) {
+          next.closeNow();
+        }
+      }
+    }
+    if (!isWritten) {
+      throw failure == null ? new IOException("The roll in " + dir.path() + " failed") : failure;
+    }
+  }
+
+  private void writeEach() throws IOException {
+    TxnIndexChecksum.update(dir, sealedBaseOffset);
+    if (snapshot != null) {
+      new UnsyncedFiles(dir).replace(ProducerSnapshots.name(next.baseOffset()), snapshot);
+    }
+    next.create();
+    SegmentMarkers.onRolled(
+        dir, isFirstRoll ? sealedBaseOffset : -1, next.baseOffset(), followsGap);
+    next.createIndexes();
+  }
+
+  /** Makes the new segment active, after writing its files unless another thread has. */
+  void finish() throws IOException {
+    writeFiles();
+    if (snapshot != null) {
+      state.snapshots.register(next.baseOffset());
+      state.unsynced.markWritten(ProducerSnapshots.name(next.baseOffset()));
+    }
+    state.segments.add(next);
+    state.unsynced.markNamesChanged();
+    state.flushes.onSealed();
+    state.changed = true;
+    LOG.info(
+        "[Log partition={}, dir={}] Rolled new log segment at offset {}",
+        state.id,
+        dir.path(),
+        next.baseOffset());
+  }
+}

@@ -1,0 +1,170 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.tidemark.virtual.DiskFaults;
+import dev.tidemark.virtual.FakeShard;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A served log creates and renames its segments in the background. */
+class BackgroundFilesTest {
+  private static final String VALUE = "x".repeat(300);
+
+  private final LogFixture fixture = new LogFixture();
+  private final FakeShard shard = new FakeShard(fixture.clock, 1);
+  private PartitionLog log;
+
+  @BeforeEach
+  void openWithTwoSegments() throws Exception {
+    fixture.settings = fixture.settings.withSegmentBytes(1024);
+    log = fixture.open();
+    fixture.append(log, 0, VALUE);
+    fixture.append(log, 0, VALUE);
+    log.useBackground(shard);
+  }
+
+  private ByteBuffer next() {
+    return fixture.replicated(log.logEndOffset(), 0, VALUE);
+  }
+
+  private void startRoll() {
+    assertThatThrownBy(() -> log.appendReplicated(next(), true))
+        .isInstanceOf(SegmentRollingException.class);
+  }
+
+  @Test
+  void anAppendWaitsForARollThatCreatesNoFileOnTheShard() throws Exception {
+    List<String> names = fixture.dir().list();
+    List<Integer> segmentsSeen = new ArrayList<>();
+    startRoll();
+    startRoll(); // a second writer waits for the same roll
+    log.afterRoll(() -> segmentsSeen.add(log.segmentCount()));
+    assertThat(fixture.dir().list()).isEqualTo(names);
+    assertThat(LogFixture.bases(log)).isNotEmpty();
+
+    shard.runAll();
+    assertThat(segmentsSeen).containsExactly(3);
+    names = fixture.dir().list();
+    log.appendReplicated(next(), true);
+    assertThat(fixture.dir().list()).isEqualTo(names);
+    assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void anAppendThatCannotWaitFinishesTheRoll() throws Exception {
+    startRoll();
+    assertThat(fixture.append(log, 0, VALUE).baseOffset()).isEqualTo(2);
+    shard.runAll();
+
+    assertThat(log.segmentCount()).isEqualTo(3);
+    assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void aTruncationDuringARollLeavesNoSegmentBehind() throws Exception {
+    startRoll();
+    log.truncateTo(1);
+    shard.runAll();
+
+    assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void aFailedRollFailsTheLogAndItsWaiters() throws Exception {
+    List<String> failures = new ArrayList<>();
+    startRoll();
+    log.afterRoll(() -> failures.add(log.failure()));
+    fixture.disk.faults().failNext(DiskFaults.Change.WRITE, 0);
+    shard.runAll();
+
+    assertThat(failures).singleElement().asString().startsWith("roll failed");
+    assertThat(LogFixture.bases(log)).isNotEmpty();
+  }
+
+  @Test
+  void retentionRenamesInTheBackgroundWhileAppendsGoOn() throws Exception {
+    log.advanceLogStartOffset(1, 2);
+    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    fixture.append(log, 0, "small");
+    assertThat(LogFixture.bases(log)).startsWith(1L);
+    assertThat(segments()).containsExactly(0L, 1L);
+
+    shard.runAll();
+    assertThat(segments()).containsExactly(1L);
+  }
+
+  @Test
+  void retentionDeletesTheLastSegmentAfterItsRoll() throws Exception {
+    log.advanceLogStartOffset(2, 2);
+    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.isRolling()).isTrue();
+    shard.runAll();
+    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    shard.runAll();
+
+    assertThat(segments()).containsExactly(2L);
+  }
+
+  @Test
+  void aReadOfACleanedSegmentSeesItEvenBeforeTheBackgroundHasRun() throws Exception {
+    LogFixture other = new LogFixture();
+    other.settings = other.settings.withCompact(true);
+    PartitionLog compacted = other.open();
+    compacted.useBackground(shard);
+    for (String value : List.of("old", "older", "new")) {
+      compacted.append(Batches.keyed(-1, -1, -1, false, 0, "key", value), 0, AppendOrigin.CLIENT);
+    }
+    compacted.roll();
+    compacted.append(Batches.keyed(-1, -1, -1, false, 0, "other", "value"), 0, AppendOrigin.CLIENT);
+    compacted.flushAndWait();
+    Cleaner cleaner =
+        compacted
+            .compaction()
+            .clean(
+                compacted.compaction().dirtySection(-1, 4),
+                new CleanerBounds(1 << 16, 0.9, 1 << 12));
+    while (cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY) {
+      assertThat(compacted.hasPendingRenames()).isFalse();
+    }
+    assertThat(compacted.compaction().replaceSegments(cleaner.takeReady())).isTrue();
+    assertThat(compacted.hasPendingRenames()).isTrue();
+
+    assertThat(JournalFixture.values(compacted)).containsExactly("new", "value");
+  }
+
+  @Test
+  void aFailedRenameFailsTheLog() throws Exception {
+    log.advanceLogStartOffset(1, 2);
+    log.deleteOldSegments(2);
+    fixture.disk.faults().failAt(fixture.disk.faults().changes());
+    shard.runAll();
+
+    assertThat(log.failure()).startsWith("retention failed");
+  }
+
+  @Test
+  void closingLeavesNothingForTheBackground() throws Exception {
+    log.advanceLogStartOffset(1, 2);
+    log.deleteOldSegments(2);
+    startRoll();
+    log.close(false);
+    long changes = fixture.disk.faults().changes();
+    shard.runAll();
+
+    assertThat(fixture.disk.faults().changes()).isEqualTo(changes);
+    assertThat(fixture.disk.openFiles()).isZero();
+  }
+
+  private List<Long> segments() throws IOException {
+    return fixture.dir().list().stream()
+        .map(name -> FileNames.offsetIn(name, FileNames.LOG))
+        .filter(baseOffset -> baseOffset >= 0)
+        .toList();
+  }
+}
