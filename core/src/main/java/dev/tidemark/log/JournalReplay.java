@@ -6,7 +6,6 @@ import dev.tidemark.env.Probe;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ public final class JournalReplay {
       List<String> suspect) {}
 
   private static final class Restored {
-    final Map<Long, Optional<JournalTarget>> targets = new HashMap<>();
+    final Map<Long, Optional<JournalTarget>> targets = new LinkedHashMap<>();
     final List<JournalTarget> open = new ArrayList<>(1);
     @Nullable Directory partition;
     @Nullable IOException failure;
@@ -121,7 +120,7 @@ public final class JournalReplay {
     } finally {
       replay.closeAll();
     }
-    deleteMarks(partition); // also those of a write that is still in progress
+    deleteMarks(partition, JournalMark.allIn(partition)); // also those of a write that is still in progress
   }
 
   /**
@@ -174,12 +173,10 @@ public final class JournalReplay {
   }
 
   private void addTo(Restored log, JournalEntry entry, ByteBuffer batches) throws IOException {
-    if (log.targets.isEmpty()) {
-      log.partition = locate(entry.id());
-    }
     Optional<JournalTarget> target = log.targets.get(entry.token());
     if (target == null) {
-      Directory partition = log.partition;
+      Directory partition = log.partition == null ? locate(entry) : log.partition;
+      log.partition = partition;
       target = Optional.ofNullable(partition == null ? null : JournalTarget.open(partition, entry));
       log.targets.put(entry.token(), target);
       target.ifPresent(log.open::add);
@@ -192,13 +189,15 @@ public final class JournalReplay {
     }
   }
 
-  private @Nullable Directory locate(LogId id) throws IOException {
-    if (logDir.exists(id.dirName())) {
-      return logDir.directory(id.dirName());
+  /** A directory elsewhere counts only with the entry's mark, which a move by hand keeps. */
+  private @Nullable Directory locate(JournalEntry entry) throws IOException {
+    String name = entry.id().dirName();
+    if (logDir.exists(name)) {
+      return logDir.directory(name);
     }
     for (Directory other : allLogDirs) {
-      if (other.exists(id.dirName())) {
-        return other.directory(id.dirName());
+      if (other.exists(name) && other.directory(name).exists(JournalMark.fileName(entry.token()))) {
+        return other.directory(name);
       }
     }
     return null;
@@ -237,17 +236,17 @@ public final class JournalReplay {
     }
     if (checksForLostMarks
         && JournalMark.allIn(partition).isEmpty()
-        && logDir.exists(id.dirName())
         && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
       // The entries were skipped, so the log must have their records already.
       ExpectedEndMarker.raise(partition, log.endOffset);
     }
-    deleteMarks(partition);
+    // Any other mark may belong to a newer topic of this name, whose entries are not synced yet.
+    deleteMarks(partition, log.targets.keySet().stream().map(JournalMark::fileName).toList());
   }
 
   /** Always syncs, so that a power loss cannot bring back a mark or segment that is gone now. */
-  private static void deleteMarks(Directory partition) throws IOException {
-    for (String name : JournalMark.allIn(partition)) {
+  private static void deleteMarks(Directory partition, List<String> names) throws IOException {
+    for (String name : names) {
       partition.delete(name);
     }
     partition.sync();

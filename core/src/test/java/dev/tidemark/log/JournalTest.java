@@ -276,6 +276,22 @@ class JournalTest {
   }
 
   @Test
+  void aReplayLeavesTheMarkOfAPartitionThatHasMovedToAnotherJournal() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    node.write(node.openAndWarm(0), "before the move");
+    node.disk.powerLoss(1);
+    node.data().delete("orders-0");
+    Directory second = node.disk.root().directory("second");
+    Directory moved = second.directory("orders-0");
+    moved.create();
+    moved.writeAtomically(JournalMark.fileName(42), new byte[0]);
+    node.otherLogDirs.add(second);
+    node.start();
+
+    assertThat(moved.list()).containsExactly(JournalMark.fileName(42));
+  }
+
+  @Test
   void aRecordCannotPassForAFrame() {
     ByteBuffer frame = ByteBuffer.allocate(JournalFormat.Frame.BYTES);
     new JournalFormat.Frame(frame.limit(), 1, 0, 0, 0).seal(frame, 7);

@@ -32,14 +32,17 @@ import org.slf4j.LoggerFactory;
  * depends on the number of changed partitions, not on the total. Owned by the shard.
  *
  * <p>A follower that cannot proceed leaves the session, so that the leader does not resend the same
- * data. That applies during a backoff, a ListOffsets request, a sync or throttling. While a sync is
- * running, Fetch requests are sent with a max wait of 0: syncs are short, and a request parked at
- * the leader would delay the next one, which reports the synced offset.
+ * data. That applies during a backoff, a ListOffsets request, a sync, a roll or throttling. While a
+ * sync or roll is running, Fetch requests are sent with a max wait of 0: both are short, and a
+ * request parked at the leader would delay the next one, which has that follower's position.
  */
 public final class ReplicaFetcher {
   // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG =
       LoggerFactory.getLogger("dev.tidemark.replica.fetch.FollowerFetcher");
+
+  /** How often the other followers fetch while one waits for a slow disk. */
+  private static final long POLL_MS = 20;
 
   private final int leaderId;
   private final ReplicaFetcherConfig config;
@@ -56,6 +59,7 @@ public final class ReplicaFetcher {
 
   private boolean inFlight;
   private boolean backingOff;
+  private boolean isPollScheduled;
   private boolean sessionLostBefore;
   private boolean stopped;
 
@@ -163,8 +167,24 @@ public final class ReplicaFetcher {
       return;
     }
     applyThrottle();
-    if (!session.isEmpty() && (syncing.isEmpty() || session.hasChanges())) {
+    if (session.isEmpty()) {
+      return;
+    }
+    if (syncing.isEmpty() || session.hasChanges()) {
       send();
+    } else if (!isPollScheduled) {
+      long number = fetchNumber;
+      context.timers().schedule(POLL_MS, () -> poll(number));
+      isPollScheduled = true;
+    }
+  }
+
+  private void poll(long number) {
+    isPollScheduled = false;
+    if (number == fetchNumber && !session.isEmpty()) { // nothing was sent meanwhile
+      send();
+    } else {
+      maybeSend();
     }
   }
 
@@ -320,7 +340,7 @@ public final class ReplicaFetcher {
   // --- follower steps ---
 
   private void applyStep(FollowerFetchState state, FollowerStep step) {
-    if (step != FollowerStep.AWAIT_SYNC) {
+    if (step != FollowerStep.AWAIT_SYNC && step != FollowerStep.AWAIT_ROLL) {
       syncing.remove(state);
     }
     if (step != FollowerStep.FETCH) {
@@ -332,7 +352,7 @@ public final class ReplicaFetcher {
     }
     session.forget(state);
     switch (step) {
-      case AWAIT_SYNC -> syncing.add(state);
+      case AWAIT_SYNC, AWAIT_ROLL -> syncing.add(state);
       case BACK_OFF -> backOff(state);
       case LIST_OFFSETS -> listOffsets(state);
       default -> {
