@@ -42,6 +42,11 @@ public record Usage(
     return 100 * cpuSeconds / seconds;
   }
 
+  /** Returns the CPU time per record in microseconds, without that of the JIT compilers. */
+  public double microsWithoutJit(long records) {
+    return (cpuSeconds - jitSeconds) * 1e6 / records;
+  }
+
   private static double jitSeconds(Path process) throws IOException {
     double seconds = 0;
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {

@@ -5,9 +5,10 @@ import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.report.Samples;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
+import dev.tidemark.bench.rig.Usage;
 import java.util.concurrent.Callable;
 
-/** The latency of a small, steady writer on an otherwise idle cluster. */
+/** The latency and the CPU cost of a small, steady writer on an otherwise idle cluster. */
 final class Latency extends Workload {
   private static final int RECORDS_PER_SECOND = 500;
 
@@ -24,11 +25,15 @@ final class Latency extends Workload {
 
   @Override
   void run(Trial trial) throws Exception {
-    measure(trial, () -> Trial.sleep(trial.sizing.seconds(seconds)));
+    double cpuMicros = measure(trial, () -> Trial.sleep(trial.sizing.seconds(seconds)));
+    trial.record("CPU without JIT compilers, µs/record", cpuMicros);
   }
 
-  /** Records the writer's percentiles for as long as {@code meanwhile} runs. */
-  static void measure(Trial trial, Callable<?> meanwhile) throws Exception {
+  /**
+   * Records the writer's percentiles for as long as {@code meanwhile} runs. Returns the nodes' CPU
+   * time per record in microseconds, without that of their JIT compilers.
+   */
+  static double measure(Trial trial, Callable<?> meanwhile) throws Exception {
     Cluster cluster = trial.cluster();
     WriteLoad.UNBATCHED.warmUp(trial, cluster, WriteLoad.UNBATCHED.title());
     Topic topic = cluster.topics().create(1);
@@ -36,12 +41,15 @@ final class Latency extends Workload {
     // unthrottled one.
     double[] discardedMs =
         PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, () -> trial.observe(cluster, 3));
+    Usage before = cluster.usage();
     double[] latenciesMs = PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile);
+    Usage used = cluster.usage().since(before);
     cluster.topics().requireRecords(topic, 1L + discardedMs.length + latenciesMs.length);
     cluster.topics().delete(topic);
     Samples samples = new Samples(latenciesMs);
     trial.record("Write latency p50, ms", samples.percentile(50));
     trial.record("Write latency p99, ms", samples.percentile(99));
     trial.record("Write latency p99.9, ms", samples.percentile(99.9));
+    return used.microsWithoutJit(latenciesMs.length);
   }
 }
