@@ -61,6 +61,11 @@ public record Batch(MemoryRecords records, int count) {
     return acknowledged;
   }
 
+  /** Returns the size of a Produce request with this batch, including its length prefix. */
+  public int frameBytes(Topic topic) {
+    return frame(topic.name(), 0).remaining();
+  }
+
   ByteBuffer frame(String topic, int partition) {
     return Wire.frame(request(List.of(new TopicPartition(topic, partition))), PRODUCE_VERSION);
   }

@@ -1,10 +1,16 @@
 package dev.tidemark.bench.load;
 
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -27,12 +33,79 @@ public final class Streams {
     long run(Wire wire, int partition) throws IOException;
   }
 
+  private interface ResponseHandler {
+    void accept(ByteBuffer response) throws IOException;
+  }
+
   /**
    * Writes for {@code seconds} or up to {@code maxRecords}; returns the number of acknowledged
    * records.
    */
   public static long produce(
       Topic topic, Batch batch, int connections, int inFlight, double seconds, long maxRecords)
+      throws Exception {
+    return write(
+        topic, batch, connections, inFlight, seconds, maxRecords, Batch::requireAcknowledged);
+  }
+
+  /** Sends the requests of {@link #produce} to a relay, whose responses are empty. */
+  public static long relay(Topic topic, Batch batch, int inFlight, double seconds, long maxRecords)
+      throws Exception {
+    int connections = topic.leaders().size();
+    return write(topic, batch, connections, inFlight, seconds, maxRecords, response -> {});
+  }
+
+  /**
+   * Writes to each partition with one request in flight. Once {@code records} are acknowledged, it
+   * runs {@code outage} under that load, which must close all connections. Returns the number of
+   * acknowledged records.
+   */
+  public static long produceUntilOutage(Topic topic, Batch batch, long records, Runnable outage)
+      throws Exception {
+    long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Tasks.TIMEOUT_SECONDS);
+    AtomicLong acknowledged = new AtomicLong();
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    Client writer =
+        (wire, partition) -> {
+          ByteBuffer frame = batch.frame(topic.name(), partition);
+          try {
+            while (System.nanoTime() < endNs) {
+              wire.send(frame);
+              Batch.requireAcknowledged(wire.receive());
+              if (acknowledged.addAndGet(batch.count()) >= records && !hasBegun.getAndSet(true)) {
+                outage.run();
+              }
+            }
+          } catch (IOException e) {
+            if (!hasBegun.get()) {
+              throw e;
+            }
+          }
+          return 0;
+        };
+    try {
+      sum(topic, topic.leaders().size(), Tasks.TIMEOUT_SECONDS, writer);
+    } catch (ExecutionException e) {
+      // With a tiny volume, the outage can begin before the last writer has connected.
+      if (!hasBegun.get() || !(e.getCause() instanceof SocketException)) {
+        throw e;
+      }
+    }
+    if (!hasBegun.get()) {
+      throw new TimeoutException(
+          "Only %d of %d records were acknowledged".formatted(acknowledged.get(), records));
+    }
+    return acknowledged.get();
+  }
+
+  private static long write(
+      Topic topic,
+      Batch batch,
+      int connections,
+      int inFlight,
+      double seconds,
+      long maxRecords,
+      ResponseHandler handler)
       throws Exception {
     long endNs = System.nanoTime() + (long) (seconds * 1e9);
     long maxBatches = Math.max(1, maxRecords / batch.count() / connections);
@@ -42,7 +115,7 @@ public final class Streams {
           wire.send(frame);
           long sent = 1;
           for (long acknowledged = 0; acknowledged < sent; acknowledged++) {
-            Batch.requireAcknowledged(wire.receive());
+            handler.accept(wire.receive());
             while (sent - acknowledged <= inFlight
                 && sent < maxBatches
                 && System.nanoTime() < endNs) {

@@ -7,6 +7,7 @@ import dev.tidemark.bench.load.Topic;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,7 +102,7 @@ public final class Cluster implements AutoCloseable {
     return directory.resolve(id + ".properties");
   }
 
-  private Path logDirectory(int id) {
+  public Path logDirectory(int id) {
     return directory.resolve("data-" + id);
   }
 
@@ -121,8 +122,27 @@ public final class Cluster implements AutoCloseable {
 
   /** Starts a node's process, without waiting for the node. */
   public void launch(int id) throws IOException {
+    launch(id, List.of());
+  }
+
+  /** Starts a node through {@code wrapper}, a command that replaces itself with its arguments. */
+  public void launch(int id, List<String> wrapper) throws IOException {
     warmedLoads.clear();
-    running.put(id, rig.start(product.server(configFile(id), log(id)), log(id)));
+    List<String> command = new ArrayList<>(wrapper);
+    command.addAll(product.server(configFile(id), log(id)));
+    running.put(id, rig.start(command, log(id)));
+  }
+
+  /** Returns what a node has logged in all its incarnations. */
+  public String output(int id) throws IOException {
+    return new String(Files.readAllBytes(log(id)), StandardCharsets.UTF_8);
+  }
+
+  /** Sends SIGKILL to all nodes before it waits for any, so that none reacts to another's end. */
+  public void killAll() {
+    running.values().forEach(Process::destroyForcibly);
+    running.values().forEach(Rig::kill);
+    running.clear();
   }
 
   /** Ends a node with SIGKILL. */

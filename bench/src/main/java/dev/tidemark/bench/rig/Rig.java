@@ -99,6 +99,17 @@ public final class Rig implements AutoCloseable {
     }
   }
 
+  /**
+   * Evicts the clean pages of the matching files below a directory from the page cache. It uses GNU
+   * dd, since Java 17 cannot call posix_fadvise.
+   */
+  public void evict(Path directory, String glob) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("find", directory.toString(), "-name", glob));
+    command.addAll(List.of("-type", "f", "-size", "+0"));
+    command.addAll(List.of("-exec", "dd", "if={}", "iflag=nocache", "count=0", ";"));
+    run(command);
+  }
+
   /** Sends SIGKILL, which also ends a frozen process, and waits for the exit. */
   static void kill(Process process) {
     if (process.isAlive()) {

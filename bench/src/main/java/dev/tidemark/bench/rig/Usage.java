@@ -7,9 +7,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** A reading of /proc, summed over processes. {@code jitSeconds} is part of {@code cpuSeconds}. */
+/**
+ * A reading of /proc, summed over processes.
+ *
+ * @param jitSeconds the part of {@code cpuSeconds} that JIT compiler threads used
+ * @param stealSeconds how long the hypervisor kept this machine's cores waiting, summed over them
+ */
 public record Usage(
-    double seconds, double cpuSeconds, double jitSeconds, long diskReadBytes, long rssBytes) {
+    double seconds,
+    double cpuSeconds,
+    double jitSeconds,
+    double stealSeconds,
+    long diskReadBytes,
+    long rssBytes) {
   /** USER_HZ, which Linux fixes for user space. */
   private static final double TICKS_PER_SECOND = 100;
 
@@ -25,7 +35,8 @@ public record Usage(
       diskRead += field(process.resolve("io"), "read_bytes:");
       rss += field(process.resolve("status"), "VmRSS:") * 1024;
     }
-    return new Usage(System.nanoTime() / 1e9, cpu, jit, diskRead, rss);
+    double steal = stealSeconds(line(Path.of("/proc/stat"), "cpu "));
+    return new Usage(System.nanoTime() / 1e9, cpu, jit, steal, diskRead, rss);
   }
 
   /** Returns the growth of the counters since an earlier reading, with the current RSS. */
@@ -34,12 +45,17 @@ public record Usage(
         seconds - earlier.seconds,
         cpuSeconds - earlier.cpuSeconds,
         jitSeconds - earlier.jitSeconds,
+        stealSeconds - earlier.stealSeconds,
         diskReadBytes - earlier.diskReadBytes,
         rssBytes);
   }
 
   public double percentOfCore() {
     return 100 * cpuSeconds / seconds;
+  }
+
+  public double stealPercentOfCore() {
+    return 100 * stealSeconds / seconds;
   }
 
   /** Returns the CPU time per record in microseconds, without that of the JIT compilers. */
@@ -69,6 +85,11 @@ public record Usage(
   static double cpuSeconds(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+  }
+
+  /** Returns the steal time from the first line of /proc/stat. */
+  static double stealSeconds(String stat) {
+    return Long.parseLong(stat.split(" +", -1)[8]) / TICKS_PER_SECOND;
   }
 
   private static long field(Path file, String key) throws IOException {

@@ -6,8 +6,6 @@ import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Usage;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** How much readers of old data delay a small writer. */
@@ -54,17 +52,9 @@ final class ColdReads extends Workload {
     return bytes;
   }
 
-  /**
-   * Evicts the topic's segments from the page cache with GNU dd, since Java 17 cannot call
-   * posix_fadvise.
-   */
   private static void evict(Trial trial, Topic topic) throws Exception {
     for (Path directory : trial.cluster().directories(topic)) {
-      try (DirectoryStream<Path> segments = Files.newDirectoryStream(directory, "*.log")) {
-        for (Path segment : segments) {
-          trial.rig.run("dd", "if=" + segment, "iflag=nocache", "count=0");
-        }
-      }
+      trial.rig.evict(directory, "*.log");
     }
   }
 }

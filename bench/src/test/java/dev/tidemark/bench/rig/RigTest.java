@@ -27,4 +27,15 @@ class RigTest {
     assertThat(Usage.cpuSeconds("7 (C2 (a) b) S 1 2 3 4 5 6 7 8 9 10 150 25 1000 1000 20"))
         .isEqualTo(1.75);
   }
+
+  @Test
+  void stealTimeIsTheEighthCounter() {
+    assertThat(Usage.stealSeconds("cpu  1 2 3 4 5 6 7 250 9 10")).isEqualTo(2.5);
+  }
+
+  @Test
+  void theCpuOfARecordLeavesOutTheCompilers() {
+    Usage used = new Usage(12, 5, 2, 0, 0, 0).since(new Usage(10, 2, 1, 0, 0, 0));
+    assertThat(used.microsWithoutJit(1_000)).isEqualTo(2_000);
+  }
 }
