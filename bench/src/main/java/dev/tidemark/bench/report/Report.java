@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +69,18 @@ public record Report(
     return Path.of(file.toString().replaceFirst("\\.json$", "") + suffix);
   }
 
+  /** Returns the median of a row's rounds in all pairs, if any was measured. */
+  OptionalDouble median(String workload, String side, String row) {
+    List<Double> values =
+        results.stream()
+            .filter(one -> one.workload().equals(workload) && one.side().equals(side))
+            .flatMap(one -> one.figures().getOrDefault(row, List.of()).stream())
+            .toList();
+    return values.isEmpty()
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(Samples.of(values).median());
+  }
+
   public String markdown() {
     StringBuilder text = new StringBuilder("# Benchmark report\n\n");
     text.append("- Machine: ").append(machine).append("\n- JDK: ").append(jdk).append('\n');
@@ -80,6 +93,7 @@ public record Report(
         partition has a replica on each node, and writes use `acks=all`. CPU and memory are summed \
         over the nodes. A cell is the median of its rounds, with their range.
         """);
+    text.append(Summary.markdown(this));
     Map<String, List<Result>> byWorkload = new LinkedHashMap<>();
     results.forEach(
         one -> byWorkload.computeIfAbsent(one.workload(), k -> new ArrayList<>()).add(one));

@@ -9,8 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.Element;
 
 class ReportTest {
   private static Report report(String jdk, Result... results) {
@@ -53,6 +55,45 @@ class ReportTest {
             |---|--:|--:|--:|
             | Rate | 30 (20 to 70) | 10 | 3 |
             """);
+  }
+
+  private static Result rates(String side, double synced, double unsynced) {
+    var figures =
+        Map.of(
+            Rows.rate(Rows.topic(100, true)), List.of(synced),
+            Rows.rate(Rows.topic(100, false)), List.of(unsynced));
+    return new Result("synced", "How.", side, figures, List.of(), null, 1);
+  }
+
+  @Test
+  void theSummaryHasTheRatiosOfWhatWasMeasured() {
+    assertThat(report("25", rates("Tidemark", 800, 1000), rates("Kafka", 0, 200)).markdown())
+        .contains(
+            """
+            |---|--:|
+            | Synced against unsynced rate, 100 partitions | 0.8 x |
+            | Synced rate against synced Kafka, 100 partitions | the divisor is 0 |
+            | Synced rate against unsynced Kafka, 100 partitions | 4 x |
+
+            """);
+    assertThat(report("25", result("writes", "Tidemark", 1.0)).markdown())
+        .doesNotContain("Summary");
+  }
+
+  @Test
+  void thePlotHasAProportionalBarForEachRate(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("rates.svg");
+    SyncedPlot.save(report("25", rates("Kafka", 0, 100), rates("Tidemark", 500, 1000)), file);
+
+    var bars =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(file.toFile())
+            .getElementsByTagName("rect");
+    assertThat(IntStream.range(0, bars.getLength()).mapToObj(i -> (Element) bars.item(i)))
+        .map(bar -> bar.getAttribute("width"))
+        .containsExactly("205", "410", "0", "41");
+    assertThatThrownBy(() -> SyncedPlot.save(report("25"), file)).hasMessageContaining("no rates");
   }
 
   @Test
