@@ -3,6 +3,7 @@ package dev.tidemark.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.bench.report.Report;
+import dev.tidemark.bench.report.SyncedPlot;
 import dev.tidemark.bench.workload.Catalog;
 import dev.tidemark.bench.workload.Workload;
 import java.io.IOException;
@@ -10,9 +11,11 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command line of {@code bench/run}. */
@@ -72,7 +75,15 @@ public final class Bench implements Callable<Integer> {
   }
 
   @Command(name = "report", description = "Prints a saved JSON report as Markdown.")
-  void report(@Parameters(paramLabel = "FILE") Path file) throws IOException {
-    System.out.print(Report.read(file).markdown());
+  void report(
+      @Parameters(paramLabel = "FILE") Path file,
+      @Option(names = "--plot", paramLabel = "FILE", description = RunOptions.PLOT)
+          @Nullable Path plot)
+      throws IOException {
+    Report report = Report.read(file);
+    System.out.print(report.markdown());
+    if (plot != null) {
+      SyncedPlot.save(report, plot);
+    }
   }
 }

@@ -21,6 +21,8 @@ import picocli.CommandLine.Spec;
 final class RunOptions {
   private static final double SMOKE_SCALE = 0.02;
 
+  static final String PLOT = "Draws the rates of the synced workload into this SVG file.";
+
   @Spec(Spec.Target.MIXEE)
   @Nullable CommandSpec command;
 
@@ -98,6 +100,9 @@ final class RunOptions {
               + " other workloads.")
   @Nullable Path out;
 
+  @Option(names = "--plot", paramLabel = "FILE", description = PLOT)
+  @Nullable Path plot;
+
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
@@ -117,6 +122,9 @@ final class RunOptions {
         "--scale, --seconds and --time-limit must be above 0");
     require(warmUpSeconds == null || warmUpSeconds >= 0, "--warm-up must not be negative");
     require(partitions == null || partitions >= 3, "--partitions must be at least 3");
+    require(
+        plot == null || workloads().stream().anyMatch(one -> one.name().equals("synced")),
+        "--plot needs the synced workload; 'bench/run report' plots a saved report");
   }
 
   private void require(boolean condition, String message) {

@@ -2,6 +2,7 @@ package dev.tidemark.bench;
 
 import dev.tidemark.bench.report.Report;
 import dev.tidemark.bench.report.Result;
+import dev.tidemark.bench.report.SyncedPlot;
 import dev.tidemark.bench.rig.Checkout;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Kafka;
@@ -63,6 +64,9 @@ final class Runner {
         Rig.delete(logs);
       }
       progress("Saved " + out + (finished ? "" : "; the nodes' logs are in " + logs));
+      if (options.plot != null) {
+        SyncedPlot.save(report, options.plot);
+      }
       return finished;
     }
   }

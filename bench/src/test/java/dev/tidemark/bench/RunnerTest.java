@@ -21,8 +21,9 @@ class RunnerTest {
         .map(group -> group.stream().map(Workload::name).toList())
         .contains(
             List.of("startup"),
-            List.of("throughput", "latency", "consume", "freeze", "failover"),
+            List.of("throughput", "relay", "latency", "consume", "synced", "freeze", "failover"),
             List.of("recovery"),
+            List.of("outage"),
             List.of("testkit"));
   }
 }

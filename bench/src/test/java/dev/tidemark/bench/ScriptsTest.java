@@ -72,7 +72,13 @@ class ScriptsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"nonsense", "--pairs 0", "script compare.sh -w z", "script compare.sh -m five"})
+      strings = {
+        "nonsense",
+        "--pairs 0",
+        "latency --plot rates.svg",
+        "script compare.sh -w z",
+        "script compare.sh -m five"
+      })
   void aWrongArgumentIsAUsageError(String line) {
     CommandLine command = new Bench().commandLine().setErr(new PrintWriter(new StringWriter()));
     assertThat(command.execute(line.split(" ", -1))).isEqualTo(2);

@@ -1,6 +1,7 @@
 package dev.tidemark.bench.workload;
 
 import dev.tidemark.bench.load.Topic;
+import dev.tidemark.bench.report.Rows;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Usage;
@@ -34,7 +35,7 @@ final class Consume extends Workload {
       Usage before = cluster.usage();
       trial.record("Consuming, MB/s", megabytesPerSecond.call());
       double cpuSeconds = cluster.usage().since(before).cpuSeconds();
-      trial.record("Consuming, CPU µs/record", cpuSeconds * 1e6 / records);
+      trial.record(Rows.cpu(Rows.CONSUMING), cpuSeconds * 1e6 / records);
     }
     cluster.topics().purge(topic);
   }

@@ -2,6 +2,7 @@ package dev.tidemark.bench.workload;
 
 import dev.tidemark.bench.load.PacedWriter;
 import dev.tidemark.bench.load.Topic;
+import dev.tidemark.bench.report.Rows;
 import dev.tidemark.bench.report.Samples;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
@@ -26,7 +27,7 @@ final class Latency extends Workload {
   @Override
   void run(Trial trial) throws Exception {
     double cpuMicros = measure(trial, () -> Trial.sleep(trial.sizing.seconds(seconds)));
-    trial.record("CPU without JIT compilers, µs/record", cpuMicros);
+    trial.record(Rows.PACED_CPU, cpuMicros);
   }
 
   /**
@@ -50,6 +51,7 @@ final class Latency extends Workload {
     trial.record("Write latency p50, ms", samples.percentile(50));
     trial.record("Write latency p99, ms", samples.percentile(99));
     trial.record("Write latency p99.9, ms", samples.percentile(99.9));
+    trial.record("Steal time, % of a core", used.stealPercentOfCore());
     return used.microsWithoutJit(latenciesMs.length);
   }
 }

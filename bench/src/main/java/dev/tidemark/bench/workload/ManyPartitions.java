@@ -1,5 +1,6 @@
 package dev.tidemark.bench.workload;
 
+import dev.tidemark.bench.report.Rows;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Topics;
@@ -58,7 +59,7 @@ final class ManyPartitions extends Workload {
     startNs = System.nanoTime();
     cluster.kill(victim);
     topics.writeToEach(led, survivor, victim);
-    trial.record("Kill until its partitions acknowledge writes, s", Trial.secondsSince(startNs));
+    trial.record(Rows.MANY_PARTITIONS_FAILOVER, Trial.secondsSince(startNs));
     topics.awaitIsr(all, survivor, 2);
     startNs = System.nanoTime();
     cluster.launch(victim);

@@ -1,9 +1,12 @@
 package dev.tidemark.bench.workload;
 
+import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Product;
 import dev.tidemark.bench.rig.Rig;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** One column of the comparison, with the cluster that its workloads currently share. */
@@ -11,6 +14,7 @@ public final class Side implements AutoCloseable {
   private final String title;
   private final Product product;
   private final boolean isBaseline;
+  private final List<Topic> leftovers = new CopyOnWriteArrayList<>();
   private @Nullable Cluster shared;
 
   public Side(String title, Product product, boolean isBaseline) {
@@ -41,12 +45,32 @@ public final class Side implements AutoCloseable {
     return cluster;
   }
 
+  void deleteLater(Topic topic) {
+    leftovers.add(topic);
+  }
+
+  /** Deletes the topics that were left in the shared cluster, and waits for their files to go. */
+  void deleteLeftovers() throws Exception {
+    Cluster cluster = shared;
+    if (cluster == null) {
+      return;
+    }
+    for (Topic topic : leftovers) {
+      cluster.topics().delete(topic);
+    }
+    for (Topic topic : leftovers) {
+      cluster.await("the removal of " + topic.name(), () -> cluster.directories(topic).isEmpty());
+    }
+    leftovers.clear();
+  }
+
   /** Discards the shared cluster. The next workload starts another. */
   @Override
   public void close() {
     if (shared != null) {
       shared.close();
       shared = null;
+      leftovers.clear();
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.bench.workload;
 
 import dev.tidemark.bench.load.Tasks;
+import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.report.Result;
 import dev.tidemark.bench.rig.Checkout;
 import dev.tidemark.bench.rig.Cluster;
@@ -50,6 +51,7 @@ public final class Trial {
       Future<?> task =
           Tasks.start(
               () -> {
+                deleteLeftovers();
                 // Keeps the flush of an earlier workload's dirty pages out of the measurement.
                 rig.run("sync");
                 workload.run(this);
@@ -113,6 +115,15 @@ public final class Trial {
   Cluster cluster() throws Exception {
     return side.cluster(
         rig, Objects.requireNonNull(workload.sharedCluster()).with(sizing.config()));
+  }
+
+  /** Leaves a topic in the shared cluster until the next workload or {@link #deleteLeftovers}. */
+  void deleteLater(Topic topic) {
+    side.deleteLater(topic);
+  }
+
+  void deleteLeftovers() throws Exception {
+    side.deleteLeftovers();
   }
 
   /** Formats a cluster for this trial alone. The workload starts it. */

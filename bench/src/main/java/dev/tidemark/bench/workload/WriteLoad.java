@@ -3,7 +3,9 @@ package dev.tidemark.bench.workload;
 import dev.tidemark.bench.load.Batch;
 import dev.tidemark.bench.load.Streams;
 import dev.tidemark.bench.load.Topic;
+import dev.tidemark.bench.report.Rows;
 import dev.tidemark.bench.rig.Cluster;
+import dev.tidemark.bench.rig.Relay;
 import dev.tidemark.bench.rig.Topics;
 import dev.tidemark.bench.rig.Usage;
 import java.util.List;
@@ -31,7 +33,7 @@ record WriteLoad(
   static final WriteLoad UNBATCHED =
       new WriteLoad("Unbatched", 1, 1, 100, "none", UNLIMITED, 40, false);
   static final WriteLoad BATCHED =
-      new WriteLoad("Batched", 6, 126, 1024, "none", 500_000, 15, false);
+      new WriteLoad(Rows.BATCHED, 6, 126, 1024, "none", 500_000, 15, false);
   static final WriteLoad SMALL = new WriteLoad("Small", 6, 1200, 100, "none", 5_000_000, 20, false);
   static final WriteLoad LZ4 = new WriteLoad("lz4", 6, 126, 1024, "lz4", 1_000_000, 20, false);
   static final WriteLoad GZIP = new WriteLoad("gzip", 8, 126, 1024, "gzip", 1_000_000, 20, false);
@@ -42,7 +44,18 @@ record WriteLoad(
   private static final int SYNCING_WRITERS = 64;
   private static final long LARGE_TOPIC_BYTES = 100_000_000;
 
-  private record Round(double recordsPerSecond, double cpuMicrosPerRecord) {}
+  /** The outcome of one round. */
+  record Round(long records, double seconds, Usage used) {
+    double recordsPerSecond() {
+      return records / seconds;
+    }
+
+    /** Records the rate and the CPU cost in two rows whose titles start with {@code name}. */
+    void record(Trial trial, String name) {
+      trial.record(Rows.rate(name), recordsPerSecond());
+      trial.record(Rows.cpu(name), used.cpuSeconds() * 1e6 / records);
+    }
+  }
 
   /** Writes about that many megabytes in records of 1,000 bytes, and returns the record count. */
   static long fill(Topic topic, int megabytes) throws Exception {
@@ -75,17 +88,15 @@ record WriteLoad(
 
   void warmUp(Trial trial, Cluster cluster, String name) throws Exception {
     WarmUp.untilSteady(
-        trial, cluster, name, warmUpSecondsPerNode, () -> round(trial, cluster).recordsPerSecond);
+        trial, cluster, name, warmUpSecondsPerNode, () -> round(trial, cluster).recordsPerSecond());
   }
 
   /** Runs one round, and records it in two rows whose titles start with {@code name}. */
   void measure(Trial trial, Cluster cluster, String name) throws Exception {
-    Round round = round(trial, cluster);
-    trial.record(name + ", records/s", round.recordsPerSecond);
-    trial.record(name + ", CPU µs/record", round.cpuMicrosPerRecord);
+    round(trial, cluster).record(trial, name);
   }
 
-  private Round round(Trial trial, Cluster cluster) throws Exception {
+  Round round(Trial trial, Cluster cluster) throws Exception {
     Topics topics = cluster.topics();
     Topic topic = topics.create(partitions, 1, syncs ? Map.of("flush.messages", "1") : Map.of());
     Batch batch = Batch.of(batchRecords, valueBytes, codec);
@@ -107,6 +118,25 @@ record WriteLoad(
     } else {
       topics.delete(topic);
     }
-    return new Round(records / seconds, used.cpuSeconds() * 1e6 / records);
+    return new Round(records, seconds, used);
+  }
+
+  /** Sends a round's requests to the relay instead of to brokers. */
+  Round round(Trial trial, Relay relay) throws Exception {
+    Topic topic = relay.topic(partitions);
+    Batch batch = Batch.of(batchRecords, valueBytes, codec);
+    Usage before = relay.usage();
+    long startNs = System.nanoTime();
+    long records =
+        Streams.relay(
+            topic,
+            batch,
+            IN_FLIGHT,
+            trial.sizing.seconds(ROUND_SECONDS),
+            trial.sizing.count(maxRecords));
+    double seconds = Trial.secondsSince(startNs);
+    Usage used = relay.usage().since(before);
+    relay.purge(records / batch.count() * batch.frameBytes(topic));
+    return new Round(records, seconds, used);
   }
 }
