@@ -31,6 +31,23 @@ public final class FlushTask implements Background.Work<Boolean>, Reply<Boolean>
     return flush.isEmpty();
   }
 
+  /**
+   * Runs {@code submission}, which queues this task. If a bug makes that throw, the log fails, since
+   * no later flush could complete behind this one.
+   */
+  public void submit(Runnable submission) {
+    try {
+      submission.run();
+    } catch (RuntimeException e) {
+      if (flush.hasTruncation()) {
+        status.onTruncationFailed();
+      }
+      RuntimeException bug = status.failedUnexpectedly("flush", e);
+      complete(bug);
+      throw bug;
+    }
+  }
+
   @Override
   public Boolean run() throws IOException {
     flush.syncFiles();

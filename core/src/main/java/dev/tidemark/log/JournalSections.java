@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Frees a journal's space by syncing the segments that its frames belong to. Frames are released in
@@ -101,24 +102,24 @@ final class JournalSections {
     try {
       FlushTask task = log.flush();
       // Even an empty task is queued, because a flush that is still running may have the records.
-      port.runWithFlushes(
-          task,
-          Reply.whenDone(
-              failure -> {
-                flushesInProgress--;
-                task.complete(failure);
-                if (failure == null && log.failure() == null) {
-                  release(claim);
-                } else {
-                  abandon(claim);
-                }
-                flushMore();
-              }));
+      Reply<Boolean> reply = Reply.whenDone(failure -> onFlushed(claim, task, failure));
+      task.submit(() -> port.runWithFlushes(task, reply));
       flushesInProgress++;
       return true;
     } catch (IOException e) {
       return false; // the log has failed, and reports that itself
     }
+  }
+
+  private void onFlushed(Claim claim, FlushTask task, @Nullable Throwable failure) {
+    flushesInProgress--;
+    task.complete(failure);
+    if (failure == null && claim.mark().log.failure() == null) {
+      release(claim);
+    } else {
+      abandon(claim);
+    }
+    flushMore();
   }
 
   private void abandon(Claim claim) {

@@ -258,10 +258,8 @@ final class FollowerTruncation {
       return;
     }
     follower.onTruncated();
-    follower
-        .context()
-        .background()
-        .run(PartitionReplica.SYNCS, sync, Reply.of(sync::succeed, sync::fail, this::end));
+    Reply<Boolean> reply = Reply.of(sync::succeed, sync::fail, this::end);
+    sync.submit(() -> follower.context().background().run(PartitionReplica.SYNCS, sync, reply));
   }
 
   private void fail(Throwable failure) {

@@ -295,8 +295,9 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     // Even an empty task is queued if a sync from the previous role is still running. That sync may
     // cover all records, and the empty task behind it signals its completion.
     if (!task.isEmpty() || log.isFlushing()) {
+      Reply<Boolean> reply = Reply.whenDone(failure -> onFlushed(task, failure));
+      task.submit(() -> context.background().run(SYNCS, task, reply));
       flushing = true;
-      context.background().run(SYNCS, task, Reply.whenDone(failure -> onFlushed(task, failure)));
     } else {
       onSynced();
     }

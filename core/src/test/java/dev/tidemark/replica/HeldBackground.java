@@ -7,9 +7,13 @@ import java.util.ArrayDeque;
 /** Background work that runs only when the test says so. */
 public final class HeldBackground implements Background {
   private final ArrayDeque<Runnable> works = new ArrayDeque<>();
+  boolean throwsOnSubmission;
 
   @Override
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
+    if (throwsOnSubmission) {
+      throw new IllegalStateException("injected");
+    }
     works.add(() -> runOne(work, reply));
   }
 

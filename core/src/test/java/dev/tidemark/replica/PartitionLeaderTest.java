@@ -85,6 +85,17 @@ class PartitionLeaderTest {
   }
 
   @Test
+  void aFlushThatCannotBeQueuedFailsTheLogInsteadOfBlockingLaterOnes() throws Exception {
+    PartitionLeader leader = leader(LogConfig.defaults());
+    produce(leader, "a");
+    background.throwsOnSubmission = true;
+
+    assertThatThrownBy(leader::startFlush).hasMessage("injected");
+    assertThat(leader.log().hasFailedUnexpectedly()).isTrue();
+    assertThat(leader.log().isFlushing()).isFalse();
+  }
+
+  @Test
   void appendsDuringASyncShareTheNextSync() throws Exception {
     PartitionLeader leader = leader(LogConfig.defaults().withFlushMessages(1));
     produce(leader, "first");

@@ -223,6 +223,39 @@ class ReplicaFetcherTest {
   }
 
   @Test
+  void aSlowSyncDoesNotStopTheOtherFollowers() throws Exception {
+    brokers.followerSettings = LogConfig.defaults().withFlushMessages(1);
+    start(2);
+    respondToAll(2);
+    produce(0, "a");
+    leader.respondToFetch();
+    produce(1, "b");
+
+    timers.runNext();
+    assertThat(leader.last().maxWaitMs()).isZero();
+    leader.respondToFetch();
+    assertThat(end(1)).isEqualTo(1);
+  }
+
+  @Test
+  void aFollowerFetchesAgainAsSoonAsItsLogHasRolled() throws Exception {
+    brokers.followerSettings = LogConfig.defaults().withSegmentBytes(1024);
+    start(2);
+    followers.get(0).log().useBackground(brokers.background);
+    produce(0, "a".repeat(300));
+    respondToAll(3);
+    produce(0, "b".repeat(300));
+    leader.respondToFetch();
+    assertThat(end(0)).isEqualTo(1);
+    assertThat(leader.fetches).as("no request waits at the leader").isEmpty();
+
+    brokers.background.runNext();
+    leader.respondToFetch();
+    assertThat(end(0)).isEqualTo(2);
+    assertThat(followers.get(0).log().segmentCount()).isEqualTo(2);
+  }
+
+  @Test
   void aNewEpochIsSentToTheLeader() throws Exception {
     start(1);
     respondToAll(2);
