@@ -32,8 +32,8 @@ public final class FlushTask implements Background.Work<Boolean>, Reply<Boolean>
   }
 
   /**
-   * Runs {@code submission}, which queues this task. If a bug makes that throw, the log fails, since
-   * no later flush could complete behind this one.
+   * Runs {@code submission}, which queues this task. If a bug makes that throw, the log fails,
+   * since no later flush could complete behind this one.
    */
   public void submit(Runnable submission) {
     try {

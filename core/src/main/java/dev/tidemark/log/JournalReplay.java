@@ -120,7 +120,8 @@ public final class JournalReplay {
     } finally {
       replay.closeAll();
     }
-    deleteMarks(partition, JournalMark.allIn(partition)); // also those of a write that is still in progress
+    deleteMarks(
+        partition, JournalMark.allIn(partition)); // also those of a write that is still in progress
   }
 
   /**
