@@ -15,7 +15,7 @@ public record ShardRouteField(Share follower, Share leader) {
   private static final int BYTES = 4 * Short.BYTES;
 
   public void addTo(FetchRequestData request) {
-    if (!equals(ABSENT)) {
+    if (follower.placement().count() > 1 || leader.placement().count() > 1) {
       ByteBuffer bytes = ByteBuffer.allocate(BYTES);
       put(bytes, follower);
       put(bytes, leader);
