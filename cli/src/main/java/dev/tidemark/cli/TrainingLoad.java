@@ -28,7 +28,7 @@ final class TrainingLoad {
   private static final int SINGLE_RECORDS = 4_000;
   private static final int PASSES = 40;
 
-  /** Two fetch sizes: one that fits the socket buffer, and the client's default, which does not. */
+  /** Two fetch sizes: one that fits the socket buffer, and the client's default, which may not. */
   private static final List<String> FETCH_BYTES = List.of("16384", "1048576");
 
   private TrainingLoad() {}

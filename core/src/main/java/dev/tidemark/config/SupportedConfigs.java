@@ -65,9 +65,9 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Integer> SOCKET_REQUEST_MAX_BYTES =
       add(ConfigDefinition.ofInt("socket.request.max.bytes", 104_857_600, 1));
   public static final ConfigDefinition<Integer> SOCKET_SEND_BUFFER_BYTES =
-      add(ConfigDefinition.ofInt("socket.send.buffer.bytes", 102_400, ANY));
+      add(ConfigDefinition.ofInt("socket.send.buffer.bytes", -1, ANY));
   public static final ConfigDefinition<Integer> SOCKET_RECEIVE_BUFFER_BYTES =
-      add(ConfigDefinition.ofInt("socket.receive.buffer.bytes", 102_400, ANY));
+      add(ConfigDefinition.ofInt("socket.receive.buffer.bytes", -1, ANY));
   public static final ConfigDefinition<Integer> SOCKET_LISTEN_BACKLOG_SIZE =
       add(ConfigDefinition.ofInt("socket.listen.backlog.size", 50, 1));
   public static final ConfigDefinition<Long> CONNECTIONS_MAX_IDLE_MS =

@@ -26,6 +26,8 @@ class BrokerConfigTest {
           "broker.session.timeout.ms",
           "broker.heartbeat.interval.ms",
           "log.dir",
+          "socket.send.buffer.bytes",
+          "socket.receive.buffer.bytes",
           "queued.max.request.bytes",
           "group.consumer.assignment.interval.ms",
           "transaction.state.log.replication.factor",

@@ -10,8 +10,8 @@ import java.util.Map;
 /**
  * The limits and buffer sizes of a node's network, with Kafka's config for each.
  *
- * @param sendBufferBytes socket.send.buffer.bytes; -1 for the operating system's default
- * @param receiveBufferBytes socket.receive.buffer.bytes; -1 for the operating system's default
+ * @param sendBufferBytes socket.send.buffer.bytes; -1 lets the kernel size the buffer
+ * @param receiveBufferBytes socket.receive.buffer.bytes; -1 lets the kernel size the buffer
  * @param backlog socket.listen.backlog.size
  * @param maxRequestBytes socket.request.max.bytes: the largest frame
  * @param maxQueuedBytes queued.max.request.bytes: the memory for received frames
@@ -35,8 +35,8 @@ public record NetworkConfig(
 
   public static NetworkConfig defaults() {
     return new NetworkConfig(
-        100 << 10,
-        100 << 10,
+        -1,
+        -1,
         50,
         100 << 20,
         DEFAULT_MAX_QUEUED_BYTES,

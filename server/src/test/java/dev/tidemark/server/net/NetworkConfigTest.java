@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.BrokerConfig;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,18 @@ class NetworkConfigTest {
                 17,
                 18,
                 Map.of(InetAddress.getByName("127.0.0.2"), 19)));
+  }
+
+  @Test
+  void theKernelSizesSocketBuffersByDefault() {
+    NetworkConfig clients = NetworkConfig.of(BrokerConfig.parse(Map.of()));
+
+    assertThat(List.of(clients, clients.forNodeRequests(), NetworkConfig.defaults()))
+        .allSatisfy(
+            config -> {
+              assertThat(config.sendBufferBytes()).isEqualTo(-1);
+              assertThat(config.receiveBufferBytes()).isEqualTo(-1);
+            });
   }
 
   @Test

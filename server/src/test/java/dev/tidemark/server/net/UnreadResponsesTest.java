@@ -50,6 +50,10 @@ class UnreadResponsesTest {
   }
 
   abstract static class Cases extends ListenerFixture {
+    /** Fixed socket buffers, so that the kernel takes few unread responses on any machine. */
+    private static final NetworkConfig SMALL_BUFFERS =
+        new NetworkConfig(100 * KIB, 100 * KIB, 50, 1 << 20, 1 << 20, -1, 1000, 1000, Map.of());
+
     Cases(NettyIo io) {
       super(io);
     }
@@ -144,7 +148,7 @@ class UnreadResponsesTest {
       byte[] answer = new byte[64 * KIB];
       ByteBuffer.wrap(answer).putInt(answer.length - 4);
       listen(
-          NetworkConfig.defaults(),
+          SMALL_BUFFERS,
           new Quiet() {
             @Override
             public void onFrame(Connection connection, InboundFrame frame) {
@@ -194,7 +198,7 @@ class UnreadResponsesTest {
       byte[] answer = new byte[64 * KIB];
       ByteBuffer.wrap(answer).putInt(answer.length - 4);
       listen(
-          NetworkConfig.defaults(),
+          SMALL_BUFFERS,
           new Quiet() {
             @Override
             public void onFrame(Connection connection, InboundFrame frame) {
@@ -231,7 +235,7 @@ class UnreadResponsesTest {
       int limit = 3 * answerBytes;
       byte[] answer = new byte[answerBytes];
       ByteBuffer.wrap(answer).putInt(answer.length - 4);
-      NetworkConfig settings = NetworkConfig.defaults();
+      NetworkConfig settings = SMALL_BUFFERS;
       PendingResponses unsent = new PendingResponses(limit);
       AtomicInteger asked = new AtomicInteger();
       listen(
@@ -281,8 +285,7 @@ class UnreadResponsesTest {
       int answerBytes = 16 << 20;
       byte[] answer = new byte[answerBytes];
       ByteBuffer.wrap(answer).putInt(answer.length - 4);
-      NetworkConfig settings = // a small kernel buffer, so that every read shows
-          new NetworkConfig(100 * KIB, -1, 50, 1000, 1 << 20, -1, 1000, 1000, Map.of());
+      NetworkConfig settings = SMALL_BUFFERS;
       PendingResponses unsent = new PendingResponses(3L * answerBytes);
       AtomicReference<NettyConnection> first = new AtomicReference<>();
       AtomicInteger asked = new AtomicInteger();
