@@ -1,0 +1,111 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.tidemark.virtual.DiskFaults;
+import dev.tidemark.virtual.FakeShard;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A roll or rename that fails in the background does no more harm than one on the shard. */
+class BackgroundFilesFailureTest {
+  private static final String VALUE = "x".repeat(300);
+
+  private final LogFixture fixture = new LogFixture();
+  private final FakeShard shard = new FakeShard(fixture.clock, 1);
+
+  private PartitionLog open(boolean inBackground) throws Exception {
+    PartitionLog log = fixture.open();
+    if (inBackground) {
+      log.useBackground(shard);
+    }
+    return log;
+  }
+
+  /** Three segments. Retention removes the first, and then fails to rename the second. */
+  private List<String> failSecondRetention(PartitionLog log) throws Exception {
+    for (int i = 0; i < 3; i++) {
+      log.roll();
+      fixture.append(log, 0, VALUE);
+    }
+    log.advanceLogStartOffset(1, 3);
+    log.deleteOldSegments(3);
+    shard.runAll();
+    List<String> removed = log.takeFilesToDelete();
+    log.advanceLogStartOffset(2, 3);
+    fixture.disk.faults().failNext(DiskFaults.Change.DELETE, 0);
+    Throwable unused = catchThrowable(() -> log.deleteOldSegments(3));
+    shard.runAll();
+    assertThat(log.failure()).startsWith("retention failed");
+    return removed;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void segmentsThatWereRemovedEarlierCanStillBeDeleted(boolean inBackground) throws Exception {
+    PartitionLog log = open(inBackground);
+    List<String> removed = failSecondRetention(log);
+
+    assertThatCode(() -> log.dir().delete(removed.get(0))).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readCommittedGoesOnAfterRetentionHasFailed(boolean inBackground) throws Exception {
+    PartitionLog log = open(inBackground);
+    List<String> unused = failSecondRetention(log);
+
+    assertThat(log.abortedTransactions(2, 3)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readsGoOnAfterTheFirstRenameOfACompactionHasFailed(boolean inBackground) throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = open(inBackground);
+    for (String value : List.of("old", "new")) {
+      log.append(Batches.keyed(-1, -1, -1, false, 0, "key", value), 0, AppendOrigin.CLIENT);
+    }
+    log.roll();
+    log.append(Batches.keyed(-1, -1, -1, false, 0, "other", "value"), 0, AppendOrigin.CLIENT);
+    log.flushAndWait();
+    Cleaner cleaner =
+        log.compaction()
+            .clean(log.compaction().dirtySection(-1, 3), new CleanerBounds(1 << 16, 0.9, 1 << 12));
+    while (cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY) {
+      assertThat(log.failure()).isNull();
+    }
+    fixture.disk.faults().failNext(DiskFaults.Change.RENAME, 0);
+    Throwable unused = catchThrowable(() -> log.compaction().replaceSegments(cleaner.takeReady()));
+    shard.runAll();
+    assertThat(log.failure()).startsWith("compaction failed");
+
+    assertThat(JournalFixture.values(log)).endsWith("new", "value");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void aTruncationThatFinishesAFailingRollLeavesNoGap(int filesCreated) throws Exception {
+    fixture.settings = fixture.settings.withSegmentBytes(1024);
+    PartitionLog log = open(true);
+    fixture.append(log, 0, VALUE);
+    fixture.append(log, 0, VALUE);
+    log.flushAndWait();
+    assertThatThrownBy(() -> log.appendReplicated(fixture.replicated(2, 0, VALUE), true))
+        .isInstanceOf(SegmentRollingException.class);
+    fixture.disk.faults().failNext(DiskFaults.Change.CREATE, filesCreated);
+    Throwable unused = catchThrowable(() -> log.truncateTo(1));
+    fixture.disk.faults().failNext(DiskFaults.Change.CREATE, -1);
+    shard.runAll();
+    fixture.disk.processKill();
+
+    LogOpenOptions sameBoot = new LogOpenOptions(false, 0, 0).withAllWrites();
+    PartitionLog reopened =
+        PartitionLog.open(log.id(), fixture.dir(), fixture.settings, sameBoot, fixture.clock);
+    assertThat(reopened.logEndOffset()).isBetween(1L, 2L);
+  }
+}

@@ -1,0 +1,194 @@
+package dev.tidemark.log;
+
+import static dev.tidemark.log.JournalFixture.FILE;
+import static dev.tidemark.log.JournalFixture.id;
+import static dev.tidemark.log.JournalFixture.values;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.virtual.DiskFaults;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The journal keeps its promises when a second fault or a config change meets the first. */
+class JournalDoubleFaultTest {
+  private static final int SMALL = 40_000;
+  private static final int LARGE = 4 << 20;
+  private static final String SEGMENT = FileNames.of(0, FileNames.LOG);
+
+  @Test
+  void aCleanShutdownKeepsTheJournalOfPagesThatTheKernelDropped() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    node.write(log, "acknowledged");
+    node.disk.dropUnsyncedPages(log.dir().path() + "/" + SEGMENT);
+
+    if (closesCleanly(log)) {
+      assertThat(node.logDir.journal().tryToRemove()).isTrue();
+    }
+    node.restartAfterPowerLoss(1);
+
+    assertThat(values(node.open(0))).endsWith("acknowledged");
+  }
+
+  @Test
+  void aTruncationAfterSyncingWasTurnedOffIsNotTakenForALoss() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    node.write(log, "truncated");
+    log.updateConfig(LogConfig.defaults());
+    log.truncateTo(2);
+
+    node.disk.processKill();
+    node.start();
+
+    assertThat(node.expectedEnd(0)).isLessThanOrEqualTo(node.open(0).logEndOffset());
+  }
+
+  @Test
+  void aTruncationWhileAnOldJournalIsKeptIsNotTakenForALoss() throws Exception {
+    JournalFixture node = startWithUnrestoredLog();
+    // A broker attaches no journal to its logs while the old one is kept.
+    Directory dir = node.data().directory(id(1).dirName());
+    PartitionLog.open(id(1), dir, node.config, LogOpenOptions.unknown(), node.shard.clock())
+        .truncateTo(2);
+
+    node.restartAfterPowerLoss(2);
+
+    assertThat(node.expectedEnd(1)).isLessThanOrEqualTo(node.open(1).logEndOffset());
+  }
+
+  @Test
+  void aRepeatedReplayDoesNotTakeAnInterruptedTruncationForALoss() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    log.roll();
+    log.flushAndWait();
+    node.write(log, "truncated");
+    FlushTask unused = log.truncateToAsync(1, null);
+    node.disk.processKill();
+    JournalReplay.Outcome first = JournalReplay.atStartup(node.data(), List.of(), true);
+    assertThat(first.failed()).isEmpty();
+    assertThat(node.expectedEnd(0)).isZero();
+
+    node.restartAfterPowerLoss(1); // before the journal was emptied
+
+    assertThat(node.expectedEnd(0)).isLessThanOrEqualTo(node.open(0).logEndOffset());
+  }
+
+  @Test
+  void theJournalIsUsableAgainOnceTheLastLogIsRestored() throws Exception {
+    JournalFixture node = startWithUnrestoredLog();
+
+    JournalReplay.beforeReopening(node.data(), id(0));
+    assertThat(values(node.open(0))).endsWith("first");
+    node.shard.advance(3_600_000);
+
+    assertThat(node.logDir.journal().isUsable()).isTrue();
+  }
+
+  @Test
+  void framesWithoutEntriesDoNotFillTheJournalForGood() throws Exception {
+    JournalFixture node = new JournalFixture(SMALL);
+    PartitionLog log = node.openAndWarm(0);
+    for (int i = 0; i < 20; i++) {
+      node.shard.hold(Journal.QUEUE);
+      node.write(log, "truncated before it is copied");
+      log.truncateTo(2);
+      node.shard.release();
+      node.shard.runAll();
+    }
+    node.shard.advance(3_600_000);
+
+    node.write(log, "journaled");
+
+    assertThat(log.syncedEndOffset()).isLessThan(log.durableEndOffset());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 4096, 4150, 16_384})
+  void aShortenedJournalIsNoticedWhereverItEnds(int bytes) throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    for (int i = 0; i < 20; i++) {
+      node.write(log, "value " + i);
+    }
+    node.disk.powerLoss(1);
+    try (LogFile file = node.data().open(FILE, Directory.OpenMode.READ_WRITE)) {
+      file.truncate(bytes);
+    }
+    node.start();
+
+    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  @Test
+  void anUnreadableJournalCountsAsDamaged() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    node.write(node.openAndWarm(0), "acknowledged");
+    node.disk.powerLoss(1);
+    Directory withBadSector =
+        new ForwardingDirectory(node.data()) {
+          @Override
+          Directory ready() {
+            return dir;
+          }
+
+          @Override
+          public LogFile open(String name, OpenMode mode) throws IOException {
+            if (name.equals(FILE) && mode == OpenMode.READ) {
+              throw new IOException("Input/output error");
+            }
+            return dir.open(name, mode);
+          }
+        };
+
+    assertThat(JournalReplay.atStartup(withBadSector, List.of(), true).damage()).isNotNull();
+    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  @Test
+  void aDamagedJournalMarksAPartitionThatWasMovedByHand() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    node.write(node.openAndWarm(0), "acknowledged");
+    node.disk.powerLoss(1);
+    Directory from = node.data().directory("orders-0");
+    Directory second = node.disk.root().directory("second");
+    Directory to = second.directory("orders-0");
+    to.create();
+    for (String name : from.list()) {
+      to.writeAtomically(name, from.readAll(name));
+    }
+    node.data().delete("orders-0");
+    node.disk.rot(node.data().path() + "/" + FILE, 3);
+    node.otherLogDirs.add(second);
+    node.start();
+
+    assertThat(ExpectedEndMarker.read(to)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  /** Two logs with three records each, of which the replay could write only to the second. */
+  private static JournalFixture startWithUnrestoredLog() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    node.write(node.openAndWarm(0), "first");
+    node.write(node.openAndWarm(1), "second");
+    node.disk.powerLoss(1);
+    node.disk.faults().failNext(DiskFaults.Change.WRITE, 0);
+    node.start();
+    assertThat(node.logDir.journal().isUsable()).isFalse();
+    return node;
+  }
+
+  private static boolean closesCleanly(PartitionLog log) {
+    try {
+      log.close(true);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
