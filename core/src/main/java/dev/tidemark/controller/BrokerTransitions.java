@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -159,9 +160,21 @@ final class BrokerTransitions {
     return broker.cloneWith(Optional.empty(), Optional.empty(), Optional.of(ids), Optional.empty());
   }
 
-  /** Removes the broker from all ISRs, and so from all leaderships. */
+  /**
+   * Removes the broker from all ISRs, and so from all leaderships. The partitions that it leads
+   * come first, since they serve no client until their batch commits.
+   */
   static boolean leaveIsrs(MetadataDraft draft, int brokerId) {
+    List<PartitionKey> led = new ArrayList<>();
+    List<PartitionKey> followed = new ArrayList<>();
     for (PartitionKey key : draft.index().of(brokerId)) {
+      (draft.leader(key) == brokerId ? led : followed).add(key);
+    }
+    return leaveIsrs(draft, brokerId, led) && leaveIsrs(draft, brokerId, followed);
+  }
+
+  private static boolean leaveIsrs(MetadataDraft draft, int brokerId, List<PartitionKey> keys) {
+    for (PartitionKey key : keys) {
       if (isLeaving(draft, key, brokerId)) {
         if (draft.isFull()) {
           return false;

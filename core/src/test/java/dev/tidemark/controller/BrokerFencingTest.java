@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.BrokerControlConfig;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,33 @@ class BrokerFencingTest {
     assertThat(partition.leader).isEqualTo(2);
     assertThat(partition.leaderEpoch).isEqualTo(1);
     assertThat(cluster.isr("t")).containsExactly(2, 3);
+  }
+
+  @Test
+  void a_fencing_of_several_batches_replaces_the_leaders_in_the_first() {
+    int half = MetadataDraft.MAX_CHANGES / 2;
+    List<List<Integer>> assignment = new ArrayList<>(Collections.nCopies(half, List.of(2, 1)));
+    assignment.add(List.of(1, 2));
+    cluster.create("a", assignment);
+    cluster.create("b", assignment);
+    cluster.advance(ControlledCluster.SESSION_MS - 1_000, 2, 3);
+    cluster.log.hold();
+    for (int ms = 0; ms < 1_000 && cluster.log.heldCommits() == 0; ms++) {
+      cluster.control.advance(1);
+    }
+
+    cluster.log.releaseOne();
+    cluster.data.runAll();
+
+    assertThat(cluster.broker(1).fenced()).isFalse();
+    assertThat(cluster.partition("a", half).leader).isEqualTo(2);
+    assertThat(cluster.partition("b", half).leader).isEqualTo(2);
+
+    cluster.log.releaseAll();
+    cluster.data.runAll();
+    assertThat(cluster.broker(1).fenced()).isTrue();
+    assertThat(cluster.partition("a", half - 1).isr).containsExactly(2);
+    assertThat(cluster.partition("b", half - 1).isr).containsExactly(2);
   }
 
   @Test
