@@ -1,11 +1,13 @@
 package dev.tidemark.controller;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,19 +53,28 @@ final class PartitionIndex {
     PartitionDeltas.forEach(
         delta,
         (key, before, after) -> {
+          int[] replicasBefore = before == null ? Replicas.NONE : before.replicas;
+          int[] replicasAfter = after == null ? Replicas.NONE : after.replicas;
+          if (!Arrays.equals(replicasBefore, replicasAfter)) {
+            removeReplicas(key, replicasBefore);
+            addReplicas(key, replicasAfter);
+          }
           if (before != null) {
-            remove(key, before);
+            removeState(key, before);
           }
           if (after != null) {
-            add(key, after);
+            addState(key, after);
           }
         });
   }
 
-  private void add(PartitionKey key, PartitionRegistration state) {
-    for (int replica : state.replicas) {
+  private void addReplicas(PartitionKey key, int[] replicas) {
+    for (int replica : replicas) {
       byReplica.computeIfAbsent(replica, id -> new TreeSet<>()).add(key);
     }
+  }
+
+  private void addState(PartitionKey key, PartitionRegistration state) {
     if (!state.hasLeader()) {
       leaderless.add(key);
     } else {
@@ -77,8 +88,8 @@ final class PartitionIndex {
     }
   }
 
-  private void remove(PartitionKey key, PartitionRegistration state) {
-    for (int replica : state.replicas) {
+  private void removeReplicas(PartitionKey key, int[] replicas) {
+    for (int replica : replicas) {
       NavigableSet<PartitionKey> keys = byReplica.get(replica);
       if (keys != null) {
         keys.remove(key);
@@ -87,6 +98,9 @@ final class PartitionIndex {
         }
       }
     }
+  }
+
+  private void removeState(PartitionKey key, PartitionRegistration state) {
     if (state.hasLeader()) {
       leaderships.merge(state.leader, -1, PartitionIndex::sumOrNull);
     }

@@ -62,6 +62,7 @@ class PartitionIndexTest {
   void the_index_follows_leader_changes() {
     create();
     commit(change().setLeader(2));
+    assertThat(index.of(1)).containsExactly(KEY);
     assertThat(index.leaderships(1)).isZero();
     assertThat(index.leaderships(2)).isEqualTo(1);
     assertThat(index.notPreferred()).containsExactly(KEY);
