@@ -152,6 +152,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       flush();
       return;
     }
+    if (network.sendsImmediately() && !awaitsDrain) {
+      writer.flush(); // the listener still gets onDrained after its event
+    }
     needsFlush = true;
     if (!inBurst && !flushScheduled) {
       flushScheduled = true;

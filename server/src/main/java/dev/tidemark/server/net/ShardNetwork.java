@@ -18,6 +18,7 @@ public final class ShardNetwork {
   private final FrameMemory memory;
   private final PendingResponses unsent;
   private final ByteBuf scratch;
+  private boolean sendsImmediately;
 
   public ShardNetwork(NettyShard shard, NetworkConfig config) {
     this(
@@ -72,6 +73,18 @@ public final class ShardNetwork {
         config.maxConnections(),
         config.maxConnectionsPerIp(),
         config.maxConnectionsPerIpOverrides());
+  }
+
+  /**
+   * Writes each frame to its socket when it is sent, not after the event, for a shard with few
+   * frames and long events. Call before any connection is accepted.
+   */
+  public void sendImmediately() {
+    sendsImmediately = true;
+  }
+
+  boolean sendsImmediately() {
+    return sendsImmediately;
   }
 
   /** Reports the memory metrics. Called on the shard. */

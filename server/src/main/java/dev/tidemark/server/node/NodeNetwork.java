@@ -144,6 +144,9 @@ final class NodeNetwork {
         (controllers.isEmpty() ? clients : networks(List.of(control), limits)).get(0);
     for (ListenerAddress address : controllers) {
       ShardNetwork nodes = networks(List.of(control), limits.forNodeRequests()).get(0);
+      // Otherwise followers would learn of a commit only after this node has applied the batch and
+      // decided the next one.
+      nodes.sendImmediately();
       OnShard onControl =
           new OnShard(
               new ConnectionAdmission(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.InboundFrame;
 import dev.tidemark.server.fs.FileDescriptors;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,6 +14,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,28 @@ class ConnectionsTest {
   abstract static class Cases extends ListenerFixture {
     Cases(NettyIo io) {
       super(io);
+    }
+
+    @Test
+    void aNetworkThatSendsImmediatelyDoesNotWaitForTheEndOfTheEvent() throws Exception {
+      CompletableFuture<Boolean> received = new CompletableFuture<>();
+      ShardNetwork immediate = new ShardNetwork(shard(), NetworkConfig.defaults());
+      immediate.sendImmediately();
+      listen(
+          immediate,
+          accepted ->
+              new Quiet() {
+                @Override
+                public void onFrame(Connection connection, InboundFrame frame) {
+                  new Echo().onFrame(connection, frame);
+                  received.join();
+                }
+              });
+      try (Socket socket = connect()) {
+        assertThat(echoOf(socket)).hasSize(10);
+      } finally {
+        received.complete(true);
+      }
     }
 
     @Test
