@@ -227,8 +227,7 @@ final class Segment {
     }
     return size > config.segmentBytes() - bytes
         || lastOffset - baseOffset > Integer.MAX_VALUE
-        || isFull(offsetIndex().entries, OffsetIndex.ENTRY_BYTES, config.indexBytes())
-        || isFull(timeIndex().entries, TimeIndex.ENTRY_BYTES, config.indexBytes())
+        || isAnIndexFull(config.indexBytes())
         || age(newestTimestampMs, nowMs) > config.rollMs() - jitterMs(config);
   }
 
@@ -241,8 +240,19 @@ final class Segment {
     return bound <= 0 ? 0 : Math.floorMod(path().hashCode() * GOLDEN, bound);
   }
 
-  private static boolean isFull(IndexFile index, int entryBytes, int maxBytes) throws IOException {
-    return index.count() >= Math.max(1, maxBytes / entryBytes - 1);
+  /**
+   * An index has at most one entry per batch, and one from {@link #seal}. A small segment thus
+   * needs no count of its entries, which takes system calls once its files have been closed.
+   */
+  private boolean isAnIndexFull(int maxBytes) throws IOException {
+    int maxTimeEntries = maxEntries(TimeIndex.ENTRY_BYTES, maxBytes); // the lower of the two limits
+    return size / BatchHeader.SIZE + 1 >= maxTimeEntries
+        && (offsetIndex().entries.count() >= maxEntries(OffsetIndex.ENTRY_BYTES, maxBytes)
+            || timeIndex().entries.count() >= maxTimeEntries);
+  }
+
+  private static int maxEntries(int entryBytes, int maxBytes) {
+    return Math.max(1, maxBytes / entryBytes - 1);
   }
 
   private long age(long newestTimestampMs, long nowMs) throws IOException {

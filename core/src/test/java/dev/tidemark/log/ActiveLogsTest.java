@@ -2,8 +2,11 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Directory;
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -71,6 +74,22 @@ class ActiveLogsTest {
       assertThat(active.openCount()).isLessThanOrEqualTo(MAX_OPEN);
     }
     runPeriodicWork();
+  }
+
+  @Test
+  void aSmallIdleSegmentDecidesNotToRollWithoutLoadingItsIndexes() throws Exception {
+    Directory dir = disk.root().directory("small-0");
+    dir.create();
+    Segment segment = new Segment(dir, 0, 0, clock.wallMs());
+    ByteBuffer batch = Batches.plain(clock.wallMs(), "v");
+    segment.create();
+    segment.write(batch.duplicate());
+    segment.onAppended(new BatchHeader().wrap(batch, batch.position()), 4096);
+    segment.close();
+
+    assertThat(segment.mustRoll(100, 1, clock.wallMs(), LogConfig.defaults(), clock.wallMs()))
+        .isFalse();
+    assertThat(segment.hasOpenFiles()).isFalse();
   }
 
   @Test
