@@ -12,6 +12,12 @@ public record HeapBudget(long maxBytes) {
 
   private static final int PRODUCER_BYTES = 256;
 
+  private static final int HEAP_BYTES_PER_OPEN_LOG = 64 << 10;
+  private static final int MIN_OPEN_LOGS = 2_000;
+
+  /** Bounds the event that closes the files of idle logs. */
+  private static final int MAX_OPEN_LOGS = 10_000;
+
   public long groupBytes() {
     return maxBytes / 4;
   }
@@ -23,6 +29,12 @@ public record HeapBudget(long maxBytes) {
   /** The limit on producer states. A producer counts once for each partition that it wrote to. */
   public long maxProducers() {
     return maxBytes / 4 / PRODUCER_BYTES;
+  }
+
+  /** The limit on logs with open files, across all shards. Beyond it, some close their files. */
+  public int maxOpenLogs() {
+    long fitting = maxBytes / HEAP_BYTES_PER_OPEN_LOG;
+    return (int) Math.max(MIN_OPEN_LOGS, Math.min(MAX_OPEN_LOGS, fitting));
   }
 
   long dedupeBufferBytes() {

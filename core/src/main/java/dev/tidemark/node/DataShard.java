@@ -95,7 +95,8 @@ final class DataShard {
     this.shard = shards.shard(shards.here());
     this.dialer = dialer;
     this.view = view;
-    this.partitions = new Partitions(view, shards.placement().share(shards.here()));
+    this.partitions =
+        new Partitions(view, shards.placement().share(shards.here()), config.heap().maxOpenLogs());
     this.quotas = node.quotas.forShard(() -> view.image().clientQuotas());
     this.requestMetrics = new RequestMetrics(shard.clock());
     this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());

@@ -35,11 +35,6 @@ import org.jspecify.annotations.Nullable;
  * error for a partition that is not served here. Owned by the data shard.
  */
 public final class Partitions implements LedPartitions {
-  /**
-   * The limit on logs with open files, across all shards. Beyond it, some logs close their files.
-   */
-  private static final int MAX_OPEN_LOGS = 2000;
-
   /** Beyond this many changed partitions, all partitions count as changed. */
   private static final int MAX_TRACKED_CHANGES = 1000;
 
@@ -62,16 +57,21 @@ public final class Partitions implements LedPartitions {
   /** An assigned partition that cannot be served, and the reason. */
   private record Offline(LogId id, String reason) {}
 
-  /** {@code view} supplies the topics that are hosted elsewhere. */
-  public Partitions(MetadataView view, Share share) {
+  /**
+   * Creates a shard without replicas.
+   *
+   * @param view supplies the topics that are hosted elsewhere
+   * @param maxOpenLogs the limit on logs with open files, across all shards
+   */
+  public Partitions(MetadataView view, Share share, int maxOpenLogs) {
     this.view = view;
     this.share = share;
-    this.activeLogs = new ActiveLogs(MAX_OPEN_LOGS / share.placement().count());
+    this.activeLogs = new ActiveLogs(maxOpenLogs / share.placement().count());
   }
 
-  /** For a broker with one data shard. */
+  /** For one data shard, without a limit on open logs. */
   public Partitions(MetadataView view) {
-    this(view, Share.ALL);
+    this(view, Share.ALL, Integer.MAX_VALUE);
   }
 
   /** The partitions that this shard owns. */

@@ -29,6 +29,13 @@ class HeapBudgetTest {
   }
 
   @Test
+  void theLimitOnOpenLogsFollowsTheHeapWithinBounds() {
+    assertThat(new HeapBudget(64 << 20).maxOpenLogs()).isEqualTo(2_000);
+    assertThat(new HeapBudget(512 << 20).maxOpenLogs()).isEqualTo(8_192);
+    assertThat(HeapBudget.UNLIMITED.maxOpenLogs()).isEqualTo(10_000);
+  }
+
+  @Test
   void shortLivedProducersStayWithinTheirShare() {
     for (int id = 0; id < 3 * heap.maxProducers(); id++) {
       assertThat(produce(0, id, 0)).isEqualTo(Errors.NONE);
