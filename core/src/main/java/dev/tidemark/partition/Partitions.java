@@ -47,6 +47,7 @@ public final class Partitions implements LedPartitions {
   private final ArrayDeque<HostedTopic> topicsWithPending = new ArrayDeque<>();
   private Function<AssignedLog, @Nullable HostedReplica> replicaFactory = log -> null;
   private Consumer<Runnable> afterCreation = Runnable::run;
+  private Consumer<HostedReplica> deferredRoles = replica -> {};
   private final TopicStats stats = new TopicStats(null);
   private final Set<LogId> changed = new LinkedHashSet<>();
   private final CheckpointRequests checkpointRequests = new CheckpointRequests();
@@ -167,6 +168,21 @@ public final class Partitions implements LedPartitions {
     afterCreation = newLogs::afterCreation;
   }
 
+  void setDeferredRoles(Consumer<HostedReplica> applyIfDeferred) {
+    deferredRoles = applyIfDeferred;
+  }
+
+  /**
+   * Gives a replica its new role now if that waits for a later slice of {@link ReplicaUpdates}.
+   * Must not be called from a callback of the replica, since its role may end.
+   */
+  void applyDeferredRole(String topic, int partition) {
+    HostedReplica replica = replica(topic, partition);
+    if (replica != null) {
+      deferredRoles.accept(replica);
+    }
+  }
+
   /** Runs {@code action} once new partitions have their directories or are offline. */
   public void afterCreation(Runnable action) {
     afterCreation.accept(action);
@@ -248,7 +264,7 @@ public final class Partitions implements LedPartitions {
   public String missingReason(String topic, int partition) {
     Offline one = offline.get(topic + "-" + partition);
     return one == null
-        ? "%s-%d is not served by this broker".formatted(topic, partition)
+        ? topic + "-" + partition + " is not served by this broker"
         : "%s-%d is offline: %s".formatted(topic, partition, one.reason());
   }
 

@@ -31,7 +31,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
  * <p>A change that removes a replica or affects a leader is applied immediately, because the broker
  * then reports this metadata offset as applied. Followers switch to a new leader, or become the
  * leader, a limited number per event. To the rest of the protocol, that delay looks like metadata
- * arriving late.
+ * arriving late. A Produce request ends the delay for its partitions, since clients may already
+ * have the new leader from another broker.
  */
 final class ReplicaUpdates {
   /** Role changes of followers per event. */
@@ -59,6 +60,7 @@ final class ReplicaUpdates {
     this.roles = roles;
     this.withdrawals = withdrawals;
     this.deletion = deletion;
+    partitions.setDeferredRoles(this::applyIfDeferred);
   }
 
   /** Deletions come first, because a recreated topic reuses its directory names. */
@@ -146,14 +148,17 @@ final class ReplicaUpdates {
 
   private void applySlice() {
     for (int i = 0; i < SLICE && !deferred.isEmpty(); i++) {
-      HostedReplica replica = deferred.iterator().next();
-      deferred.remove(replica);
-      if (replica.role() != null) { // otherwise it was deleted or went offline
-        roles.apply(replica);
-      }
+      applyIfDeferred(deferred.iterator().next());
     }
     if (!deferred.isEmpty()) {
       shard.execute(this::applySlice);
+    }
+  }
+
+  private void applyIfDeferred(HostedReplica replica) {
+    // A replica without a role was deleted or went offline.
+    if (deferred.remove(replica) && replica.role() != null) {
+      roles.apply(replica);
     }
   }
 
