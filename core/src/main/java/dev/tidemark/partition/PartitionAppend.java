@@ -122,10 +122,11 @@ final class PartitionAppend implements WaitingAcknowledgement {
       fail(Errors.INVALID_REQUEST, "the request names this partition more than once");
       return null;
     }
-    PartitionLeader leader =
-        Uuid.ZERO_UUID.equals(batch.topicId())
-            ? partitions.serving(topic, index)
-            : partitions.serving(batch.topicId(), index);
+    PartitionLeader leader = serving(topic, index);
+    if (leader == null) {
+      partitions.applyDeferredRole(topic, index);
+      leader = serving(topic, index);
+    }
     if (leader == null || leader.isStopped()) {
       failBeforeRetry(partitions.missing(topic, index), partitions.missingReason(topic, index));
       return null;
@@ -135,6 +136,12 @@ final class PartitionAppend implements WaitingAcknowledgement {
       return null;
     }
     return leader;
+  }
+
+  private @Nullable PartitionLeader serving(String topic, int index) {
+    return Uuid.ZERO_UUID.equals(batch.topicId())
+        ? partitions.serving(topic, index)
+        : partitions.serving(batch.topicId(), index);
   }
 
   /** Returns false if the append continues after work in the background. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class LargeFailoverTest {
@@ -28,5 +29,26 @@ class LargeFailoverTest {
     assertThat(leaders(cluster.broker(2))).isLessThan(PARTITIONS / 2);
     cluster.runForMs(10);
     assertThat(leaders(cluster.broker(2))).isEqualTo(PARTITIONS);
+  }
+
+  @Test
+  void aWriteDoesNotWaitForTheSliceOfItsPartition() throws IOException {
+    int ahead = 2_000;
+    ClusterDriver cluster = new ClusterDriver(1, 3);
+    cluster.create("wide", ahead, List.of(1, 2, 3));
+    cluster.create("zlast", List.of(1, 2, 3)); // roles change in the order of the topic names
+    cluster.await(() -> leaders(cluster.broker(1)) == ahead + 1);
+    cluster.await(() -> cluster.follows(2, "zlast", 1));
+    assertThat(cluster.produceAll(2, "zlast", "early")).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    cluster.broker(1).kill();
+    cluster.await(() -> cluster.leads(2, "wide"));
+
+    ClusterDriver.Exchange write = cluster.produce(2, "zlast", -1, 5_000, "v");
+
+    cluster.await(() -> cluster.leads(2, "zlast"));
+    assertThat(leaders(cluster.broker(2))).isLessThan(ahead);
+    assertThat(cluster.awaitResult(write)).isEqualTo(Errors.NONE);
+    cluster.await(() -> leaders(cluster.broker(2)) == ahead + 1);
+    assertThat(cluster.read(2, "zlast")).containsExactly("v");
   }
 }
