@@ -7,6 +7,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,11 @@ final class BackgroundFiles {
 
   /** Not the queue of the flushes, in which an append would wait behind other logs' syncs. */
   private static final String QUEUE = "segments";
+
+  enum Renaming {
+    RETENTION,
+    COMPACTION
+  }
 
   private final PartitionLog log;
   private final LogStatus status;
@@ -95,7 +101,7 @@ final class BackgroundFiles {
   }
 
   /** Starts renames that the log's state already reflects. A failure fails the log. */
-  void rename(String operation, List<Segment> segments, DeferredRenames.Step step) {
+  void rename(Renaming operation, List<Segment> segments, DeferredRenames.Step step) {
     DeferredRenames dir = log.state().dir;
     dir.defer(segments, step);
     background.run(
@@ -104,13 +110,19 @@ final class BackgroundFiles {
           dir.finish();
           return dir;
         },
-        Reply.onFailure(
-            failure -> {
-              if (failure instanceof RuntimeException bug) {
-                onBug(operation, bug);
-              }
-              IOException unused =
-                  status.failedHalfway(operation, new IOException(failure.getMessage(), failure));
-            }));
+        Reply.onFailure(failure -> onRenameFailed(operation, failure)));
+  }
+
+  private void onRenameFailed(Renaming operation, Throwable failure) {
+    String name = operation.name().toLowerCase(Locale.ROOT);
+    if (failure instanceof RuntimeException bug) {
+      onBug(name, bug);
+    }
+    IOException cause = new IOException(failure.getMessage(), failure);
+    // Only compaction leaves segments in the log whose files may not match.
+    IOException unused =
+        operation == Renaming.COMPACTION
+            ? status.failedHalfway(name, cause)
+            : status.failed(name, cause);
   }
 }

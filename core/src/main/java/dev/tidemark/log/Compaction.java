@@ -232,7 +232,8 @@ public final class Compaction {
       state.compactionProgress.onPurged();
     }
     List<String> snapshots = removeSnapshots(end);
-    state.rename("compaction", sources, dir -> swapFiles(dir, cleaned, snapshots));
+    state.rename(
+        BackgroundFiles.Renaming.COMPACTION, sources, dir -> swapFiles(dir, cleaned, snapshots));
     return true;
   }
 

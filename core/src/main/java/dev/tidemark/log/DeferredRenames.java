@@ -23,7 +23,7 @@ final class DeferredRenames extends ForwardingDirectory {
     final Step step;
     volatile boolean isDone;
     boolean hasStarted;
-    @Nullable IOException failure;
+    volatile @Nullable IOException failure;
 
     Pending(List<String> baseOffsets, Step step) {
       this.baseOffsets = baseOffsets;
@@ -72,6 +72,16 @@ final class DeferredRenames extends ForwardingDirectory {
             : new IOException(cause.getMessage(), cause);
       }
     }
+  }
+
+  boolean hasFailed() {
+    return steps.stream().anyMatch(pending -> pending.failure != null);
+  }
+
+  /** Removed segments can be deleted even after a step has failed, since that frees space. */
+  @Override
+  public void delete(String name) throws IOException {
+    (name.endsWith(FileNames.DELETED) && hasFailed() ? dir : ready()).delete(name);
   }
 
   @Override

@@ -291,14 +291,14 @@ public final class Journal {
 
   /** A group that is being written belongs to the next section, as it is beyond the ring's end. */
   private void maybeSeal(Open journal) {
-    if (isStopped || journal.sections().isCurrentEmpty()) {
+    if (isStopped) {
       return;
     }
     if (isSectionOld || journal.ring().isHalfRingAfter(sectionStart)) {
       isSectionOld = false;
       sectionStart = journal.ring().end();
       journal.sections().seal(sectionStart);
-    } else if (!isSectionTimerSet) {
+    } else if (!isSectionTimerSet && !journal.sections().isCurrentEmpty()) {
       JournalRing.Point timed = sectionStart;
       shard.timers().schedule(MAX_SECTION_MS, () -> onSectionTimer(journal, timed));
       isSectionTimerSet = true;

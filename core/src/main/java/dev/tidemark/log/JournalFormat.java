@@ -1,13 +1,16 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.LogFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of a journal file: a {@link Header} in the first block, and then a ring of frames. A
- * frame is a {@link Frame} header followed by {@link JournalEntry entries}. It starts at a block
- * boundary, so that a torn write cannot damage an earlier frame. Numbers are big-endian.
+ * The layout of a journal file: a {@link Header} and a {@link MinSize} in the first block, and then
+ * a ring of frames. A frame is a {@link Frame} header followed by {@link JournalEntry entries}. It
+ * starts at a block boundary, so that a torn write cannot damage an earlier frame. Numbers are
+ * big-endian.
  */
 final class JournalFormat {
   static final int BLOCK_BYTES = 4096;
@@ -58,22 +61,47 @@ final class JournalFormat {
   }
 
   /**
-   * The header of a frame. Its last three fields let a replay tell damage from an interrupted
-   * write.
+   * The size that the file is known to have, which reveals a shortened one. It is apart from the
+   * header because it is overwritten, and so may be damaged by a failed write.
+   */
+  record MinSize(long bytes) {
+    static final int END = Header.BYTES + Long.BYTES + Integer.BYTES;
+    static final MinSize EMPTY = new MinSize(END);
+
+    ByteBuffer encode() {
+      ByteBuffer field = ByteBuffer.allocate(END - Header.BYTES).putLong(bytes);
+      return field.putInt(crcOf(field, 0, Long.BYTES)).flip();
+    }
+
+    /** Reads the field from the start of a file. One that is damaged counts as {@link #EMPTY}. */
+    static MinSize parse(ByteBuffer file) {
+      if (file.limit() < END) {
+        return EMPTY;
+      }
+      MinSize size = new MinSize(file.getLong(Header.BYTES));
+      return size.encode().equals(file.slice(Header.BYTES, END - Header.BYTES)) ? size : EMPTY;
+    }
+
+    void writeTo(LogFile file) throws IOException {
+      file.write(encode(), Header.BYTES);
+    }
+  }
+
+  /**
+   * The header of a frame. Its last two fields let a replay tell damage from an interrupted write.
    *
    * @param length the size of the header and the entries, without padding
    * @param number counts the frames
    * @param firstNeeded the frames below this number are in synced segments, and may be overwritten
    * @param syncedBelow the frames below this number were synced before this one was written
-   * @param syncedFileBytes the size that the file then had
    */
-  record Frame(int length, long number, long firstNeeded, long syncedBelow, long syncedFileBytes) {
-    static final int BYTES = CRC_COVERS_FROM + Integer.BYTES + 4 * Long.BYTES;
+  record Frame(int length, long number, long firstNeeded, long syncedBelow) {
+    static final int BYTES = CRC_COVERS_FROM + Integer.BYTES + 3 * Long.BYTES;
 
     /** Writes the header before the entries, which {@code frame} must already have. */
     void seal(ByteBuffer frame, long fileId) {
       ByteBuffer header = frame.slice(0, BYTES).putLong(fileId).putInt(0).putInt(length);
-      header.putLong(number).putLong(firstNeeded).putLong(syncedBelow).putLong(syncedFileBytes);
+      header.putLong(number).putLong(firstNeeded).putLong(syncedBelow);
       header.putInt(CRC_AT, crcOf(frame, CRC_COVERS_FROM, length));
     }
 
@@ -89,8 +117,7 @@ final class JournalFormat {
           || crcOf(bytes, CRC_COVERS_FROM, length) != bytes.getInt(CRC_AT)) {
         return null;
       }
-      return new Frame(
-          length, fields.getLong(), fields.getLong(), fields.getLong(), fields.getLong());
+      return new Frame(length, fields.getLong(), fields.getLong(), fields.getLong());
     }
   }
 }

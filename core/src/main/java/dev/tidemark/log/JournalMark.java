@@ -10,12 +10,15 @@ import java.util.List;
  * that have this token.
  *
  * <p>A mark ends when its segment rolls or the log is truncated. The next flush then syncs the
- * segment and deletes the file, before a truncation shortens the segment or the cleaner may replace
- * it. A partition that is created or copied again has a new directory, without the file. So a
- * replay writes only bytes that the segment already had at the same position.
+ * segment and replaces the file, before a truncation shortens the segment or the cleaner may
+ * replace it. A partition that is created or copied again has a new directory, without the file. So
+ * a replay writes only bytes that the segment already had at the same position.
  */
 final class JournalMark {
   private static final String PREFIX = FileNames.TIDEMARK_PREFIX + "journaled-";
+
+  /** Takes the place of the last mark, so that a directory without any has lost its mark. */
+  private static final String ENDED = PREFIX + "none";
 
   final PartitionLog log;
   final Segment segment;
@@ -52,18 +55,30 @@ final class JournalMark {
     return PREFIX + Long.toUnsignedString(token);
   }
 
-  /** The names of the marks in a partition directory, including those of earlier processes. */
+  /** The names of the marks in a partition directory that have not ended. */
   static List<String> allIn(Directory partition) throws IOException {
-    return partition.list().stream().filter(name -> name.startsWith(PREFIX)).toList();
+    return partition.list().stream()
+        .filter(name -> name.startsWith(PREFIX) && !name.equals(ENDED))
+        .toList();
   }
 
-  /**
-   * Creates the file and then deletes older ones, so that a log that uses the journal is never
-   * without one. Durable after a sync of the directory.
-   */
+  /** Whether the directory has no mark, not even an ended one. */
+  static boolean isLostIn(Directory partition) throws IOException {
+    return !partition.exists(ENDED) && allIn(partition).isEmpty();
+  }
+
+  /** Ends a mark, if it exists. Durable after a sync of the directory. */
+  static void end(Directory partition, String name) throws IOException {
+    if (partition.exists(name)) {
+      partition.rename(name, ENDED);
+    }
+  }
+
+  /** Creates the file in place of any older mark. Durable after a sync of the directory. */
   void create(Directory partition) throws IOException {
     List<String> older = allIn(partition);
     partition.open(fileName(), Directory.OpenMode.READ_WRITE).close();
+    partition.delete(ENDED);
     for (String name : older) {
       partition.delete(name);
     }

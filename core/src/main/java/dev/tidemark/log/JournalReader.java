@@ -58,17 +58,17 @@ final class JournalReader {
     if (header == null) {
       return new Result(0, file.path() + " has a damaged header");
     }
+    long minBytes = JournalFormat.MinSize.parse(bytesAt(0)).bytes();
     List<Found> frames = findFrames(header.fileId());
     long expected = frames.stream().mapToLong(one -> one.frame().firstNeeded()).max().orElse(0);
     long syncedBelow = frames.stream().mapToLong(one -> one.frame().syncedBelow()).max().orElse(0);
     long firstNeeded = expected;
-    String damage = null;
+    String damage =
+        fileBytes < minBytes
+            ? "%s has %d of its %d bytes".formatted(file.path(), fileBytes, minBytes)
+            : null;
     for (Found found : frames) {
       Frame frame = found.frame();
-      if (frame.syncedFileBytes() > fileBytes) {
-        damage =
-            "%s has %d of its %d bytes".formatted(file.path(), fileBytes, frame.syncedFileBytes());
-      }
       if (frame.number() < firstNeeded) {
         continue;
       }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Restores closed logs from a log directory's journal files. For each log it writes the entries
- * into their segment, syncs that, and durably deletes the log's marks. The files are then as if
- * every acknowledged append had been flushed, and recovery follows as usual. A replay that is
- * interrupted can be repeated. Blocks.
+ * into their segment, syncs that, and durably ends the log's marks. The files are then as if every
+ * acknowledged append had been flushed, and recovery follows as usual. A replay that is interrupted
+ * can be repeated. Blocks.
  */
 public final class JournalReplay {
   private static final int MAX_BUFFERED_BYTES = 16 << 20;
@@ -32,15 +32,14 @@ public final class JournalReplay {
    * The result of {@link #atStartup}.
    *
    * @param failed the logs that could not be restored, and must not be opened until they are
-   * @param damage why the journal may lack acknowledged records; null if it is intact
-   * @param suspect the partition directories that may lack such records
    */
-  public record Outcome(
-      long bytes,
-      int logs,
-      Map<LogId, IOException> failed,
-      @Nullable String damage,
-      List<String> suspect) {}
+  public record Outcome(long bytes, int logs, Map<LogId, IOException> failed) {}
+
+  /** Is told that the journal may lack acknowledged records. */
+  @FunctionalInterface
+  public interface DamageListener {
+    void accept(String damage) throws IOException;
+  }
 
   private static final class Restored {
     final Map<Long, Optional<JournalTarget>> targets = new LinkedHashMap<>();
@@ -78,7 +77,9 @@ public final class JournalReplay {
   /** Durably removes all frames, which needs no free space. */
   public static void empty(Directory logDir, String name) throws IOException {
     try (LogFile file = logDir.open(name, Directory.OpenMode.READ_WRITE)) {
-      file.truncate(JournalFormat.Header.BYTES);
+      JournalFormat.MinSize.EMPTY.writeTo(file);
+      file.sync();
+      file.truncate(JournalFormat.MinSize.END);
       file.sync();
     }
   }
@@ -88,16 +89,19 @@ public final class JournalReplay {
    *
    * @param allLogDirs where to look for a partition directory that an operator has moved
    * @param mayBeNeeded false if all logs are known to be synced, so that damage does not matter
+   * @param onDamage gets what is wrong with the journal, while all marks are still in place
    */
-  public static Outcome atStartup(Directory logDir, List<Directory> allLogDirs, boolean mayBeNeeded)
+  public static Outcome atStartup(
+      Directory logDir, List<Directory> allLogDirs, boolean mayBeNeeded, DamageListener onDamage)
       throws IOException {
     JournalReplay replay = new JournalReplay(logDir, allLogDirs);
     try {
-      String found = replay.readAll(id -> true);
-      String damage = mayBeNeeded ? found : null;
-      List<String> suspect = damage == null ? List.of() : suspectAll(logDir);
+      String damage = replay.readAll(id -> true);
+      if (damage != null && mayBeNeeded) {
+        onDamage.accept(damage);
+      }
       Map<LogId, IOException> failed = replay.finish(mayBeNeeded);
-      return new Outcome(replay.bytes, replay.logs.size(), failed, damage, suspect);
+      return new Outcome(replay.bytes, replay.logs.size(), failed);
     } finally {
       replay.closeAll();
     }
@@ -120,26 +124,20 @@ public final class JournalReplay {
     } finally {
       replay.closeAll();
     }
-    deleteMarks(
+    endMarks(
         partition, JournalMark.allIn(partition)); // also those of a write that is still in progress
   }
 
   /**
-   * Marks every log that has used the journal as possibly short, so that its replica is not elected
-   * until it has caught up. Returns the names of their directories.
+   * Marks a log as possibly short if it relies on the journal, so that its replica is not elected
+   * until it has caught up. Returns whether it does.
    */
-  public static List<String> suspectAll(Directory logDir) throws IOException {
-    List<String> suspect = new ArrayList<>();
-    for (String name : logDir.list()) {
-      Directory partition = logDir.directory(name);
-      if (name.matches(".+-\\d+")
-          && logDir.isDirectory(name)
-          && !JournalMark.allIn(partition).isEmpty()) {
-        ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
-        suspect.add(name);
-      }
+  public static boolean suspect(Directory partition) throws IOException {
+    boolean isMarked = !JournalMark.allIn(partition).isEmpty();
+    if (isMarked) {
+      ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
     }
-    return suspect;
+    return isMarked;
   }
 
   /** Returns the damage that was found, or null. */
@@ -236,19 +234,19 @@ public final class JournalReplay {
       target.sync();
     }
     if (checksForLostMarks
-        && JournalMark.allIn(partition).isEmpty()
+        && JournalMark.isLostIn(partition)
         && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
       // The entries were skipped, so the log must have their records already.
       ExpectedEndMarker.raise(partition, log.endOffset);
     }
     // Any other mark may belong to a newer topic of this name, whose entries are not synced yet.
-    deleteMarks(partition, log.targets.keySet().stream().map(JournalMark::fileName).toList());
+    endMarks(partition, log.targets.keySet().stream().map(JournalMark::fileName).toList());
   }
 
   /** Always syncs, so that a power loss cannot bring back a mark or segment that is gone now. */
-  private static void deleteMarks(Directory partition, List<String> names) throws IOException {
+  private static void endMarks(Directory partition, List<String> names) throws IOException {
     for (String name : names) {
-      partition.delete(name);
+      JournalMark.end(partition, name);
     }
     partition.sync();
   }

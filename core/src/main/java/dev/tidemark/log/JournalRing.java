@@ -36,6 +36,10 @@ final class JournalRing {
       this.address = address;
       this.position = position;
     }
+
+    long endPosition() {
+      return position + alignedUp(bytes);
+    }
   }
 
   /** The frames that one sync covers. */

@@ -72,12 +72,13 @@ final class JournalSections {
     return current.isEmpty();
   }
 
-  /** Ends the current section, which must not be empty, and starts to sync its logs. */
+  /** Ends the current section, and starts to sync its logs. */
   void seal(JournalRing.Point end) {
     Section section = new Section(end, current.size());
     sealed.add(section);
     current.forEach(mark -> toFlush.add(new Claim(section, mark)));
     current = new LinkedHashSet<>();
+    releaseUnclaimed();
     flushMore();
   }
 
@@ -88,8 +89,13 @@ final class JournalSections {
   private void flushMore() {
     while (!isStopped && flushesInProgress < MAX_FLUSHES_IN_PROGRESS && !toFlush.isEmpty()) {
       Claim claim = toFlush.remove();
-      if (!startFlush(claim)) {
-        abandon(claim);
+      boolean isStarted = false;
+      try {
+        isStarted = startFlush(claim);
+      } finally {
+        if (!isStarted) {
+          abandon(claim);
+        }
       }
     }
   }
@@ -143,7 +149,8 @@ final class JournalSections {
               marked.forEach(this::abandon);
               unmarked.forEach(this::release);
             },
-            failure -> claims.forEach(this::abandon)));
+            failure -> claims.forEach(this::abandon),
+            this::flushMore)); // in case an exception has ended its loop
   }
 
   /** Returns the other claims. The syncs keep a power loss from bringing a mark back. Blocks. */
@@ -171,6 +178,10 @@ final class JournalSections {
 
   private void release(Claim claim) {
     claim.section().claims--;
+    releaseUnclaimed();
+  }
+
+  private void releaseUnclaimed() {
     while (!sealed.isEmpty() && sealed.element().claims == 0) {
       onReleased.accept(sealed.remove().end);
     }

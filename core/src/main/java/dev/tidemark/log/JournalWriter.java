@@ -5,6 +5,7 @@ import static dev.tidemark.log.JournalFormat.BLOCK_BYTES;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.JournalFormat.Frame;
+import dev.tidemark.log.JournalFormat.MinSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,7 +24,7 @@ public final class JournalWriter {
   private final long capacityBytes;
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private @Nullable LogFile file;
-  private long syncedFileBytes = JournalFormat.Header.BYTES;
+  private long syncedFileBytes = MinSize.END;
 
   private JournalWriter(Directory logDir, String name, long fileId, long capacityBytes) {
     this.logDir = logDir;
@@ -36,7 +37,9 @@ public final class JournalWriter {
   public static JournalWriter create(
       Directory logDir, int index, int files, long fileId, long maxBytes) throws IOException {
     String name = JournalFormat.FILE_PREFIX + index;
-    logDir.writeAtomically(name, new JournalFormat.Header(fileId, files).encode());
+    ByteBuffer start = ByteBuffer.allocate(MinSize.END);
+    start.put(new JournalFormat.Header(fileId, files).encode()).put(MinSize.EMPTY.encode());
+    logDir.writeAtomically(name, start.array());
     long blocks = Math.max(JournalRing.MIN_BLOCKS + 1, maxBytes / BLOCK_BYTES);
     return new JournalWriter(logDir, name, fileId, blocks * BLOCK_BYTES);
   }
@@ -58,15 +61,11 @@ public final class JournalWriter {
   void write(JournalRing.Group group) throws IOException {
     try {
       LogFile target = open();
-      long fileBytes = syncedFileBytes;
+      long end = group.slots().stream().mapToLong(JournalRing.Slot::endPosition).max().orElse(0);
+      long fileBytes = end > syncedFileBytes ? grow(target, end) : syncedFileBytes;
       long number = group.firstNumber();
       for (JournalRing.Slot slot : group.slots()) {
-        ByteBuffer frame = encode(slot, number++, group);
-        fileBytes = Math.max(fileBytes, slot.position + frame.limit());
-        target.write(frame, slot.position);
-      }
-      if (fileBytes > syncedFileBytes) {
-        fileBytes = grow(target, fileBytes);
+        target.write(encode(slot, number++, group), slot.position);
       }
       target.sync();
       syncedFileBytes = fileBytes;
@@ -93,7 +92,7 @@ public final class JournalWriter {
     ByteBuffer frame = buffer(paddedBytes).position(Frame.BYTES);
     List<JournalCopy> copies = slot.copies;
     copies.forEach(copy -> copy.addTo(frame));
-    new Frame(frame.position(), number, group.firstNeeded(), group.firstNumber(), syncedFileBytes)
+    new Frame(frame.position(), number, group.firstNeeded(), group.firstNumber())
         .seal(frame, fileId);
     return fillWithZeros(frame);
   }
@@ -116,13 +115,15 @@ public final class JournalWriter {
     return bytes.flip();
   }
 
-  /** Appends zeros to a file that ends at {@code from}, and returns its new size. */
-  private long grow(LogFile target, long from) throws IOException {
-    int bytes = (int) Math.min(Math.min(from, MAX_GROWTH_BYTES), capacityBytes - from);
-    if (bytes > 0) {
-      target.write(fillWithZeros(buffer(bytes)), from);
+  /** Fills the file with zeros to well beyond {@code end}, and returns its new size. */
+  private long grow(LogFile target, long end) throws IOException {
+    long size = Math.min(capacityBytes, end + Math.min(end, MAX_GROWTH_BYTES));
+    for (long from = syncedFileBytes; from < size; from += MAX_GROWTH_BYTES) {
+      target.write(fillWithZeros(buffer((int) Math.min(MAX_GROWTH_BYTES, size - from))), from);
     }
-    return from + bytes;
+    target.sync();
+    new MinSize(size).writeTo(target);
+    return size;
   }
 
   void close() throws IOException {

@@ -14,7 +14,7 @@ final class JournaledAppends {
   /**
    * What one flush does to the log's marks.
    *
-   * @param ended the mark to delete
+   * @param ended the mark to end
    * @param started the mark to create
    * @param current the mark whose segment the flush makes durable up to {@code segmentBytes}
    */
@@ -61,7 +61,16 @@ final class JournaledAppends {
    */
   void beforeSegmentCreated(long baseOffset) throws IOException {
     if (mark != null && mark.segment.baseOffset() == baseOffset) {
-      log.dir().delete(mark.fileName());
+      JournalMark.end(log.dir(), mark.fileName());
+    }
+  }
+
+  /** Syncs what the journal has of this log, and ends its mark. Blocks. */
+  void onClosing() throws IOException {
+    if (mark != null) {
+      mark.segment.syncIfKeptOpen();
+      JournalMark.end(log.dir(), mark.fileName());
+      mark = null;
     }
   }
 

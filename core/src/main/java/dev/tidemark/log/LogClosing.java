@@ -49,6 +49,10 @@ final class LogClosing {
     // about to be closed.
     state.flushes.completeAll();
     state.dir.finish();
+    JournaledAppends journaled = state.flushes.journaled();
+    if (journaled != null) {
+      journaled.onClosing();
+    }
     if (state.isSaved()) {
       return false;
     }

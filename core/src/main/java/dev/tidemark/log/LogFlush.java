@@ -143,7 +143,7 @@ final class LogFlush {
     if (marks.started() != null) {
       marks.started().create(dir);
     } else if (marks.ended() != null) {
-      dir.delete(marks.ended().fileName());
+      JournalMark.end(dir, marks.ended().fileName());
     }
   }
 

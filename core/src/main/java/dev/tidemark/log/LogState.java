@@ -49,6 +49,9 @@ final class LogState {
   /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
   boolean changed = true;
 
+  /** True after a failed roll, which may have left a segment that the log does not list. */
+  boolean hasUnfinishedRoll;
+
   private @Nullable PositionCache positions;
 
   LogState(LogId id, Directory dir, LogConfig config, Clock clock) {
@@ -146,7 +149,7 @@ final class LogState {
    * Changes the files of segments that are already closed and removed from the log, in the
    * background if the log is served.
    */
-  void rename(String operation, List<Segment> removed, DeferredRenames.Step step)
+  void rename(BackgroundFiles.Renaming operation, List<Segment> removed, DeferredRenames.Step step)
       throws IOException {
     if (background == null) {
       step.run(dir);

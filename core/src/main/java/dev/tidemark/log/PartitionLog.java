@@ -616,6 +616,9 @@ public final class PartitionLog implements AutoCloseable {
       throws IOException {
     activity.touch();
     finishRoll();
+    if (state.hasUnfinishedRoll) { // the unlisted segment would follow a gap
+      throw new IOException(state.id + " cannot be truncated until it is reopened: " + failure());
+    }
     boolean isDone = false;
     try {
       step.run();

@@ -21,7 +21,7 @@ final class Retention {
    * gap.
    */
   boolean isInterrupted() {
-    return interrupted;
+    return interrupted || state.dir.hasFailed();
   }
 
   /**
@@ -79,7 +79,7 @@ final class Retention {
   private void renameFiles(List<Segment> deleted) throws IOException {
     List<Long> baseOffsets = deleted.stream().map(Segment::baseOffset).toList();
     state.rename(
-        "retention",
+        BackgroundFiles.Renaming.RETENTION,
         deleted,
         dir -> {
           for (long baseOffset : baseOffsets) {

@@ -518,6 +518,16 @@ final class Segment {
     keepsFile = dirty;
   }
 
+  /**
+   * Syncs a file that was {@linkplain #keepOpenUntilSynced kept open}, before it is closed. Blocks.
+   */
+  void syncIfKeptOpen() throws IOException {
+    if (keepsFile) {
+      file().sync();
+      keepsFile = false;
+    }
+  }
+
   /** Records that the caller has synced all of the segment's files by other means. */
   void markSynced() {
     dirty = false;

@@ -79,7 +79,9 @@ final class SegmentRoll {
 
   /** Makes the new segment active, after writing its files unless another thread has. */
   void finish() throws IOException {
+    state.hasUnfinishedRoll = true;
     writeFiles();
+    state.hasUnfinishedRoll = false;
     if (snapshot != null) {
       state.snapshots.register(next.baseOffset());
       state.unsynced.markWritten(ProducerSnapshots.name(next.baseOffset()));

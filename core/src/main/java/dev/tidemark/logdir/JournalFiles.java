@@ -1,5 +1,7 @@
 package dev.tidemark.logdir;
 
+import static java.util.Comparator.comparing;
+
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Randomness;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,39 +30,50 @@ public final class JournalFiles {
   private static final int VOLUME_FRACTION = 16;
 
   private final Directory directory;
+  private final Map<LogId, IOException> unrestored = new ConcurrentHashMap<>();
   private List<JournalWriter> writers = List.of();
-  private Map<LogId, IOException> unrestored = Map.of();
+
+  /** Whether the files of an earlier process could not be removed yet. */
   private boolean hasOldFiles;
 
   JournalFiles(Directory directory) {
     this.directory = directory;
   }
 
-  /** Restores the logs from the previous process's journal, if there is one, and removes it. */
-  public void replay(List<Directory> allLogDirs, boolean wasShutDownCleanly, Clock clock)
-      throws IOException {
+  /**
+   * Restores the logs from the previous process's journal, if there is one, and removes it.
+   *
+   * @param own this journal's log directory, which is one of {@code all}
+   */
+  void replay(LogDirectory own, List<Directory> all, Clock clock) throws IOException {
     if (identity().formatVersion() < LogDirIdentity.JOURNAL_FORMAT) {
-      removeLeftovers();
+      removeLeftovers(own, all);
       return;
     }
     long startMs = clock.monotonicMs();
-    JournalReplay.Outcome outcome =
-        JournalReplay.atStartup(directory, allLogDirs, !wasShutDownCleanly);
+    JournalReplay.Outcome outcome;
+    try {
+      outcome =
+          JournalReplay.atStartup(
+              directory, all, !own.cleanShutdown(), damage -> reportLoss(own, all, damage));
+    } catch (IOException e) {
+      throw new IOException(
+          "Cannot replay the journal of %s: %s. Repair that and start again. If a journal file stays unreadable, delete it to give up the records that only it has here"
+              .formatted(directory.path(), e.getMessage()),
+          e);
+    }
     LOG.info(
         "Replayed {} bytes of the journal into {} partitions of {} in {} ms",
         outcome.bytes(),
         outcome.logs(),
         directory.path(),
         clock.monotonicMs() - startMs);
-    if (outcome.damage() != null) {
-      reportLoss(outcome.damage(), outcome.suspect());
-    }
-    unrestored = outcome.failed();
-    for (Map.Entry<LogId, IOException> failed : unrestored.entrySet()) {
+    for (Map.Entry<LogId, IOException> failed : outcome.failed().entrySet()) {
       if (!directory.exists(failed.getKey().dirName())) {
         throw failed.getValue(); // it was moved to a directory that cannot retry from this journal
       }
     }
+    unrestored.putAll(outcome.failed());
     hasOldFiles = !unrestored.isEmpty() || !tryToRemove();
   }
 
@@ -68,30 +82,38 @@ public final class JournalFiles {
    * {@code meta.properties} was replaced. They are not replayed, since an earlier release may have
    * changed the logs meanwhile.
    */
-  private void removeLeftovers() throws IOException {
+  private void removeLeftovers(LogDirectory own, List<Directory> all) throws IOException {
     List<String> names = JournalReplay.filesIn(directory);
     for (String name : names) {
       if (JournalReplay.hasFrames(directory, name)) {
-        reportLoss(
-            LogDirIdentity.FILE + " was edited or replaced while the journal was in use",
-            JournalReplay.suspectAll(directory));
+        reportLoss(own, all, LogDirIdentity.FILE + " was edited or replaced while it was in use");
         break;
       }
     }
     hasOldFiles = !names.isEmpty() && !tryToRemove();
   }
 
-  private void reportLoss(String damage, List<String> partitions) {
+  /** Also covers the partitions that were moved by hand from here to another log directory. */
+  private void reportLoss(LogDirectory own, List<Directory> all, String damage) throws IOException {
+    List<String> suspect = new ArrayList<>();
+    for (String name : own.knownPartitionDirs()) {
+      for (Directory logDir : directory.exists(name) ? List.of(directory) : all) {
+        if (logDir.exists(name) && JournalReplay.suspect(logDir.directory(name))) {
+          suspect.add(name);
+        }
+      }
+    }
     LOG.error(
         "The journal of {} cannot be replayed in full: {}. If the machine lost power, these partitions may lack acknowledged records here: {}. A replica is not elected until it has caught up with its leader; a partition without other replicas continues with what it has",
         directory.path(),
         damage,
-        String.join(", ", partitions));
+        String.join(", ", suspect));
   }
 
-  /** False while the previous process's files must stay, so that logs are synced directly. */
-  public boolean isUsable() {
-    return !hasOldFiles;
+  /** Restores a closed log before it is reopened after a failure. Runs in any queue. */
+  public void restore(LogId id) throws IOException {
+    JournalReplay.beforeReopening(directory, id);
+    unrestored.remove(id);
   }
 
   /** Throws if the replay at startup could not write to this log. Reopening it tries again. */
@@ -110,6 +132,7 @@ public final class JournalFiles {
   public JournalWriter writer(int shard, int shards, long maxBytes, Randomness randomness)
       throws IOException {
     if (writers.isEmpty()) {
+      removeOldFiles();
       LogDirIdentity identity = identity();
       long fileBytes = Math.min(maxBytes, directory.totalBytes() / VOLUME_FRACTION) / shards;
       List<JournalWriter> created = new ArrayList<>();
@@ -122,27 +145,46 @@ public final class JournalFiles {
     return writers.get(shard);
   }
 
+  private void removeOldFiles() throws IOException {
+    if (hasOldFiles) {
+      for (LogId id : unrestored.keySet().stream().sorted(comparing(LogId::dirName)).toList()) {
+        if (directory.exists(id.dirName())) {
+          throw new IOException(id + " has yet to be restored from the journal of the last run");
+        }
+      }
+      remove();
+      hasOldFiles = false;
+    }
+  }
+
   /** Removes the journal, whose entries must all be in synced segments. Logs a failure. */
   public boolean tryToRemove() {
     try {
-      List<String> names = JournalReplay.filesIn(directory);
-      for (String name : names) {
-        JournalReplay.empty(directory, name);
-      }
-      LogDirIdentity identity = identity();
-      if (identity.formatVersion() == LogDirIdentity.JOURNAL_FORMAT) {
-        setFormat(identity, LogDirIdentity.BASE_FORMAT);
-      }
-      for (String name : names) {
-        directory.delete(name);
-      }
+      remove();
       return true;
     } catch (IOException | LogDirRejectedException e) {
       LOG.warn(
-          "Cannot remove the journal of {}; the next start tries again, and until then partitions are synced one by one: {}",
+          "Cannot remove the journal of {}, and will try again: {}",
           directory.path(),
           e.getMessage());
       return false;
+    }
+  }
+
+  private void remove() throws IOException {
+    LogDirIdentity identity = identity();
+    List<String> names = JournalReplay.filesIn(directory);
+    if (!names.isEmpty()) {
+      directory.sync(); // or a power loss could bring back a partition that the replay did not find
+    }
+    for (String name : names) {
+      JournalReplay.empty(directory, name);
+    }
+    if (identity.formatVersion() == LogDirIdentity.JOURNAL_FORMAT) {
+      setFormat(identity, LogDirIdentity.BASE_FORMAT);
+    }
+    for (String name : names) {
+      directory.delete(name);
     }
   }
 

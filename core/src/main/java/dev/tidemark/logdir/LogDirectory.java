@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import static dev.tidemark.logdir.PartitionDirectoryNames.suffixed;
 
+import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
@@ -172,6 +173,18 @@ public final class LogDirectory {
 
   public JournalFiles journal() {
     return journal;
+  }
+
+  /** Restores the logs from the journal. Call before any is opened, with all log directories. */
+  public void replayJournal(List<Directory> all, Clock clock) throws IOException {
+    journal.replay(this, all, clock);
+  }
+
+  /** The partition directories that are here, or were at the last checkpoint. */
+  Set<String> knownPartitionDirs() {
+    Set<String> names = new TreeSet<>(partitionDirs);
+    checkpointed.all().forEach(entry -> names.add(entry.id().dirName()));
+    return names;
   }
 
   /** The id from {@code meta.properties}, which does not depend on the mount point. */

@@ -6,7 +6,6 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.ExpectedEndMarker;
-import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
@@ -378,7 +377,7 @@ public final class FailedPartitions {
           for (PartitionLog log : old) {
             log.close(false);
           }
-          JournalReplay.beforeReopening(logDir.directory(), entry.id());
+          logDir.journal().restore(entry.id());
           for (PartitionLog log : old) {
             log.scrubbing().requireNotCondemned();
           }

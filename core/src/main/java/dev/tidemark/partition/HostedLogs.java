@@ -118,7 +118,7 @@ public final class HostedLogs implements MetadataListener {
           new DirectoryDeletion(shard.timers(), logDir, work, checkpoint, this::onNamesFreed));
       replicaContexts.put(
           logDir, replication.context(work, new ReplicaCheckpoints(checkpoint, partitions)));
-      if (journalBytes > 0 && logDir.journal().isUsable()) {
+      if (journalBytes > 0) {
         journals.put(logDir, HostedJournal.of(shard, logDir, work, partitions, journalBytes));
       }
     }

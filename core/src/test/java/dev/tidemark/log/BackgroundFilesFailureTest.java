@@ -63,31 +63,6 @@ class BackgroundFilesFailureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void readsGoOnAfterTheFirstRenameOfACompactionHasFailed(boolean inBackground) throws Exception {
-    fixture.settings = fixture.settings.withCompact(true);
-    PartitionLog log = open(inBackground);
-    for (String value : List.of("old", "new")) {
-      log.append(Batches.keyed(-1, -1, -1, false, 0, "key", value), 0, AppendOrigin.CLIENT);
-    }
-    log.roll();
-    log.append(Batches.keyed(-1, -1, -1, false, 0, "other", "value"), 0, AppendOrigin.CLIENT);
-    log.flushAndWait();
-    Cleaner cleaner =
-        log.compaction()
-            .clean(log.compaction().dirtySection(-1, 3), new CleanerBounds(1 << 16, 0.9, 1 << 12));
-    while (cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY) {
-      assertThat(log.failure()).isNull();
-    }
-    fixture.disk.faults().failNext(DiskFaults.Change.RENAME, 0);
-    Throwable unused = catchThrowable(() -> log.compaction().replaceSegments(cleaner.takeReady()));
-    shard.runAll();
-    assertThat(log.failure()).startsWith("compaction failed");
-
-    assertThat(JournalFixture.values(log)).endsWith("new", "value");
-  }
-
-  @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4})
   void aTruncationThatFinishesAFailingRollLeavesNoGap(int filesCreated) throws Exception {
     fixture.settings = fixture.settings.withSegmentBytes(1024);

@@ -4,12 +4,16 @@ import static dev.tidemark.log.JournalFixture.FILE;
 import static dev.tidemark.log.JournalFixture.id;
 import static dev.tidemark.log.JournalFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.StoredCheckpoints;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,7 +56,6 @@ class JournalDoubleFaultTest {
   @Test
   void aTruncationWhileAnOldJournalIsKeptIsNotTakenForALoss() throws Exception {
     JournalFixture node = startWithUnrestoredLog();
-    // A broker attaches no journal to its logs while the old one is kept.
     Directory dir = node.data().directory(id(1).dirName());
     PartitionLog.open(id(1), dir, node.config, LogOpenOptions.unknown(), node.shard.clock())
         .truncateTo(2);
@@ -71,7 +74,8 @@ class JournalDoubleFaultTest {
     node.write(log, "truncated");
     FlushTask unused = log.truncateToAsync(1, null);
     node.disk.processKill();
-    JournalReplay.Outcome first = JournalReplay.atStartup(node.data(), List.of(), true);
+    JournalReplay.Outcome first =
+        JournalReplay.atStartup(node.data(), List.of(), true, Assertions::fail);
     assertThat(first.failed()).isEmpty();
     assertThat(node.expectedEnd(0)).isZero();
 
@@ -84,11 +88,19 @@ class JournalDoubleFaultTest {
   void theJournalIsUsableAgainOnceTheLastLogIsRestored() throws Exception {
     JournalFixture node = startWithUnrestoredLog();
 
-    JournalReplay.beforeReopening(node.data(), id(0));
-    assertThat(values(node.open(0))).endsWith("first");
-    node.shard.advance(3_600_000);
+    PartitionLog log = node.openAndWarm(1);
+    node.shard.advance(5_000);
+    node.write(log, "flushed");
+    node.write(log, "flushed too");
+    assertThat(log.syncedEndOffset()).isEqualTo(log.logEndOffset());
 
-    assertThat(node.logDir.journal().isUsable()).isTrue();
+    node.logDir.journal().restore(id(0));
+    assertThat(values(node.open(0))).endsWith("first");
+    node.shard.advance(5_000);
+    node.write(log, "creates the journal");
+    node.write(log, "journaled");
+
+    assertThat(log.syncedEndOffset()).isLessThan(log.durableEndOffset());
   }
 
   @Test
@@ -127,7 +139,7 @@ class JournalDoubleFaultTest {
   }
 
   @Test
-  void anUnreadableJournalCountsAsDamaged() throws Exception {
+  void anUnreadableJournalStopsTheStartAndLosesNothing() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
     node.write(node.openAndWarm(0), "acknowledged");
     node.disk.powerLoss(1);
@@ -147,14 +159,18 @@ class JournalDoubleFaultTest {
           }
         };
 
-    assertThat(JournalReplay.atStartup(withBadSector, List.of(), true).damage()).isNotNull();
-    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    LogDirectory logDir = LogDirectory.load(withBadSector, node.logDir.directoryId(), "");
+    assertThatThrownBy(() -> logDir.replayJournal(List.of(), node.shard.clock()))
+        .hasMessageContainingAll("Input/output error", "delete it to give up the records");
+    node.start();
+    assertThat(values(node.open(0))).endsWith("acknowledged");
   }
 
   @Test
   void aDamagedJournalMarksAPartitionThatWasMovedByHand() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
     node.write(node.openAndWarm(0), "acknowledged");
+    StoredCheckpoints.write(node.data(), id(0));
     node.disk.powerLoss(1);
     Directory from = node.data().directory("orders-0");
     Directory second = node.disk.root().directory("second");
@@ -179,7 +195,7 @@ class JournalDoubleFaultTest {
     node.disk.powerLoss(1);
     node.disk.faults().failNext(DiskFaults.Change.WRITE, 0);
     node.start();
-    assertThat(node.logDir.journal().isUsable()).isFalse();
+    assertThat(node.data().exists(FILE)).isTrue();
     return node;
   }
 

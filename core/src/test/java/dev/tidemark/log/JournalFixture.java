@@ -57,7 +57,7 @@ final class JournalFixture implements Journal.Port {
     logs.clear();
     shard.reseed();
     logDir = LogDirectory.load(data(), DIRECTORY_ID, "");
-    logDir.journal().replay(otherLogDirs, false, shard.clock());
+    logDir.replayJournal(otherLogDirs, shard.clock());
     journal = new Journal(shard, data(), shard, this);
   }
 

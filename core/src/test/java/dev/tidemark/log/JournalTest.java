@@ -151,7 +151,7 @@ class JournalTest {
     node.logs.clear();
     log.close(false);
     node.data().directory("orders-0").create(); // evicts the dropped pages
-    JournalReplay.beforeReopening(node.data(), id(0));
+    node.logDir.journal().restore(id(0));
     assertThat(values(node.open(0, LogOpenOptions.afterFailure(0, 0)))).endsWith("acknowledged");
   }
 
@@ -244,7 +244,6 @@ class JournalTest {
     assertThatThrownBy(() -> node.logDir.journal().requireRestored(id(0)))
         .hasMessageContaining("cannot be restored from the journal");
     node.logDir.journal().requireRestored(id(1));
-    assertThat(node.logDir.journal().isUsable()).isFalse();
     node.open(1).truncateTo(2);
 
     node.restartAfterPowerLoss(2);
@@ -294,7 +293,7 @@ class JournalTest {
   @Test
   void aRecordCannotPassForAFrame() {
     ByteBuffer frame = ByteBuffer.allocate(JournalFormat.Frame.BYTES);
-    new JournalFormat.Frame(frame.limit(), 1, 0, 0, 0).seal(frame, 7);
+    new JournalFormat.Frame(frame.limit(), 1, 0, 0).seal(frame, 7);
 
     assertThat(JournalFormat.Frame.parse(frame, 7)).isNotNull();
     assertThat(JournalFormat.Frame.parse(frame, 8)).isNull();

@@ -19,7 +19,7 @@ final class StoredJournals {
   private static final String PREFIX = "tidemark-journal.";
   private static final String MARK_PREFIX = "tidemark-journaled-";
   private static final int BLOCK_BYTES = 4096;
-  private static final int FRAME_HEADER_BYTES = 48;
+  private static final int FRAME_HEADER_BYTES = 40;
   private static final int LENGTH_AT = 12;
   private static final int NUMBER_AT = 16;
 

@@ -1,0 +1,17 @@
+package dev.tidemark.logdir;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogId;
+import java.io.IOException;
+
+/** Writes checkpoints for the tests of other packages. */
+public final class StoredCheckpoints {
+  private StoredCheckpoints() {}
+
+  /** A checkpoint that lists one log, of which nothing is synced. */
+  public static void write(Directory logDir, LogId id) throws IOException {
+    LogDirCheckpoint checkpoint = new LogDirCheckpoint("boot");
+    checkpoint.put(new LogDirCheckpoint.Entry(id, 0, 0, 0));
+    checkpoint.write(logDir);
+  }
+}
