@@ -29,7 +29,7 @@ public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /** The background queue of the journal's own writes. */
-  public static final String QUEUE = "journal";
+  public static final String QUEUE = "flush of the journal";
 
   /** A section ends after this time at the latest, so that recovery points keep advancing. */
   private static final long MAX_SECTION_MS = 30_000;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.FileSlice;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,17 +96,12 @@ class LogRetentionTest {
     PartitionLog log = tenSegments();
     fixture.clock.advanceMs(5000);
     log.deleteOldSegments(2);
+    List<String> renamed =
+        fixture.dir().list().stream().filter(name -> name.endsWith(FileNames.DELETED)).toList();
+    assertThat(renamed).hasSize(6);
     assertThat(log.takeFilesToDelete())
-        .hasSize(6)
-        .allMatch(name -> name.endsWith(FileNames.DELETED))
-        .allMatch(
-            name -> {
-              try {
-                return fixture.dir().exists(name);
-              } catch (IOException e) {
-                return false;
-              }
-            });
+        .containsAll(renamed)
+        .allMatch(name -> name.endsWith(FileNames.DELETED));
     assertThat(log.takeFilesToDelete()).isEmpty();
     assertThat(LogFixture.bases(log)).hasSize(8);
   }

@@ -3,7 +3,6 @@ package dev.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.CorruptLogException;
@@ -145,10 +144,11 @@ class LogCleanerTest {
               return false;
             });
 
-    assertThatThrownBy(() -> broker.advanceMs(SOON_MS)).isInstanceOf(ContainedException.class);
-    assertThat(client().produce("compacted", 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    broker.advanceMs(SOON_MS);
+    int epoch = client().leaderEpoch("compacted");
+    broker.advanceMs(2 * SOON_MS);
 
+    assertThat(left[0]).isNegative();
+    assertThat(client().leaderEpoch("compacted")).as("after reopening").isEqualTo(epoch + 1);
     assertThat(client().fetchError("compacted")).isEqualTo(Errors.NONE);
     assertThat(client().latest("compacted")).isEqualTo(500);
     broker.advanceMs(5 * SOON_MS); // the cleaner skips the log for a minute
@@ -158,7 +158,7 @@ class LogCleanerTest {
 
   private static boolean isSwapping() {
     return StackWalker.getInstance()
-        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("swapIn")));
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("swapFiles")));
   }
 
   @Test
@@ -272,10 +272,12 @@ class LogCleanerTest {
     disk.faults()
         .failWhere(
             path -> {
-              boolean isAdopting =
+              boolean isChoosing =
                   StackWalker.getInstance()
-                      .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("swapIn")));
-              if (isAdopting && !hasThrown.getAndSet(true)) {
+                      .walk(
+                          frames ->
+                              frames.anyMatch(one -> one.getMethodName().equals("cleanNext")));
+              if (isChoosing && !hasThrown.getAndSet(true)) {
                 throw new IllegalStateException("injected");
               }
               return false;

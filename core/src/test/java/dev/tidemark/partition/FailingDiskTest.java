@@ -55,9 +55,12 @@ class FailingDiskTest {
   void aFailedSyncEndsTheLeaderEpochAndLosesNothingAcknowledged() throws Exception {
     disk.faults().failedSyncsDrop(true);
     client().create(TOPIC, "flush.messages", "1");
-    assertThat(client().produce(TOPIC, 3)).isEqualTo(Errors.NONE);
+    for (int i = 0; i < 3; i++) { // the last one goes to the journal
+      assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.NONE);
+    }
     int epoch = client().leaderEpoch(TOPIC);
-    disk.faults().failNext(Change.SYNC, 0);
+    disk.faults().failNext(Change.WRITE, 1); // the journal's, so that the segment is synced instead
+    disk.faults().failAt(disk.faults().changes() + 2);
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     broker.advanceMs(SOON_MS);
     assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);

@@ -30,7 +30,18 @@ class LogFilesLincheckTest {
                   throw new IOException("Input/output error");
                 }
               };
-          var flush = new LogFlush(failsOnce, 0, 0, List.of(), List.of(), null, List.of(), false);
+          var flush =
+              new LogFlush(
+                  null,
+                  failsOnce,
+                  JournaledAppends.MarkChange.NONE,
+                  0,
+                  0,
+                  List.of(),
+                  List.of(),
+                  null,
+                  List.of(),
+                  false);
           Interleavings.Action sync = () -> assertThrows(IOException.class, flush::syncFiles);
           inParallel(sync, sync);
         });

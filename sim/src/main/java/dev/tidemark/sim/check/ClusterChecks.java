@@ -126,7 +126,10 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
           if (wasUnassignedWhileClosed(found.model.id)) {
             recovered.onMovedAway(node.id(), found.model.id);
           }
-          recovered.onOpened(node, found.log, found.log.config().compact());
+          // A move may have copied segments before the cleaner ran, under an earlier policy.
+          boolean mayBeCompacted =
+              found.log.config().compact() || found.model.committed.isCompacted();
+          recovered.onOpened(node, found.log, mayBeCompacted);
         } else {
           replicas.remove(found);
         }
