@@ -268,6 +268,10 @@ class LogCleanerTest {
     client().create("compacted", COMPACT);
     write("compacted", 50);
     long full = size("compacted");
+    // The cleaner then has to read the first timestamp from a file.
+    assertThat(client().alterBrokers("log.cleaner.max.compaction.lag.ms", "3600000"))
+        .isEqualTo(Errors.NONE);
+    broker = broker.stoppedAndStarted();
     AtomicBoolean hasThrown = new AtomicBoolean();
     disk.faults()
         .failWhere(
