@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.testing.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -67,6 +70,83 @@ class OutageIT {
       }
       assertThat(cluster.logs()).doesNotContain("delete the topic");
     }
+  }
+
+  @Test
+  void recordsThatOnlyTheJournalsHaveComeBack() throws Exception {
+    try (NodeCluster cluster = NodeCluster.start(3)) {
+      NewTopic topic = new NewTopic("synced", 1, (short) 3).configs(Map.of("flush.messages", "1"));
+      cluster.admin().createTopics(List.of(topic)).all().get();
+      cluster.awaitInSync("synced");
+      long syncedBytes;
+      int records = 0;
+      try (var producer =
+          new KafkaProducer<>(
+              Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
+              new StringSerializer(),
+              new StringSerializer())) {
+        for (; !allHaveJournals(cluster); records++) {
+          assertThat(records).as("records until the journals exist").isLessThan(RECORDS);
+          producer.send(new ProducerRecord<>("synced", "before")).get();
+        }
+        syncedBytes = Files.size(segmentOf(cluster.nodes().get(0)));
+        for (int i = 0; i < 20; i++, records++) {
+          producer.send(new ProducerRecord<>("synced", "journaled")).get();
+        }
+      }
+      for (NodeUnderTest node : cluster.nodes()) {
+        node.freeze();
+      }
+      for (NodeUnderTest node : cluster.nodes()) {
+        node.kill();
+        changeBootId(node);
+        assertThat(node.dataDir().resolve("meta.properties"))
+            .content()
+            .contains("format.version=2");
+        try (FileChannel segment = FileChannel.open(segmentOf(node), StandardOpenOption.WRITE)) {
+          segment.truncate(syncedBytes);
+        }
+      }
+
+      for (NodeUnderTest node : cluster.nodes()) {
+        node.start();
+      }
+      cluster.awaitInSync("synced");
+      cluster.stopAll();
+
+      for (NodeUnderTest node : cluster.nodes()) {
+        ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(segmentOf(node)));
+        assertThat(MemoryRecords.readableRecords(log).records()).hasSize(records);
+        assertThat(node.dataDir().resolve("meta.properties"))
+            .content()
+            .contains("format.version=1");
+        assertThat(journalOf(node)).doesNotExist();
+      }
+      assertThat(cluster.logs()).doesNotContain("was copied or changed", "may have lost records");
+    }
+  }
+
+  private static Path segmentOf(NodeUnderTest node) {
+    return node.dataDir().resolve("synced-0/00000000000000000000.log");
+  }
+
+  private static Path journalOf(NodeUnderTest node) {
+    return node.dataDir().resolve("tidemark-journal.0");
+  }
+
+  /** Whether each node has written a frame to the journal of some data shard. */
+  private static boolean allHaveJournals(NodeCluster cluster) throws IOException {
+    for (NodeUnderTest node : cluster.nodes()) {
+      try (Stream<Path> files = Files.list(node.dataDir())) {
+        if (files.noneMatch(
+            file ->
+                file.getFileName().toString().startsWith("tidemark-journal.")
+                    && file.toFile().length() > 4096)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   private static void fill(NodeCluster cluster) throws Exception {
