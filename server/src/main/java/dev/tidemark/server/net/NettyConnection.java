@@ -228,6 +228,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
           } else {
             network.unsent().onProgress(this);
             awaitDrain();
+            // With TLS, the socket may have filled only now, which leaves a chunk in memory.
+            network.unsent().update(this, unsentBytesInMemory());
           }
         });
     writer.awaitProgress(drained);

@@ -111,6 +111,18 @@ abstract class ListenerFixture {
     return socket;
   }
 
+  /**
+   * Sets the size first: a buffer that shrinks below the offered window makes TCP drop and stall.
+   */
+  Socket connectWithReceiveBuffer(int bytes) throws IOException {
+    Socket socket = new Socket();
+    socket.setReceiveBufferSize(bytes);
+    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    socket.setSoTimeout(20_000);
+    socket.setTcpNoDelay(true);
+    return socket;
+  }
+
   /** Evaluates the supplier on the shard. */
   long onShard(LongSupplier question)
       throws InterruptedException, ExecutionException, TimeoutException {

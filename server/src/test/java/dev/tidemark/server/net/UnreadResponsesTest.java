@@ -160,8 +160,7 @@ class UnreadResponsesTest {
           });
       int requests = 2000;
       byte[] request = new byte[10_000];
-      try (Socket socket = connect()) {
-        socket.setReceiveBufferSize(64 * KIB);
+      try (Socket socket = connectWithReceiveBuffer(64 * KIB)) {
         CompletableFuture<Void> writing =
             CompletableFuture.runAsync(
                 () -> {
@@ -214,8 +213,7 @@ class UnreadResponsesTest {
         all.putInt(4).putInt(i);
       }
       try (Socket socket = connect();
-          Socket other = connect()) {
-        socket.setReceiveBufferSize(64 * KIB);
+          Socket other = connectWithReceiveBuffer(64 * KIB)) {
         socket.getOutputStream().write(all.array());
         for (int i = 0; i < 3; i++) { // until the shard has processed the other peer's frames
           other.getOutputStream().write(all.array(), 0, 8);
