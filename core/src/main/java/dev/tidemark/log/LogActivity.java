@@ -16,7 +16,6 @@ final class LogActivity {
 
   private final PartitionLog log;
   private final LogState state;
-  private final Retention retention;
   private final LogStatus status;
   private @Nullable ActiveLogs logs;
   private ActiveLogs.@Nullable Deadline due;
@@ -24,10 +23,9 @@ final class LogActivity {
   private boolean open;
   private boolean recentlyUsed;
 
-  LogActivity(PartitionLog log, LogState state, Retention retention, LogStatus status) {
+  LogActivity(PartitionLog log, LogState state, LogStatus status) {
     this.log = log;
     this.state = state;
-    this.retention = retention;
     this.status = status;
   }
 
@@ -132,6 +130,7 @@ final class LogActivity {
    * none afterwards.
    */
   long nextDueMs(boolean mayReadFiles) throws IOException {
+    Retention retention = new Retention(state);
     if (!status.allows(retention)) {
       return Long.MAX_VALUE;
     }

@@ -49,6 +49,9 @@ final class LogState {
   /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
   boolean changed = true;
 
+  /** See {@link Retention#isInterrupted}. */
+  boolean isRetentionInterrupted;
+
   /** True after a failed roll, which may have left a segment that the log does not list. */
   boolean hasUnfinishedRoll;
 

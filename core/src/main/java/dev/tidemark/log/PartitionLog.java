@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionLog implements AutoCloseable {
   private final LogState state;
-  private final Retention retention;
   private final LogActivity activity;
   private final LogStatus status;
   private @Nullable LogAppender appender;
@@ -30,9 +29,8 @@ public final class PartitionLog implements AutoCloseable {
   private PartitionLog(LogState state) {
     this.state = state;
     state.compactionProgress.onOpened(state.logEndOffset);
-    this.retention = new Retention(state);
     this.status = new LogStatus(this);
-    this.activity = new LogActivity(this, state, retention, status);
+    this.activity = new LogActivity(this, state, status);
   }
 
   /**
@@ -529,11 +527,11 @@ public final class PartitionLog implements AutoCloseable {
    * #isRolling is rolling} afterwards, more may be due after the roll.
    */
   public int deleteOldSegments(long highWatermark) throws IOException {
-    if (!status.allows(retention) || state.flushes.isTruncationPending() || isRolling()) {
+    if (!status.allows(retention()) || state.flushes.isTruncationPending() || isRolling()) {
       return 0;
     }
     try {
-      return retention.deleteOld(highWatermark, status.failure() != null);
+      return retention().deleteOld(highWatermark, status.failure() != null);
     } catch (IOException e) {
       throw status.failed("retention", e);
     } catch (RuntimeException e) {
@@ -543,8 +541,11 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  // The reader and the truncation are stateless and created on demand, so that an idle partition
-  // uses little heap.
+  // These three are stateless and created on demand, so that an idle partition uses little heap.
+  private Retention retention() {
+    return new Retention(state);
+  }
+
   private LogReader reader() {
     return new LogReader(state);
   }
@@ -569,7 +570,7 @@ public final class PartitionLog implements AutoCloseable {
       throws LogOffsetOutOfRangeException, IOException {
     activity.touch();
     try {
-      retention.advanceStart(newStart, highWatermark);
+      retention().advanceStart(newStart, highWatermark);
     } catch (IOException e) {
       throw status.failed("advancing the log start offset", e);
     } catch (RuntimeException e) {

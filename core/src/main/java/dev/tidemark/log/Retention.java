@@ -10,7 +10,6 @@ import java.util.List;
  */
 final class Retention {
   private final LogState state;
-  private boolean interrupted;
 
   Retention(LogState state) {
     this.state = state;
@@ -21,7 +20,7 @@ final class Retention {
    * gap.
    */
   boolean isInterrupted() {
-    return interrupted || state.dir.hasFailed();
+    return state.isRetentionInterrupted || state.dir.hasFailed();
   }
 
   /**
@@ -35,22 +34,22 @@ final class Retention {
       while (isDeletable(bytes, highWatermark) && ensureSuccessor(diskFull)) {
         Segment oldest = state.segments.first();
         bytes -= oldest.size();
-        interrupted = true;
+        state.isRetentionInterrupted = true;
         state.segments.removeFirst();
         deleted.add(oldest);
         state.onDropped(oldest);
         String unused = state.snapshots.remove(oldest.baseOffset());
         maybeIncrementLogStartOffset(state.segments.first().baseOffset());
-        interrupted = false;
+        state.isRetentionInterrupted = false;
       }
       if (!deleted.isEmpty() && !diskFull) {
         state.writeEpochs();
       }
     } finally {
-      if (!deleted.isEmpty() && !interrupted) {
-        interrupted = true;
+      if (!deleted.isEmpty() && !state.isRetentionInterrupted) {
+        state.isRetentionInterrupted = true;
         renameFiles(deleted);
-        interrupted = false;
+        state.isRetentionInterrupted = false;
       }
     }
     return deleted.size();
