@@ -67,6 +67,11 @@ final class JournalMark {
     return !partition.exists(ENDED) && allIn(partition).isEmpty();
   }
 
+  static void createEnded(Directory partition) throws IOException {
+    partition.open(ENDED, Directory.OpenMode.READ_WRITE).close();
+    partition.sync();
+  }
+
   /** Ends a mark, if it exists. Durable after a sync of the directory. */
   static void end(Directory partition, String name) throws IOException {
     if (partition.exists(name)) {

@@ -110,7 +110,7 @@ public final class JournalReplay {
   /** Restores one log after a failure, in which its unsynced pages may have been lost. */
   public static void beforeReopening(Directory logDir, LogId id) throws IOException {
     Directory partition = logDir.directory(id.dirName());
-    if (!logDir.exists(id.dirName()) || JournalMark.allIn(partition).isEmpty()) {
+    if (JournalMark.allIn(partition).isEmpty()) {
       return;
     }
     JournalReplay replay = new JournalReplay(logDir, List.of());
@@ -138,6 +138,16 @@ public final class JournalReplay {
       ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
     }
     return isMarked;
+  }
+
+  /**
+   * Gives the complete copy of a log that has used a journal an ended mark. A replay would
+   * otherwise take the copy for a log that has lost its mark.
+   */
+  public static void onCopied(Directory source, Directory copy) throws IOException {
+    if (!JournalMark.isLostIn(source)) {
+      JournalMark.createEnded(copy);
+    }
   }
 
   /** Returns the damage that was found, or null. */

@@ -6,6 +6,7 @@ import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.CopySource;
+import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
@@ -78,6 +79,7 @@ public final class FutureLog {
     }
     attempt.finish(log);
     copyExtraFiles(source.dir());
+    JournalReplay.onCopied(source.dir(), log.dir());
     log.close(true);
   }
 

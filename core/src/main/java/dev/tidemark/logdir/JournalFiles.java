@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,8 +113,10 @@ public final class JournalFiles {
 
   /** Restores a closed log before it is reopened after a failure. Runs in any queue. */
   public void restore(LogId id) throws IOException {
-    JournalReplay.beforeReopening(directory, id);
-    unrestored.remove(id);
+    if (directory.exists(id.dirName())) {
+      JournalReplay.beforeReopening(directory, id);
+      unrestored.remove(id);
+    }
   }
 
   /** Throws if the replay at startup could not write to this log. Reopening it tries again. */
@@ -148,7 +151,8 @@ public final class JournalFiles {
   private void removeOldFiles() throws IOException {
     if (hasOldFiles) {
       for (LogId id : unrestored.keySet().stream().sorted(comparing(LogId::dirName)).toList()) {
-        if (directory.exists(id.dirName())) {
+        Uuid found = PartitionMetadataFile.read(directory.directory(id.dirName()));
+        if (directory.exists(id.dirName()) && (found == null || found.equals(id.topicId()))) {
           throw new IOException(id + " has yet to be restored from the journal of the last run");
         }
       }

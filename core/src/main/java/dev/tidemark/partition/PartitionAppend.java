@@ -191,12 +191,18 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   /** Continues after work in the background, unless the client has disconnected. */
   private void resume(Runnable next) {
+    boolean wasRolling = awaitsRoll;
     awaitsRoll = false;
     try {
       if (listener.isCancelled()) {
         fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
       } else {
         next.run();
+      }
+      if (wasRolling && !awaitsRoll) {
+        // The result resumes this connection, which must not overtake the roll's other waiters.
+        shard.execute(this::report);
+        return;
       }
     } catch (RuntimeException e) {
       rememberRejection();

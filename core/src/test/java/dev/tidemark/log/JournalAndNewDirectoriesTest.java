@@ -21,8 +21,9 @@ class JournalAndNewDirectoriesTest {
     log.close(false);
 
     // A move to another log directory and back leaves a copy that has never used the journal.
-    node.data().delete(id(0).dirName());
+    node.data().rename(id(0).dirName(), "source");
     try (PartitionLog copy = openWithoutJournal(node, id(0))) {
+      JournalReplay.onCopied(node.data().directory("source"), copy.dir());
       copy.append(Batches.plain(node.shard.clock().wallMs(), "a", "b"), 0, AppendOrigin.CLIENT);
     }
     node.disk.processKill();
