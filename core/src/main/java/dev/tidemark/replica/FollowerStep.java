@@ -20,7 +20,7 @@ public enum FollowerStep {
   /** Wait until the diverging records are saved as a lost tail and truncated. */
   AWAIT_TRUNCATION,
 
-  /** Wait until the log has rolled a new segment, and then fetch the last records again. */
+  /** Wait until the log has rolled a new segment and has appended the last records. */
   AWAIT_ROLL,
 
   /** Wait until the follower's {@link FetchHold} changes. */

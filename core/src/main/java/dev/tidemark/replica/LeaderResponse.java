@@ -57,4 +57,20 @@ public record LeaderResponse(
   public static LeaderResponse failed(Errors error) {
     return new LeaderResponse(error, -1, -1, -1, null, null);
   }
+
+  /** A copy that stays valid after the frame with its records has been released. */
+  LeaderResponse withCopyOf(ByteBuffer source) {
+    ByteBuffer copy = ByteBuffer.allocate(source.remaining()).put(source.duplicate()).flip();
+    return new LeaderResponse(
+        error,
+        highWatermark,
+        logStartOffset,
+        logEndOffset,
+        diverging,
+        copy,
+        epochVerified,
+        finalEnd,
+        range,
+        purged);
+  }
 }

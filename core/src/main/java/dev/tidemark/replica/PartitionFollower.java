@@ -68,7 +68,7 @@ public final class PartitionFollower extends PartitionReplica {
   private State state;
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
-  private boolean awaitsRoll;
+  private int bytesAwaitingRoll;
   private Runnable stepListener = () -> {};
 
   /**
@@ -223,7 +223,7 @@ public final class PartitionFollower extends PartitionReplica {
     if (isWriting()) {
       return FollowerStep.AWAIT_TRUNCATION;
     }
-    if (state == State.FETCHING && awaitsRoll) {
+    if (state == State.FETCHING && bytesAwaitingRoll > 0) {
       return FollowerStep.AWAIT_ROLL;
     }
     if (state == State.FETCHING && storedEndOffset() < log().logEndOffset()) {
@@ -289,7 +289,11 @@ public final class PartitionFollower extends PartitionReplica {
    */
   public FollowerStep onFetchResponse(FetchPosition requested, LeaderResponse response)
       throws IOException {
-    if (!isCurrent(requested) || isWriting() || state != State.FETCHING || hold == FetchHold.HELD) {
+    if (!isCurrent(requested)
+        || isWriting()
+        || bytesAwaitingRoll > 0
+        || state != State.FETCHING
+        || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
     }
@@ -361,8 +365,15 @@ public final class PartitionFollower extends PartitionReplica {
     }
     isPrefixOfLeader = true;
 
-    if (hasRecords && !append(requireNonNull(records))) {
-      return log().failure() == null && !awaitsRoll ? FollowerStep.BACK_OFF : step();
+    try {
+      if (hasRecords && !append(requireNonNull(records))) {
+        return log().failure() == null ? FollowerStep.BACK_OFF : step();
+      }
+    } catch (SegmentRollingException e) {
+      LeaderResponse kept = response.withCopyOf(requireNonNull(records));
+      log().afterRoll(() -> onRolled(requested, kept));
+      bytesAwaitingRoll = records.remaining();
+      return step();
     }
     leaderHighWatermark = response.highWatermark();
     advanceHighWatermark();
@@ -384,10 +395,10 @@ public final class PartitionFollower extends PartitionReplica {
     stepListener.run();
   }
 
-  private boolean append(ByteBuffer records) throws IOException {
+  private boolean append(ByteBuffer records) throws SegmentRollingException, IOException {
     int bytes = records.remaining();
     try {
-      // A follower that was allowed a single fetch could not repeat it after a roll.
+      // After its single fetch, a held follower would ignore the response that has waited.
       AppendResult result = log().appendReplicated(records, hold == FetchHold.NONE);
       if (result.lastOffset() >= 0) {
         countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
@@ -395,9 +406,7 @@ public final class PartitionFollower extends PartitionReplica {
       syncIfDue();
       return true;
     } catch (SegmentRollingException e) {
-      awaitsRoll = true;
-      log().afterRoll(this::onRolled);
-      return false;
+      throw e;
     } catch (AppendRejectedException e) {
       LOG.error(
           "[Partition {}] Rejected records from leader {}: {}",
@@ -408,9 +417,23 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  private void onRolled() {
-    awaitsRoll = false;
-    if (!isStopped()) {
+  /** The size of the records that are kept in memory until the log has rolled. */
+  public int bytesAwaitingRoll() {
+    return bytesAwaitingRoll;
+  }
+
+  private void onRolled(FetchPosition requested, LeaderResponse response) {
+    bytesAwaitingRoll = 0;
+    if (isStopped()) {
+      return;
+    }
+    try {
+      if (log().failure() == null) {
+        FollowerStep unused = onFetchResponse(requested, response);
+      }
+    } catch (IOException e) {
+      LOG.error("[Partition {}] Replication failed: {}", log().id(), e.getMessage());
+    } finally {
       stepListener.run();
     }
   }

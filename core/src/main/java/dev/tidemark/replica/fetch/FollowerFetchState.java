@@ -21,6 +21,9 @@ final class FollowerFetchState {
    */
   boolean suspended;
 
+  /** What the fetcher has counted of {@link PartitionFollower#bytesAwaitingRoll}. */
+  int bytesAwaitingRoll;
+
   /** Identifies the current ListOffsets request to responses and timers. */
   long listOffsetsNumber;
 

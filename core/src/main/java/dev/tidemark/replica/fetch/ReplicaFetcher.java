@@ -57,6 +57,9 @@ public final class ReplicaFetcher {
   /** Identifies the current fetch to responses and timers. */
   private long fetchNumber;
 
+  /** No request is sent while followers keep more than a full response in memory. */
+  private long bytesAwaitingRolls;
+
   private boolean inFlight;
   private boolean backingOff;
   private boolean isPollScheduled;
@@ -122,8 +125,14 @@ public final class ReplicaFetcher {
   private void detach(FollowerFetchState state) {
     session.forget(state);
     syncing.remove(state);
+    setBytesAwaitingRoll(state, 0);
     throttled.remove(state);
     state.follower.setStepListener(() -> {});
+  }
+
+  private void setBytesAwaitingRoll(FollowerFetchState state, int bytes) {
+    bytesAwaitingRolls += bytes - state.bytesAwaitingRoll;
+    state.bytesAwaitingRoll = bytes;
   }
 
   /** Ends all fetching. */
@@ -167,7 +176,7 @@ public final class ReplicaFetcher {
       return;
     }
     applyThrottle();
-    if (session.isEmpty()) {
+    if (session.isEmpty() || bytesAwaitingRolls > config.maxBytes()) {
       return;
     }
     if (syncing.isEmpty() || session.hasChanges()) {
@@ -340,6 +349,7 @@ public final class ReplicaFetcher {
   // --- follower steps ---
 
   private void applyStep(FollowerFetchState state, FollowerStep step) {
+    setBytesAwaitingRoll(state, state.follower.bytesAwaitingRoll());
     if (step != FollowerStep.AWAIT_SYNC && step != FollowerStep.AWAIT_ROLL) {
       syncing.remove(state);
     }

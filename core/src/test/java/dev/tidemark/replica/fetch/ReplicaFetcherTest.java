@@ -238,7 +238,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void aFollowerFetchesAgainAsSoonAsItsLogHasRolled() throws Exception {
+  void aFollowerAppendsItsRecordsAndReportsThemAsSoonAsItsLogHasRolled() throws Exception {
     brokers.followerSettings = LogConfig.defaults().withSegmentBytes(1024);
     start(2);
     followers.get(0).log().useBackground(brokers.background);
@@ -250,8 +250,8 @@ class ReplicaFetcherTest {
     assertThat(leader.fetches).as("no request waits at the leader").isEmpty();
 
     brokers.background.runNext();
-    leader.respondToFetch();
     assertThat(end(0)).isEqualTo(2);
+    assertThat(leader.named()).containsExactly(0);
     assertThat(followers.get(0).log().segmentCount()).isEqualTo(2);
   }
 
