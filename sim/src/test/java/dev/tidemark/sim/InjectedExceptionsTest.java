@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -22,6 +23,8 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,6 +215,39 @@ class InjectedExceptionsTest {
     assertThat(topics.stream().map(topic -> cluster.produceAll(1, topic, "x")))
         .containsOnlyOnce(Errors.UNKNOWN_SERVER_ERROR);
     assertThat(cluster.heldFrames()).noneMatch(holder -> holder.contains("driver"));
+  }
+
+  /**
+   * Each topic is on another shard, so most verifications start after the request has suspended.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b", "c", "d"})
+  void aVerificationWhoseTimeoutWasNotScheduledFailsOnlyItsRequest(String topic)
+      throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    ClusterNode broker = cluster.broker(1);
+    broker.kill();
+    broker.drawShards(() -> 4);
+    broker.start();
+    cluster.await(broker::isReady);
+    cluster.create(topic, List.of(1));
+    var request = ClusterDriver.produceRequest(topic, -1, 5_000, "x").setTransactionalId("id");
+    var record = new SimpleRecord(new byte[1]);
+    request
+        .topicData()
+        .iterator()
+        .next()
+        .partitionData()
+        .get(0)
+        .setRecords(
+            MemoryRecords.withTransactionalRecords(Compression.NONE, 7, (short) 0, 0, record));
+    ExceptionTrap trap = setTrap(broker, "ProduceVerification", PortCall.TIMER);
+
+    cluster.send(1, ApiKeys.PRODUCE, (short) 9, request, any -> "");
+    cluster.runForMs(1_000);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(uncaught).isEmpty();
   }
 
   @Test

@@ -101,8 +101,8 @@ final class ProduceVerification {
     if (guards.isEmpty()) {
       return false;
     }
-    onVerdicts = done;
     timeout = response.afterTimeout(MIN_TIMEOUT_MS, this::abort);
+    onVerdicts = done; // last, so that an abort after an exception finds either both or neither
     verifier.verify(
         transactionalId,
         producerId,
