@@ -192,7 +192,8 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void advanceTime(long ms) throws IOException, InterruptedException {
     onDataShard(() -> hooks.time().advance(ms));
-    onDataShard(() -> {}); // runs after the timers that became due
+    await(process.query(PendingRetention::rolls)); // runs after the timers that became due
+    int unused = process.query(PendingRetention::finishRenames);
   }
 
   @Override
