@@ -6,6 +6,7 @@ import dev.tidemark.metadata.TopicConfigs;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 
 /** The other replicas of a partition, according to the metadata. Owned by the data shard. */
 public final class ReplicaPeers {
@@ -24,7 +25,10 @@ public final class ReplicaPeers {
     return state == null ? List.of() : others(state.replicas);
   }
 
-  /** The other ISR members if they meet min ISR without this replica, else none. */
+  /**
+   * The other ISR members if they meet min ISR without this replica, or if this replica is in
+   * neither ISR nor ELR, since it could then never rejoin with its damage. Otherwise none.
+   */
   List<Integer> inSyncIfSpare(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     if (state == null || !state.hasLeader()) {
@@ -32,7 +36,9 @@ public final class ReplicaPeers {
     }
     List<Integer> others = others(state.isr);
     int minIsr = configs.of(view.image(), id.topic()).minInsyncReplicas();
-    return others.size() >= minIsr ? others : List.of();
+    boolean isCounted =
+        Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId);
+    return others.size() >= minIsr || !isCounted ? others : List.of();
   }
 
   /** The members of {@code inSync} that must be intact before this replica is copied again. */

@@ -309,6 +309,22 @@ class ScrubberTest {
   }
 
   @Test
+  void aDamagedReplicaOutsideIsrAndElrIsCopiedAgainEvenUnderMinIsr() throws IOException {
+    start(12, List.of(1, 2), "min.insync.replicas", "2");
+    cluster.runForMs(15_000); // so that recovery does not scan the first segment
+    cluster.broker(2).powerLoss();
+    damageBatch(2, 2);
+    cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact");
+    cluster.runForMs(20_000);
+    cluster.broker(2).start();
+
+    cluster.runForMs(60_000);
+
+    assertThat(wasCopied(2)).isTrue();
+    assertThat(cluster.isr(TOPIC)).hasSize(2);
+  }
+
+  @Test
   void aPassKeepsToItsRateAndNoFileIsTouchedBeforeOrAfterIt() throws IOException {
     cluster = new ClusterDriver(10, 1, Map.of("tidemark.scrub.bytes.per.second", "65536"));
     cluster.create(TOPIC, List.of(1), "internal.segment.bytes", "1024", "retention.ms", "-1");
