@@ -36,6 +36,12 @@ class SimulationTest {
   @Test
   void theGuaranteesHoldUnderAllFaults() {
     SimulationBatch batch = assertHolds(USUAL, RUNS);
+    // Some requests, such as FetchSnapshot, occur in only a few seeds of a hundred.
+    for (long seed = SEED + RUNS;
+        seed < SEED + 3L * RUNS && !NotDrawn.withoutReason(batch.report().total()).isEmpty();
+        seed++) {
+      assertThat(batch.run(seed).violations()).as("seed %d", seed).isEmpty();
+    }
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
     assertThat(batch.report().total().features()).containsExactly(Feature.values());
     assertThat(NotDrawn.withoutReason(batch.report().total()))
