@@ -342,6 +342,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
       readAndRespond(request, current);
     } catch (RuntimeException e) {
       release(current.parts);
+      supersede(); // partitions may have left the queue unsent, and a new session has them all
       throw e;
     }
   }

@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.replica.CommittedPartition;
@@ -30,12 +31,14 @@ class ReplicaFetchSessionTest {
   private ReplicaFetchSession session;
   private Wire wire;
   private ReplicaFetcher fetcher;
+  private Runnable beforeLookup = () -> {};
 
   private void start(int partitions) throws IOException {
     LedPartitions source =
         new LedPartitions() {
           @Override
           public PartitionLeader find(Uuid topicId, int partition) {
+            beforeLookup.run();
             PartitionLeader leader = brokers.leaders.get(partition);
             return leader == null || leader.isStopped() ? null : leader;
           }
@@ -62,6 +65,22 @@ class ReplicaFetchSessionTest {
     assertThat(brokers.end(0)).isEqualTo(1);
     timers.advanceMs(Wire.LATENCY_MS);
     assertThat(brokers.leaders.get(0).highWatermark()).isEqualTo(1);
+  }
+
+  @Test
+  void recordsAreSentAlthoughTheirFirstReadThrew() throws Exception {
+    start(1);
+    brokers.produce(0, "a");
+    beforeLookup =
+        () -> {
+          beforeLookup = () -> {};
+          throw new IllegalStateException("a bug");
+        };
+
+    assertThatThrownBy(() -> timers.advanceMs(1)).hasMessage("a bug");
+    timers.advanceMs(10L * fetching.maxWaitMs());
+
+    assertThat(brokers.end(0)).isEqualTo(1);
   }
 
   @Test
