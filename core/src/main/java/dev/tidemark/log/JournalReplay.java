@@ -1,5 +1,7 @@
 package dev.tidemark.log;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
@@ -11,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restores closed logs from a log directory's journal files. For each log it writes the entries
@@ -20,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * can be repeated. Blocks.
  */
 public final class JournalReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
   private static final int MAX_BUFFERED_BYTES = 16 << 20;
 
   private final Directory logDir;
   private final List<Directory> allLogDirs;
+  private final ToLongFunction<LogId> recoveryPoints;
   private final Map<LogId, Restored> logs = new LinkedHashMap<>();
   private int bufferedBytes;
   private long bytes;
@@ -32,8 +39,10 @@ public final class JournalReplay {
    * The result of {@link #atStartup}.
    *
    * @param failed the logs that could not be restored, and must not be opened until they are
+   * @param syncedEndOffsets the offsets below which the restored logs are known to be on disk
    */
-  public record Outcome(long bytes, int logs, Map<LogId, IOException> failed) {}
+  public record Outcome(
+      long bytes, int logs, Map<LogId, IOException> failed, Map<LogId, Long> syncedEndOffsets) {}
 
   /** Is told that the journal may lack acknowledged records. */
   @FunctionalInterface
@@ -47,14 +56,24 @@ public final class JournalReplay {
     @Nullable Directory partition;
     @Nullable IOException failure;
     long endOffset;
+    boolean isShortened;
   }
 
   private interface Step {
     void run() throws IOException;
   }
 
-  private JournalReplay(Directory logDir, List<Directory> allLogDirs) {
+  private interface TargetStep {
+    void run(JournalTarget target) throws IOException;
+  }
+
+  private interface PartitionStep {
+    void run(LogId id, Restored log, Directory partition) throws IOException;
+  }
+
+  private JournalReplay(Directory logDir, List<Directory> allLogDirs, ToLongFunction<LogId> recoveryPoints) {
     this.logDir = logDir;
+    this.recoveryPoints = recoveryPoints;
     this.allLogDirs = allLogDirs;
   }
 
@@ -88,20 +107,22 @@ public final class JournalReplay {
    * Restores all logs, before any is opened.
    *
    * @param allLogDirs where to look for a partition directory that an operator has moved
+   * @param recoveryPoints the checkpointed ones, or 0
    * @param mayBeNeeded false if all logs are known to be synced, so that damage does not matter
    * @param onDamage gets what is wrong with the journal, while all marks are still in place
    */
   public static Outcome atStartup(
-      Directory logDir, List<Directory> allLogDirs, boolean mayBeNeeded, DamageListener onDamage)
+      Directory logDir, List<Directory> allLogDirs, ToLongFunction<LogId> recoveryPoints, boolean mayBeNeeded, DamageListener onDamage)
       throws IOException {
-    JournalReplay replay = new JournalReplay(logDir, allLogDirs);
+    JournalReplay replay = new JournalReplay(logDir, allLogDirs, recoveryPoints);
     try {
       String damage = replay.readAll(id -> true);
       if (damage != null && mayBeNeeded) {
         onDamage.accept(damage);
       }
       Map<LogId, IOException> failed = replay.finish(mayBeNeeded);
-      return new Outcome(replay.bytes, replay.logs.size(), failed);
+      Map<LogId, Long> synced = damage == null ? replay.syncedEndOffsets() : Map.of();
+      return new Outcome(replay.bytes, replay.logs.size(), failed, synced);
     } finally {
       replay.closeAll();
     }
@@ -110,10 +131,10 @@ public final class JournalReplay {
   /** Restores one log after a failure, in which its unsynced pages may have been lost. */
   public static void beforeReopening(Directory logDir, LogId id) throws IOException {
     Directory partition = logDir.directory(id.dirName());
-    if (JournalMark.allIn(partition).isEmpty()) {
+    if (!isNeededBy(partition)) {
       return;
     }
-    JournalReplay replay = new JournalReplay(logDir, List.of());
+    JournalReplay replay = new JournalReplay(logDir, List.of(), any -> 0);
     try {
       // The journal is being written meanwhile, so what looks like damage may not be.
       String unused = replay.readAll(id::equals);
@@ -124,8 +145,14 @@ public final class JournalReplay {
     } finally {
       replay.closeAll();
     }
-    endMarks(
-        partition, JournalMark.allIn(partition)); // also those of a write that is still in progress
+    // Also the marks of a write that is still in progress.
+    endMarks(partition, JournalMark.allIn(partition));
+    partition.sync();
+  }
+
+  /** Whether a partition directory has a mark that has not ended. */
+  public static boolean isNeededBy(Directory partition) throws IOException {
+    return !JournalMark.allIn(partition).isEmpty();
   }
 
   /**
@@ -133,7 +160,7 @@ public final class JournalReplay {
    * until it has caught up. Returns whether it does.
    */
   public static boolean suspect(Directory partition) throws IOException {
-    boolean isMarked = !JournalMark.allIn(partition).isEmpty();
+    boolean isMarked = isNeededBy(partition);
     if (isMarked) {
       ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
     }
@@ -177,7 +204,7 @@ public final class JournalReplay {
     attempt(log, () -> addTo(log, entry, batches));
     if (bufferedBytes > MAX_BUFFERED_BYTES) {
       bufferedBytes = 0;
-      logs.values().forEach(one -> one.open.forEach(target -> attempt(one, target::writePending)));
+      forEachTarget(JournalTarget::writePending);
     }
   }
 
@@ -186,16 +213,30 @@ public final class JournalReplay {
     if (target == null) {
       Directory partition = log.partition == null ? locate(entry) : log.partition;
       log.partition = partition;
-      target = Optional.ofNullable(partition == null ? null : JournalTarget.open(partition, entry));
+      long recoveryPoint = recoveryPoints.applyAsLong(entry.id());
+      target = Optional.ofNullable(partition == null ? null : JournalTarget.open(partition, entry, recoveryPoint));
       log.targets.put(entry.token(), target);
       target.ifPresent(log.open::add);
     }
     if (target.isPresent()) {
       Probe.JOURNAL_REPLAYED.reached();
+      if (!log.isShortened && target.get().isShortened(entry, batches)) {
+        log.isShortened = true;
+        reportShortened(requireNonNull(log.partition), entry);
+      }
       target.get().add(entry, batches);
       bufferedBytes += entry.length();
       bytes += entry.length();
     }
+  }
+
+  /** Call before the replay extends the segment, which hides the loss from recovery. */
+  private static void reportShortened(Directory partition, JournalEntry entry) throws IOException {
+    ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
+    LOG.error(
+        "{}/{} has lost bytes that were synced, and the journal may not have them all. The replica is not elected until it has caught up with its leader; a partition without other replicas continues with what it has",
+        partition.path(),
+        FileNames.of(entry.segmentBaseOffset(), FileNames.LOG));
   }
 
   /** A directory elsewhere counts only with the entry's mark, which a move by hand keeps. */
@@ -223,11 +264,37 @@ public final class JournalReplay {
     }
   }
 
+  private void forEachTarget(TargetStep step) {
+    logs.values()
+        .forEach(log -> log.open.forEach(target -> attempt(log, () -> step.run(target))));
+  }
+
+  private void forEachPartition(PartitionStep step) {
+    logs.forEach(
+        (id, log) -> {
+          Directory partition = log.partition;
+          if (partition != null) {
+            attempt(log, () -> step.run(id, log, partition));
+          }
+        });
+  }
+
+  /** Takes all logs through each step together, so that the file system can share its commits. */
   private Map<LogId, IOException> finish(boolean checksForLostMarks) {
+    forEachTarget(JournalTarget::writePending);
+    forEachTarget(JournalTarget::sync);
+    if (checksForLostMarks) {
+      forEachPartition(JournalReplay::checkForLostMark);
+    }
+    // Any other mark may belong to a newer topic of this name, whose entries are not synced yet.
+    forEachPartition(
+        (id, log, partition) ->
+            endMarks(partition, log.targets.keySet().stream().map(JournalMark::fileName).toList()));
+    // Even without a change, or a power loss could bring back a mark or segment that is gone now.
+    forEachPartition((id, log, partition) -> partition.sync());
     Map<LogId, IOException> failed = new LinkedHashMap<>();
     logs.forEach(
         (id, log) -> {
-          attempt(log, () -> finish(id, log, checksForLostMarks));
           if (log.failure != null) {
             failed.put(id, log.failure);
           }
@@ -235,30 +302,27 @@ public final class JournalReplay {
     return failed;
   }
 
-  private void finish(LogId id, Restored log, boolean checksForLostMarks) throws IOException {
-    Directory partition = log.partition;
-    if (partition == null) {
-      return;
-    }
-    for (JournalTarget target : log.open) {
-      target.sync();
-    }
-    if (checksForLostMarks
-        && JournalMark.isLostIn(partition)
+  private static void checkForLostMark(LogId id, Restored log, Directory partition)
+      throws IOException {
+    if (JournalMark.isLostIn(partition)
         && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
       // The entries were skipped, so the log must have their records already.
       ExpectedEndMarker.raise(partition, log.endOffset);
     }
-    // Any other mark may belong to a newer topic of this name, whose entries are not synced yet.
-    endMarks(partition, log.targets.keySet().stream().map(JournalMark::fileName).toList());
   }
 
-  /** Always syncs, so that a power loss cannot bring back a mark or segment that is gone now. */
   private static void endMarks(Directory partition, List<String> names) throws IOException {
     for (String name : names) {
       JournalMark.end(partition, name);
     }
-    partition.sync();
+  }
+
+  private Map<LogId, Long> syncedEndOffsets() {
+    Map<LogId, Long> ends = new LinkedHashMap<>();
+    forEachPartition(
+        (id, log, partition) ->
+            log.open.forEach(target -> ends.merge(id, target.endOffset(), Math::min)));
+    return ends;
   }
 
   private void closeAll() throws IOException {

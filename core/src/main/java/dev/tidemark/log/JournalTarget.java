@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,28 +16,48 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalTarget {
   private final LogFile file;
+  private final long recoveryPoint;
   private final List<byte[]> pending = new ArrayList<>();
   private long fileBytes;
   private long pendingStart;
   private int pendingBytes;
+  private long endOffset;
 
-  private JournalTarget(LogFile file, long fileBytes) {
+  private JournalTarget(LogFile file, long fileBytes, long recoveryPoint) {
     this.file = file;
+    this.recoveryPoint = recoveryPoint;
     this.fileBytes = fileBytes;
   }
 
   /** Returns null if the entry's mark has ended, or its segment was deleted. */
-  static @Nullable JournalTarget open(Directory partition, JournalEntry entry) throws IOException {
+  static @Nullable JournalTarget open(Directory partition, JournalEntry entry, long recoveryPoint)
+      throws IOException {
     String segment = FileNames.of(entry.segmentBaseOffset(), FileNames.LOG);
     if (!partition.exists(JournalMark.fileName(entry.token())) || !partition.exists(segment)) {
       Probe.JOURNAL_ENTRY_OUTDATED.reached();
       return null;
     }
     long fileBytes = partition.size(segment);
-    return new JournalTarget(partition.open(segment, Directory.OpenMode.READ_WRITE), fileBytes);
+    return new JournalTarget(partition.open(segment, Directory.OpenMode.READ_WRITE), fileBytes, recoveryPoint);
   }
 
-  /** Buffers an entry, unless earlier bytes are missing. Recovery deals with such a segment. */
+  /**
+   * Whether the segment has lost bytes that were synced, which no power loss explains. Batches that
+   * were synced without the journal may then be missing too, after the last entry.
+   */
+  boolean isShortened(JournalEntry entry, ByteBuffer batches) {
+    long present = fileBytes - entry.position();
+    if (present < 0 || present >= entry.length()) {
+      return present < 0;
+    }
+    BatchHeader firstMissing = new BatchHeader().wrap(batches, batches.position());
+    while (firstMissing.position() - batches.position() + firstMissing.sizeInBytes() <= present) {
+      firstMissing.wrap(batches, (int) (firstMissing.position() + firstMissing.sizeInBytes()));
+    }
+    return firstMissing.baseOffset() < recoveryPoint;
+  }
+
+  /** Buffers an entry, unless earlier bytes are missing. */
   void add(JournalEntry entry, ByteBuffer batches) throws IOException {
     if (entry.position() > fileBytes) {
       return;
@@ -50,6 +71,12 @@ final class JournalTarget {
     pending.add(copy);
     pendingBytes += copy.length;
     fileBytes = Math.max(fileBytes, pendingStart + pendingBytes);
+    endOffset = entry.endOffset();
+  }
+
+  /** The end offset of the last entry that was not skipped, or 0. */
+  long endOffset() {
+    return endOffset;
   }
 
   void writePending() throws IOException {
@@ -75,7 +102,6 @@ final class JournalTarget {
   }
 
   void sync() throws IOException {
-    writePending();
     file.sync();
   }
 

@@ -503,9 +503,11 @@ public final class PartitionLog implements AutoCloseable {
   /**
    * Like {@link #flushAndWait}, but first rewrites the unsynced data, because the process that
    * wrote it may have died after a failed sync. Blocks.
+   *
+   * @param syncedByReplay the offset up to which a replay of the journal has synced the log, or 0
    */
-  public void rewriteAndWait() throws IOException {
-    UnsyncedRewrite.run(state);
+  public void rewriteAndWait(long syncedByReplay) throws IOException {
+    UnsyncedRewrite.run(state, syncedByReplay);
     flushAndWait();
   }
 

@@ -46,9 +46,13 @@ final class UnsyncedRewrite {
     }
   }
 
-  /** Rewrites the unsynced data of an open log. The next flush syncs it. */
-  static void run(LogState state) throws IOException {
-    long synced = state.flushes.syncedEndOffset();
+  /**
+   * Rewrites the unsynced data of an open log. The next flush syncs it.
+   *
+   * @param syncedByReplay the offset up to which a replay of the journal has synced the log, or 0
+   */
+  static void run(LogState state, long syncedByReplay) throws IOException {
+    long synced = Math.max(state.flushes.syncedEndOffset(), syncedByReplay);
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     for (int i = 0; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);

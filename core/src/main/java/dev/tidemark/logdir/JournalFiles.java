@@ -1,6 +1,7 @@
 package dev.tidemark.logdir;
 
 import static java.util.Comparator.comparing;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
@@ -32,6 +33,7 @@ public final class JournalFiles {
 
   private final Directory directory;
   private final Map<LogId, IOException> unrestored = new ConcurrentHashMap<>();
+  private final Map<LogId, Long> syncedByReplay = new ConcurrentHashMap<>();
   private List<JournalWriter> writers = List.of();
 
   /** Whether the files of an earlier process could not be removed yet. */
@@ -56,7 +58,7 @@ public final class JournalFiles {
     try {
       outcome =
           JournalReplay.atStartup(
-              directory, all, !own.cleanShutdown(), damage -> reportLoss(own, all, damage));
+              directory, all, own::checkpointedRecoveryPoint, !own.cleanShutdown(), damage -> reportLoss(own, all, damage));
     } catch (IOException e) {
       throw new IOException(
           "Cannot replay the journal of %s: %s. Repair that and start again. If a journal file stays unreadable, delete it to give up the records that only it has here"
@@ -75,6 +77,7 @@ public final class JournalFiles {
       }
     }
     unrestored.putAll(outcome.failed());
+    syncedByReplay.putAll(outcome.syncedEndOffsets());
     hasOldFiles = !unrestored.isEmpty() || !tryToRemove();
   }
 
@@ -109,6 +112,11 @@ public final class JournalFiles {
         directory.path(),
         damage,
         String.join(", ", suspect));
+  }
+
+  /** The offset up to which the replay at startup has synced a log, or 0. Returns it only once. */
+  long takeSyncedEndOffset(LogId id) {
+    return requireNonNullElse(syncedByReplay.remove(id), 0L);
   }
 
   /** Restores a closed log before it is reopened after a failure. Runs in any queue. */

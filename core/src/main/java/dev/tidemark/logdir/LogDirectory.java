@@ -225,6 +225,12 @@ public final class LogDirectory {
     return checkpointed.of(id);
   }
 
+  /** A partition's checkpointed recovery point, or 0. */
+  long checkpointedRecoveryPoint(LogId id) {
+    LogDirCheckpoint.Entry entry = checkpointed.of(id);
+    return entry == null ? 0 : entry.recoveryPoint();
+  }
+
   /** A partition's checkpointed high watermark, or 0. */
   public long checkpointedHighWatermark(LogId id) {
     LogDirCheckpoint.Entry entry = checkpointed.of(id);

@@ -43,7 +43,8 @@ public final class LogOpener {
       Directory directory,
       LogOpenOptions options,
       @Nullable LogSummary summary,
-      long expectedEndOffset) {}
+      long expectedEndOffset,
+      long syncedByReplay) {}
 
   private record Opened(
       AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {}
@@ -93,6 +94,7 @@ public final class LogOpener {
         Math.max(
             logDir.checkpointedHighWatermark(assigned.id()),
             trusted == null ? 0 : trusted.logEndOffset());
+    long syncedByReplay = logDir.journal().takeSyncedEndOffset(assigned.id());
     inBackground.add(
         isReplicated
             ? new PendingOpen(
@@ -102,8 +104,9 @@ public final class LogOpener {
                     .withMarking(logDir.isSameBoot() || logDir.cleanShutdown())
                     .withMaxLeaderEpoch(leaderEpoch),
                 trusted,
-                expectedEnd)
-            : new PendingOpen(assigned, directory, options, trusted, 0));
+                expectedEnd,
+                syncedByReplay)
+            : new PendingOpen(assigned, directory, options, trusted, 0, syncedByReplay));
   }
 
   /**
@@ -172,7 +175,7 @@ public final class LogOpener {
                 assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
         if (resumed.log() != null) {
           resumed.log().markSegments();
-          syncIfRequired(resumed.log());
+          syncIfRequired(resumed.log(), pending.syncedByReplay());
         }
         return resumed;
       }
@@ -187,6 +190,7 @@ public final class LogOpener {
               assigned,
               pending.directory(),
               hadFailed ? pending.options().withRewrite() : pending.options(),
+              pending.syncedByReplay(),
               clock);
       updateMarker(log, pending, hadFailed);
       return new Opened(assigned, log, null);
@@ -231,6 +235,16 @@ public final class LogOpener {
   public static PartitionLog openChecked(
       AssignedLog assigned, Directory directory, LogOpenOptions options, Clock clock)
       throws IOException {
+    return openChecked(assigned, directory, options, 0, clock);
+  }
+
+  private static PartitionLog openChecked(
+      AssignedLog assigned,
+      Directory directory,
+      LogOpenOptions options,
+      long syncedByReplay,
+      Clock clock)
+      throws IOException {
     PartitionLog log =
         PartitionLog.open(assigned.id(), directory, assigned.config(), options, clock);
     if (log.logEndOffset() < options.recoveryPoint()) {
@@ -240,19 +254,19 @@ public final class LogOpener {
           "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a backup"
               .formatted(directory.path(), end, options.recoveryPoint()));
     }
-    syncIfRequired(log);
+    syncIfRequired(log, syncedByReplay);
     return log;
   }
 
   /**
    * If the topic syncs before acknowledging, also syncs what the previous process left unsynced.
    */
-  private static void syncIfRequired(PartitionLog log) throws IOException {
+  private static void syncIfRequired(PartitionLog log, long syncedByReplay) throws IOException {
     if (!log.config().syncBeforeAck() || log.syncedEndOffset() == log.logEndOffset()) {
       return;
     }
     try {
-      log.rewriteAndWait();
+      log.rewriteAndWait(syncedByReplay);
       log.releaseIdleFiles();
       log.releaseIdleFiles();
     } catch (IOException e) {

@@ -39,6 +39,33 @@ class JournalDoubleFaultTest {
     assertThat(values(node.open(0))).endsWith("acknowledged");
   }
 
+  /** The journal refills the segment up to the batch that was flushed directly. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a later entry", "the recovery point"})
+  void aReplayDoesNotHideThatASegmentWasShortened(String evidence) throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    node.write(log, "journaled");
+    long bytes = log.sizeInBytes();
+    log.append(Batches.plain(node.shard.clock().wallMs(), "flushed"), 0, AppendOrigin.CLIENT);
+    log.flushAndWait();
+    if (evidence.equals("a later entry")) {
+      node.write(log, "journaled too");
+    } else {
+      StoredCheckpoints.write(node.data(), id(0), log.recoveryPoint());
+    }
+    node.disk.powerLoss(1);
+    try (LogFile file =
+        node.data().directory("orders-0").open(SEGMENT, Directory.OpenMode.READ_WRITE)) {
+      file.truncate(bytes - 1);
+    }
+
+    node.start();
+
+    assertThat(values(node.open(0))).endsWith("journaled");
+    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
   @Test
   void aTruncationAfterSyncingWasTurnedOffIsNotTakenForALoss() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
@@ -75,7 +102,7 @@ class JournalDoubleFaultTest {
     FlushTask unused = log.truncateToAsync(1, null);
     node.disk.processKill();
     JournalReplay.Outcome first =
-        JournalReplay.atStartup(node.data(), List.of(), true, Assertions::fail);
+        JournalReplay.atStartup(node.data(), List.of(), any -> 0, true, Assertions::fail);
     assertThat(first.failed()).isEmpty();
     assertThat(node.expectedEnd(0)).isZero();
 

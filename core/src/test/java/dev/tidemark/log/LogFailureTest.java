@@ -230,7 +230,7 @@ class LogFailureTest {
               ? PartitionLog.resume(
                   LogFixture.ID, own.dir(), own.settings, requireNonNull(left), false, own.clock)
               : own.open(new LogOpenOptions(false, recoveryPoint, 0));
-      next.rewriteAndWait();
+      next.rewriteAndWait(0);
       long synced = next.recoveryPoint();
       assertThat(next.syncedEndOffset()).isEqualTo(3);
       own.disk.powerLoss(seed);

@@ -10,8 +10,12 @@ public final class StoredCheckpoints {
 
   /** A checkpoint that lists one log, of which nothing is synced. */
   public static void write(Directory logDir, LogId id) throws IOException {
+    write(logDir, id, 0);
+  }
+
+  public static void write(Directory logDir, LogId id, long recoveryPoint) throws IOException {
     LogDirCheckpoint checkpoint = new LogDirCheckpoint("boot");
-    checkpoint.put(new LogDirCheckpoint.Entry(id, 0, 0, 0));
+    checkpoint.put(new LogDirCheckpoint.Entry(id, recoveryPoint, 0, 0));
     checkpoint.write(logDir);
   }
 }

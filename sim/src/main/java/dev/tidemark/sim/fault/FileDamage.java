@@ -218,9 +218,7 @@ final class FileDamage {
             ? replica.log().config().syncBeforeAck()
             : moment != Moment.CLEAN_SHUTDOWN;
     if (target == Target.NEWEST_SEGMENT && staysEligible) {
-      // Shorten only below the checkpointed high watermark. After a crash that should lose no
-      // records, the broker may not detect a loss above it.
-      long checkpointed = checkpointedHighWatermark(name);
+      long checkpointed = detectableBelow(name, dir);
       bytes =
           batches.stream()
               .filter(batch -> batch.lastOffset() < checkpointed)
@@ -233,10 +231,17 @@ final class FileDamage {
     apply(name, dir, file, operation, bytes);
   }
 
-  private long checkpointedHighWatermark(String name) throws IOException {
+  /**
+   * After a crash that should lose no records, the broker may not detect a loss above the
+   * checkpointed high watermark. A journaled segment that ends above its recovery point is also just
+   * what a power loss leaves.
+   */
+  private long detectableBelow(String name, Directory dir) throws IOException {
     for (LogDirCheckpoint.Entry entry : LogDirCheckpoint.read(node.logDirOf(name)).all()) {
       if (entry.id().dirName().equals(name)) {
-        return entry.highWatermark();
+        return JournalReplay.isNeededBy(dir)
+            ? Math.min(entry.highWatermark(), entry.recoveryPoint())
+            : entry.highWatermark();
       }
     }
     return 0;
