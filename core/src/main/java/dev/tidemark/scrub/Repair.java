@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
- * Failing that, the whole replica is copied again, but only if the other ISR members meet min ISR.
- * See docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the data shard.
+ * Failing that, the whole replica is copied again, but only if it is outside the ISR or the other
+ * ISR members meet min ISR. See docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the
+ * data shard.
  */
 final class Repair {
   enum Outcome {
@@ -38,6 +39,9 @@ final class Repair {
    * batches did not fit.
    */
   private boolean needsCopy;
+
+  /** The high watermark in the latest scan of a source of the copy. */
+  private long sourceHighWatermark = Long.MAX_VALUE;
 
   Repair(
       Context context,
@@ -136,6 +140,7 @@ final class Repair {
             if (check == null || !isCurrent()) {
               callback.accept(Outcome.FAILED);
             } else {
+              sourceHighWatermark = check.highWatermark();
               verify(sources, index, check.nextOffset());
             }
           });
@@ -144,12 +149,28 @@ final class Repair {
 
   private void copyIfStillSpare(List<Integer> verified) {
     List<Integer> inSync = context.replicas().inSyncIfSpare(id);
-    if (isCurrent() && context.replicas().sources(id, inSync).equals(verified)) {
+    if (isCurrent()
+        && context.replicas().sources(id, inSync).equals(verified)
+        && (!context.replicas().isInElr(id) || areAllCommittedRecordsVerified())) {
       found.log().scrubbing().condemn(damage);
       callback.accept(Outcome.COPYING);
     } else {
       callback.accept(Outcome.FAILED);
     }
+  }
+
+  /**
+   * Whether this follower has no committed record beyond those that were read on the leader. The
+   * leader's high watermark proves that only for records of its own epoch: under min ISR it may
+   * stay below records that an earlier leader has committed.
+   */
+  private boolean areAllCommittedRecordsVerified() {
+    long verifiedEnd = found.check().highWatermark();
+    return found.log().logEndOffset() <= verifiedEnd
+        || (sourceHighWatermark <= verifiedEnd
+            && context
+                .replicas()
+                .isCurrentLeaderEpoch(id, found.log().epochForOffset(verifiedEnd)));
   }
 
   /**

@@ -26,8 +26,8 @@ public final class ReplicaPeers {
   }
 
   /**
-   * The other ISR members if they meet min ISR without this replica, or if this replica is in
-   * neither ISR nor ELR, since it could then never rejoin with its damage. Otherwise none.
+   * The other ISR members if they meet min ISR without this replica, or if this replica is
+   * outside the ISR, since it could then never rejoin with its damage. Otherwise none.
    */
   List<Integer> inSyncIfSpare(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
@@ -36,9 +36,17 @@ public final class ReplicaPeers {
     }
     List<Integer> others = others(state.isr);
     int minIsr = configs.of(view.image(), id.topic()).minInsyncReplicas();
-    boolean isCounted =
-        Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId);
-    return others.size() >= minIsr || !isCounted ? others : List.of();
+    return others.size() >= minIsr || !Replicas.contains(state.isr, nodeId) ? others : List.of();
+  }
+
+  boolean isInElr(LogId id) {
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    return state != null && Replicas.contains(state.elr, nodeId);
+  }
+
+  boolean isCurrentLeaderEpoch(LogId id, int leaderEpoch) {
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    return state != null && state.leaderEpoch == leaderEpoch;
   }
 
   /** The members of {@code inSync} that must be intact before this replica is copied again. */

@@ -324,6 +324,48 @@ class ScrubberTest {
     assertThat(cluster.isr(TOPIC)).hasSize(2);
   }
 
+  /** Leaves broker 2 down and in the ELR, with damage that its leader cannot patch. */
+  private void damageElrMember(boolean withUncommittedRecord) throws IOException {
+    start(13, List.of(1, 2), "min.insync.replicas", "2");
+    cluster.runForMs(15_000); // so that recovery does not scan the first segment
+    cluster.broker(2).kill();
+    flip(2, FIRST, 2 * batchBytes + 16, 1); // the magic byte, which the comparison reads
+    cluster.await(() -> cluster.isr(TOPIC).size() == 1);
+    if (withUncommittedRecord) {
+      assertThat(cluster.awaitResult(cluster.produce(1, TOPIC, 1, 5_000, "v")))
+          .isEqualTo(Errors.NONE);
+    }
+    cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact");
+    cluster.runForMs(20_000);
+    assertThat(cluster.state(TOPIC).elr).containsExactly(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedElrMemberIsCopiedAgainUnderMinIsr(boolean withUncommittedRecord) throws IOException {
+    damageElrMember(withUncommittedRecord);
+    cluster.broker(2).start();
+
+    cluster.runForMs(60_000);
+
+    assertThat(cluster.isr(TOPIC)).hasSize(2);
+    assertThat(wasCopied(2)).isTrue();
+  }
+
+  @Test
+  void anElrMemberIsKeptIfAnEarlierLeaderMayHaveCommittedItsLastRecords() throws IOException {
+    damageElrMember(true);
+    cluster.broker(1).kill();
+    cluster.broker(1).start();
+    cluster.broker(2).start();
+
+    cluster.runForMs(60_000);
+
+    assertThat(cluster.endOffset(2, TOPIC)).isGreaterThan(cluster.highWatermark(1, TOPIC));
+    assertThat(wasCopied(2)).isFalse();
+    assertThat(cluster.state(TOPIC).elr).containsExactly(2);
+  }
+
   @Test
   void aPassKeepsToItsRateAndNoFileIsTouchedBeforeOrAfterIt() throws IOException {
     cluster = new ClusterDriver(10, 1, Map.of("tidemark.scrub.bytes.per.second", "65536"));
