@@ -78,6 +78,10 @@ public final class ShardPartitions {
 
   Optional<TransactionGuard> guardTransaction(
       TopicPartition partition, long producerId, short producerEpoch) {
+    if (partitions.serving(partition.topic(), partition.partition()) == null) {
+      // Otherwise the append would take the leadership, and then reject the unverified batch.
+      partitions.applyDeferredRole(partition.topic(), partition.partition());
+    }
     return Optional.ofNullable(partitions.serving(partition.topic(), partition.partition()))
         .map(leader -> TransactionChecks.guard(leader.log(), producerId, producerEpoch));
   }

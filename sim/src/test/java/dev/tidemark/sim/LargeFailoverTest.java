@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class LargeFailoverTest {
@@ -50,5 +57,46 @@ class LargeFailoverTest {
     assertThat(cluster.awaitResult(write)).isEqualTo(Errors.NONE);
     cluster.await(() -> leaders(cluster.broker(2)) == ahead + 1);
     assertThat(cluster.read(2, "zlast")).containsExactly("v");
+  }
+
+  @Test
+  void aTransactionalWriteDoesNotWaitForTheSliceOfItsPartition() throws IOException {
+    int ahead = 2_000;
+    ClusterDriver cluster = new ClusterDriver(1, 3);
+    cluster.create("__transaction_state", List.of(2), "min.insync.replicas", "1");
+    cluster.create("wide", ahead, List.of(1, 2, 3));
+    cluster.create("zlast", List.of(1, 2, 3));
+    cluster.await(() -> leaders(cluster.broker(1)) == ahead + 1);
+    cluster.await(() -> cluster.follows(2, "zlast", 1));
+    cluster.runForMs(2_000);
+    var init =
+        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(60_000);
+    var producer =
+        (InitProducerIdResponseData)
+            cluster.awaitResult(
+                cluster.send(2, ApiKeys.INIT_PRODUCER_ID, (short) 4, init, any -> any));
+    var request = ClusterDriver.produceRequest("zlast", -1, 5_000, "").setTransactionalId("id");
+    var record = new SimpleRecord(new byte[1]);
+    request
+        .topicData()
+        .iterator()
+        .next()
+        .partitionData()
+        .get(0)
+        .setRecords(
+            MemoryRecords.withTransactionalRecords(
+                Compression.NONE, producer.producerId(), producer.producerEpoch(), 0, record));
+    cluster.broker(1).kill();
+    cluster.await(() -> cluster.leads(2, "wide"));
+
+    // From version 12 on, the leader adds the partition to the transaction.
+    ClusterDriver.Exchange write =
+        cluster.send(2, ApiKeys.PRODUCE, (short) 12, request, any -> any);
+
+    cluster.await(() -> cluster.leads(2, "zlast"));
+    assertThat(leaders(cluster.broker(2))).isLessThan(ahead);
+    var response = (ProduceResponseData) cluster.awaitResult(write);
+    short errorCode = response.responses().iterator().next().partitionResponses().get(0).errorCode();
+    assertThat(Errors.forCode(errorCode)).isEqualTo(Errors.NONE);
   }
 }
