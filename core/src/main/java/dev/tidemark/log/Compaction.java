@@ -239,15 +239,16 @@ public final class Compaction {
 
   private static void swapFiles(Directory dir, CleanedSegment cleaned, List<String> snapshots)
       throws IOException {
+    // First, because recovery completes an interrupted swap but keeps the snapshots.
+    for (String name : snapshots) {
+      dir.delete(name);
+    }
     long base = cleaned.summary().baseOffset();
     renameAll(dir, base, FileNames.CLEANED, FileNames.SWAP);
     for (int i = cleaned.sources().size() - 1; i >= 0; i--) {
       Segment.markDeleted(dir, cleaned.sources().get(i).baseOffset());
     }
     renameAll(dir, base, FileNames.SWAP, "");
-    for (String name : snapshots) {
-      dir.delete(name);
-    }
     TxnIndexChecksum.update(dir, base, cleaned.txnIndexSum());
   }
 

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.EpochMarker;
@@ -549,5 +550,34 @@ class LogCompactionTest {
     fixture.disk.powerLoss(seed);
     log = fixture.open();
     assertThat(records()).containsExactly("1 a=2");
+  }
+
+  /** Such a snapshot may list a transaction as open whose marker a later pass removes. */
+  @Test
+  void noOldProducerSnapshotOutlivesAnInterruptedReplacement() throws Exception {
+    String value = "x".repeat(600);
+    boolean isInterrupted = true;
+    for (int change = 0; isInterrupted; change++) {
+      assertThat(change).isLessThan(200);
+      LogFixture other = new LogFixture();
+      other.settings = other.settings.withCompact(true).withSegmentBytes(1024);
+      PartitionLog before = other.open();
+      before.append(Batches.keyed(7, 0, 0, true, 0, "a", value), 1, AppendOrigin.COORDINATOR);
+      before.roll();
+      before.append(Batches.marker(7, 0, true, 0, 0), 1, AppendOrigin.COORDINATOR);
+      before.append(Batches.keyed(-1, 0, 0, false, 0, "b", "old"), 1, AppendOrigin.CLIENT);
+      before.append(Batches.keyed(-1, 0, 0, false, 0, "b", value), 1, AppendOrigin.CLIENT);
+      before.roll();
+      before.flushAndWait();
+      other.disk.faults().failAt(other.disk.faults().changes() + change);
+      isInterrupted = catchThrowable(() -> other.compact(before)) != null;
+      other.disk.faults().failAt(-1);
+
+      if (!LogFixture.bases(other.openAfterKill(4)).contains(2L)) {
+        assertThat(other.dir().list())
+            .as("after a failure at change %d", change)
+            .doesNotContain(ProducerSnapshots.name(1));
+      }
+    }
   }
 }
