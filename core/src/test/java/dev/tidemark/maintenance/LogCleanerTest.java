@@ -156,6 +156,23 @@ class LogCleanerTest {
     assertThat(client().produce("compacted", 1)).isEqualTo(Errors.NONE);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 11})
+  void aLogIsReopenedIfARenameOfCompactionFailsOnce(int fileOperation) {
+    client().create("compacted", COMPACT);
+    write("compacted", 50);
+    int[] left = {fileOperation};
+    disk.faults().failWhere(path -> isSwapping() && left[0]-- == 0);
+
+    int epoch = client().leaderEpoch("compacted");
+    broker.advanceMs(SOON_MS);
+
+    assertThat(left[0]).isNegative();
+    assertThat(client().leaderEpoch("compacted")).as("after reopening").isEqualTo(epoch + 1);
+    assertThat(client().fetchError("compacted")).isEqualTo(Errors.NONE);
+    assertThat(client().produce("compacted", 1)).isEqualTo(Errors.NONE);
+  }
+
   private static boolean isSwapping() {
     return StackWalker.getInstance()
         .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("swapFiles")));
