@@ -91,10 +91,8 @@ public final class LogCleaner {
     this.config = config;
   }
 
+  /** Even a disabled cleaner corrects its checkpoint, which it may use after a later restart. */
   public void start() {
-    if (!config.enabled()) {
-      return;
-    }
     List<Directory> logDirs = logs.logDirs().stream().map(LogDirectory::directory).toList();
     List<PartitionLog> opened = new ArrayList<>();
     partitions.visitReplicas(replica -> opened.add(replica.log()));
@@ -171,7 +169,7 @@ public final class LogCleaner {
       hasPermit = false;
       permit.release();
     }
-    if (!stopped) {
+    if (!stopped && config.enabled()) {
       timer = shard.timers().schedule(delayMs, this::cleanNext);
     }
   }

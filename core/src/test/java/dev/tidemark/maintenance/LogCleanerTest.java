@@ -334,4 +334,23 @@ class LogCleanerTest {
 
     assertThat(size("compacted")).isLessThan(full / 5);
   }
+
+  @Test
+  void aStaleCleanerOffsetIsCorrectedWhileTheCleanerIsDisabled() throws Exception {
+    VirtualDisk other = new VirtualDisk(2);
+    broker = SimBroker.formatted(other, clock, Map.of("log.cleaner.enable", "false"));
+    client().create("compacted", COMPACT);
+    write("compacted", 1);
+    LogId id = broker.leader("compacted").log().id();
+    CleanerCheckpoint.write(other.root().directory("data"), Map.of(id, 450L));
+
+    broker = broker.killedAndStarted();
+    broker.advanceMs(SOON_MS);
+
+    assertThat(CleanerCheckpoint.read(other.root().directory("data"))).isEqualTo(Map.of(id, 10L));
+    write("compacted", 50);
+    long full = size("compacted");
+    broker.advanceMs(5 * SOON_MS);
+    assertThat(size("compacted")).isEqualTo(full);
+  }
 }
