@@ -119,9 +119,15 @@ public final class ActiveLogs {
         });
   }
 
-  /** Tracks a log that was just opened. It stays inactive until its first use or deadline. */
+  /**
+   * Tracks a log that was just opened. It stays inactive until its first use or deadline, unless
+   * recovery has left it with a flush due.
+   */
   public void add(PartitionLog log) {
     log.activity().track(this);
+    if (log.needsFlush() && log.activity().activate()) {
+      active.add(log);
+    }
     schedule(log, false);
     addIfCompacted(log);
   }

@@ -68,6 +68,9 @@ final class LogResumption {
         state.segments.get(i).markDirty();
         state.unsynced.markNamesChanged();
         state.epochs.markChanged();
+        if (i < state.segments.count() - 1) {
+          state.flushes.onSealed();
+        }
       }
     }
   }

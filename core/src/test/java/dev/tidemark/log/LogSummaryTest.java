@@ -57,4 +57,22 @@ class LogSummaryTest {
     }
     assertThat(before.matchesFiles(fixture.dir())).isFalse();
   }
+
+  @Test
+  void aResumedLogRepeatsTheInterruptedFlushOfARolledSegment() throws Exception {
+    LogFixture other = new LogFixture();
+    PartitionLog before = other.open();
+    other.append(before, 0, "v");
+    before.roll();
+    FlushTask unused = before.flush();
+    LogSummary summary = before.summary();
+    other.disk.processKill();
+
+    PartitionLog resumed =
+        PartitionLog.resume(before.id(), other.dir(), other.settings, summary, false, other.clock);
+
+    assertThat(resumed.needsFlush()).isTrue();
+    resumed.flushAndWait();
+    assertThat(resumed.recoveryPoint()).isEqualTo(1);
+  }
 }

@@ -353,4 +353,16 @@ class LogCleanerTest {
     broker.advanceMs(5 * SOON_MS);
     assertThat(size("compacted")).isEqualTo(full);
   }
+
+  @Test
+  void anIdleLogIsCompactedAfterItsRecovery() {
+    client().create("compacted", COMPACT);
+    write("compacted", 50);
+    long full = size("compacted");
+
+    broker = broker.killedAndStarted();
+    broker.advanceMs(10 * SOON_MS);
+
+    assertThat(size("compacted")).isLessThan(full / 5);
+  }
 }
