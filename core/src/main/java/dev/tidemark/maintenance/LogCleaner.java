@@ -58,6 +58,7 @@ public final class LogCleaner {
   private Timers.@Nullable Timer timer;
   private @Nullable Cleaner running;
   private @Nullable LogId chosen;
+  private boolean isEnabled;
   private boolean isIdle;
   private boolean stopped;
 
@@ -93,6 +94,7 @@ public final class LogCleaner {
 
   /** Even a disabled cleaner corrects its checkpoint, which it may use after a later restart. */
   public void start() {
+    isEnabled = config.enabled();
     List<Directory> logDirs = logs.logDirs().stream().map(LogDirectory::directory).toList();
     List<PartitionLog> opened = new ArrayList<>();
     partitions.visitReplicas(replica -> opened.add(replica.log()));
@@ -169,7 +171,7 @@ public final class LogCleaner {
       hasPermit = false;
       permit.release();
     }
-    if (!stopped && config.enabled()) {
+    if (!stopped && isEnabled) {
       timer = shard.timers().schedule(delayMs, this::cleanNext);
     }
   }
