@@ -6,6 +6,7 @@ import dev.tidemark.log.LogConfig;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.StoredRecord;
+import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.List;
@@ -267,6 +268,24 @@ class ReplicaFetcherTest {
     leader.respondToFetch();
     assertThat(leader.named()).containsExactly(0);
     assertThat(leader.last().topics().get(0).partitions().get(0).currentLeaderEpoch()).isEqualTo(3);
+  }
+
+  @Test
+  void anOldEpochsResponseIsIgnoredAlthoughAnotherPartitionFailsInIt() throws Exception {
+    brokers.followerSettings = LogConfig.defaults().withFlushMessages(1);
+    start(2);
+    respondToAll(2);
+    produce(0, "a");
+    produce(1, "of the old epoch");
+    followers.get(1).onLeader(1, 3);
+    // The first write is the append, and the second the epoch file of its flush.
+    brokers.followerDisk.faults().failNext(DiskFaults.Change.WRITE, 1);
+
+    leader.respondToFetch();
+
+    assertThat(followers.get(0).log().failure()).startsWith("flush failed");
+    assertThat(end(1)).isZero();
+    assertThat(leader.named()).containsExactly(1);
   }
 
   @Test

@@ -43,7 +43,7 @@ final class TwoBrokers {
   final List<PartitionFollower> followers = new ArrayList<>();
   final PageCache leaderCache = new PageCache();
   private final VirtualDisk leaderDisk = new VirtualDisk(1);
-  private final VirtualDisk followerDisk = new VirtualDisk(2);
+  final VirtualDisk followerDisk = new VirtualDisk(2);
   final ReplicationThrottle leaderThrottle = new ReplicationThrottle(QuotaWindow.defaults());
   final ReplicationThrottle fetchThrottle = new ReplicationThrottle(QuotaWindow.defaults());
 
