@@ -3,7 +3,10 @@ package dev.tidemark.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.virtual.ExceptionTrap;
+import dev.tidemark.virtual.PortCall;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class LargeFailoverTest {
   private static final int PARTITIONS = 300;
+  private static final int AHEAD = 2_000;
 
   private static int leaders(ClusterNode node) {
     int[] count = {0};
@@ -38,24 +42,29 @@ class LargeFailoverTest {
     assertThat(leaders(cluster.broker(2))).isEqualTo(PARTITIONS);
   }
 
-  @Test
-  void aWriteDoesNotWaitForTheSliceOfItsPartition() throws IOException {
-    int ahead = 2_000;
+  /** Broker 2 has just begun to take over the partitions, of which "zlast" comes last. */
+  private static ClusterDriver startFailover() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3);
-    cluster.create("wide", ahead, List.of(1, 2, 3));
+    cluster.create("wide", AHEAD, List.of(1, 2, 3));
     cluster.create("zlast", List.of(1, 2, 3)); // roles change in the order of the topic names
-    cluster.await(() -> leaders(cluster.broker(1)) == ahead + 1);
+    cluster.await(() -> leaders(cluster.broker(1)) == AHEAD + 1);
     cluster.await(() -> cluster.follows(2, "zlast", 1));
     assertThat(cluster.produceAll(2, "zlast", "early")).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     cluster.broker(1).kill();
     cluster.await(() -> cluster.leads(2, "wide"));
+    return cluster;
+  }
+
+  @Test
+  void aWriteDoesNotWaitForTheSliceOfItsPartition() throws IOException {
+    ClusterDriver cluster = startFailover();
 
     ClusterDriver.Exchange write = cluster.produce(2, "zlast", -1, 5_000, "v");
 
     cluster.await(() -> cluster.leads(2, "zlast"));
-    assertThat(leaders(cluster.broker(2))).isLessThan(ahead);
+    assertThat(leaders(cluster.broker(2))).isLessThan(AHEAD);
     assertThat(cluster.awaitResult(write)).isEqualTo(Errors.NONE);
-    cluster.await(() -> leaders(cluster.broker(2)) == ahead + 1);
+    cluster.await(() -> leaders(cluster.broker(2)) == AHEAD + 1);
     assertThat(cluster.read(2, "zlast")).containsExactly("v");
   }
 
@@ -98,5 +107,26 @@ class LargeFailoverTest {
     var response = (ProduceResponseData) cluster.awaitResult(write);
     short errorCode = response.responses().iterator().next().partitionResponses().get(0).errorCode();
     assertThat(Errors.forCode(errorCode)).isEqualTo(Errors.NONE);
+  }
+
+  /** The replica is left without a role, so the node must report that it needs a restart. */
+  @Test
+  void anExceptionInARoleChangeThatAWriteHasStartedIsNotSwallowed() throws IOException {
+    ClusterDriver cluster = startFailover();
+    List<RuntimeException> uncaught = new ArrayList<>();
+    ExceptionTrap trap = new ExceptionTrap(PortCall.CLOCK, false, shard -> isInEarlyChange(), 0);
+    cluster.broker(2).machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
+
+    cluster.awaitResult(cluster.produce(2, "zlast", -1, 5_000, "v"));
+    cluster.runForMs(10);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(cluster.leads(2, "zlast")).isFalse();
+    assertThat(uncaught).containsExactly(trap.thrown());
+  }
+
+  private static boolean isInEarlyChange() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("applyDeferredRole")));
   }
 }
