@@ -33,6 +33,11 @@ public interface AppendListener {
   /** Reports the time that another shard spent on the batch. Called before {@link #onResult}. */
   default void onRemoteWork(long ns) {}
 
+  /** Whether {@link #onResult} may start further appends, as it does for a connection. */
+  default boolean startsFurtherAppends() {
+    return true;
+  }
+
   /** True once the client is gone. A batch in background validation is then dropped. */
   boolean isCancelled();
 }

@@ -199,7 +199,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       } else {
         next.run();
       }
-      if (wasRolling && !awaitsRoll) {
+      if (wasRolling && !awaitsRoll && listener.startsFurtherAppends()) {
         // The result resumes this connection, which must not overtake the roll's other waiters.
         shard.execute(this::report);
         return;

@@ -170,6 +170,12 @@ final class PendingWrite implements AppendListener {
     complete(RecordAccess.unexpected(cause));
   }
 
+  /** The result must arrive in the append's event, before a timeout or a role change can. */
+  @Override
+  public boolean startsFurtherAppends() {
+    return false;
+  }
+
   @Override
   public boolean isCancelled() {
     return completed;
