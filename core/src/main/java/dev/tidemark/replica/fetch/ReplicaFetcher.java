@@ -60,6 +60,9 @@ public final class ReplicaFetcher {
   /** No request is sent while followers keep more than a full response in memory. */
   private long bytesAwaitingRolls;
 
+  /** A request sent meanwhile would replace the positions that the response is checked against. */
+  private boolean isProcessingResponse;
+
   private boolean inFlight;
   private boolean backingOff;
   private boolean isPollScheduled;
@@ -172,7 +175,7 @@ public final class ReplicaFetcher {
   // --- sending ---
 
   private void maybeSend() {
-    if (stopped || inFlight || backingOff) {
+    if (stopped || inFlight || backingOff || isProcessingResponse) {
       return;
     }
     applyThrottle();
@@ -301,6 +304,16 @@ public final class ReplicaFetcher {
     endFetch();
     sessionLostBefore = false;
     session.onResponse(response);
+    isProcessingResponse = true;
+    try {
+      processPartitions(response);
+    } finally {
+      isProcessingResponse = false;
+    }
+    maybeSend();
+  }
+
+  private void processPartitions(FetchResponseData response) {
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {
         FollowerFetchState state = session.find(topic.topicId(), data.partitionIndex());
@@ -312,7 +325,6 @@ public final class ReplicaFetcher {
         }
       }
     }
-    maybeSend();
   }
 
   private FollowerStep process(
