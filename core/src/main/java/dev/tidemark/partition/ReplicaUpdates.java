@@ -10,6 +10,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -60,7 +61,7 @@ final class ReplicaUpdates {
     this.roles = roles;
     this.withdrawals = withdrawals;
     this.deletion = deletion;
-    partitions.setDeferredRoles(this::applyIfDeferred);
+    partitions.setDeferredRoles(this::applyForRequest);
   }
 
   /** Deletions come first, because a recreated topic reuses its directory names. */
@@ -152,6 +153,18 @@ final class ReplicaUpdates {
     }
     if (!deferred.isEmpty()) {
       shard.execute(this::applySlice);
+    }
+  }
+
+  /**
+   * Rethrows an exception in its own event. The request's handler would swallow it, although the
+   * replica may be left without a role.
+   */
+  private void applyForRequest(HostedReplica replica) {
+    try {
+      applyIfDeferred(replica);
+    } catch (RuntimeException e) {
+      shard.execute(() -> ShardCalls.rethrow(e));
     }
   }
 
