@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.JournalReplay;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -12,9 +13,12 @@ public interface Embedding {
   /** No hooks: the broker has its own process. */
   Embedding NONE = new Embedding() {};
 
-  /** Makes a file or directory durable. */
+  /**
+   * Makes a file or directory durable. A journal is overwritten in place, so syncing its
+   * modification time would add a write to each sync.
+   */
   default void sync(Path path, FileChannel channel) throws IOException {
-    channel.force(true);
+    channel.force(!JournalReplay.isJournalFile(String.valueOf(path.getFileName())));
   }
 
   /** Syncs everything in a directory with one call; returns false if that is not possible. */
