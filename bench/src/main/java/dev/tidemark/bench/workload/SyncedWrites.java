@@ -59,10 +59,19 @@ final class SyncedWrites extends Workload {
   private static void measureLatency(
       Trial trial, List<SpreadTopic> topics, double seconds, double warmUpSeconds)
       throws Exception {
-    for (SpreadTopic topic : topics) {
-      topic.warmUpPaced(warmUpSeconds);
-    }
-    for (int round = 0; round < trial.sizing.rounds(3); round++) {
+    // Small batches take other paths, whose compilation would otherwise make up the tail.
+    WarmUp.untilSteady(
+        trial,
+        trial.cluster(),
+        "Paced writing",
+        10,
+        () -> {
+          for (SpreadTopic topic : topics) {
+            topic.warmUpPaced(warmUpSeconds);
+          }
+          return 1.0; // the rate is fixed
+        });
+    for (int round = 0; round < trial.sizing.rounds(5); round++) {
       for (SpreadTopic topic : topics) {
         topic.measureLatency(seconds);
       }
