@@ -39,6 +39,29 @@ class JournalDoubleFaultTest {
     assertThat(values(node.open(0))).endsWith("acknowledged");
   }
 
+  @Test
+  void droppedPagesBeyondWhatTheReplaySyncedAreStillRewritten() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    node.write(log, "journaled");
+    String tail = "x".repeat(20_000);
+    log.append(Batches.plain(node.shard.clock().wallMs(), tail), 0, AppendOrigin.CLIENT);
+    node.disk.faults().failedSyncsDrop(true);
+    node.disk.faults().failNext(DiskFaults.Change.SYNC, 0);
+    assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
+    node.disk.processKill();
+
+    long synced =
+        JournalReplay.atStartup(node.data(), List.of(), any -> 0, true, Assertions::fail)
+            .syncedEndOffsets()
+            .get(id(0));
+    node.open(0).rewriteAndWait(synced);
+    node.restartAfterPowerLoss(1);
+
+    assertThat(synced).isEqualTo(3);
+    assertThat(values(node.open(0))).endsWith("journaled", tail);
+  }
+
   /** The journal refills the segment up to the batch that was flushed directly. */
   @ParameterizedTest
   @ValueSource(strings = {"a later entry", "the recovery point"})
