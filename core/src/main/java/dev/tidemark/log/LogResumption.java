@@ -64,11 +64,15 @@ final class LogResumption {
    */
   private static void markUnsynced(LogState state, LogSummary summary) {
     for (int i = 0; i < state.segments.count(); i++) {
-      if (state.segments.endOffset(i, summary.logEndOffset) > summary.syncedEndOffset) {
+      boolean isRolled = i < state.segments.count() - 1;
+      // Only the recovery point shows that a rolled segment's indexes are synced too.
+      long synced = isRolled ? summary.recoveryPoint : summary.syncedEndOffset;
+      if (state.segments.endOffset(i, summary.logEndOffset) > synced) {
         state.segments.get(i).markDirty();
         state.unsynced.markNamesChanged();
         state.epochs.markChanged();
-        if (i < state.segments.count() - 1) {
+        if (isRolled) {
+          state.segments.get(i).markSealed();
           state.flushes.onSealed();
         }
       }

@@ -510,6 +510,11 @@ final class Segment {
     dirty = true;
   }
 
+  /** Makes the next flush sync the indexes too, which an earlier process has completed. */
+  void markSealed() {
+    sealed = true;
+  }
+
   /**
    * Keeps the log file open until its next sync, even if it is idle. Only then is that sync sure to
    * report a failure of the kernel's own write-back.

@@ -75,4 +75,28 @@ class LogSummaryTest {
     resumed.flushAndWait();
     assertThat(resumed.recoveryPoint()).isEqualTo(1);
   }
+
+  @Test
+  void aResumedLogSyncsTheIndexesOfASegmentThatRolledAfterItsLastFlush() throws Exception {
+    PartitionLog before = fixture.open();
+    fixture.append(before, 0, "v");
+    before.flushAndWait();
+    before.roll();
+    FlushTask unused = before.flush();
+    LogSummary summary = before.summary();
+    fixture.disk.processKill();
+
+    PartitionLog resumed =
+        PartitionLog.resume(
+            before.id(), fixture.dir(), fixture.settings, summary, false, fixture.clock);
+
+    assertThat(resumed.needsFlush()).isTrue();
+    resumed.flushAndWait();
+
+    assertThat(resumed.recoveryPoint()).isEqualTo(1);
+    String index = FileNames.of(0, FileNames.TIME_INDEX);
+    int bytes = (int) fixture.dir().size(index);
+    assertThat(bytes).isPositive();
+    assertThat(fixture.disk.isDurable(fixture.dir().path() + "/" + index, 0, bytes)).isTrue();
+  }
 }
