@@ -129,12 +129,13 @@ public final class JournalReplay {
   }
 
   /** Restores one log after a failure, in which its unsynced pages may have been lost. */
-  public static void beforeReopening(Directory logDir, LogId id) throws IOException {
+  public static void beforeReopening(Directory logDir, LogId id, long recoveryPoint)
+      throws IOException {
     Directory partition = logDir.directory(id.dirName());
     if (!isNeededBy(partition)) {
       return;
     }
-    JournalReplay replay = new JournalReplay(logDir, List.of(), any -> 0);
+    JournalReplay replay = new JournalReplay(logDir, List.of(), any -> recoveryPoint);
     try {
       // The journal is being written meanwhile, so what looks like damage may not be.
       String unused = replay.readAll(id::equals);

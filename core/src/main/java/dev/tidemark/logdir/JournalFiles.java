@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class JournalFiles {
   private static final int VOLUME_FRACTION = 16;
 
   private final Directory directory;
+  private final ToLongFunction<LogId> recoveryPoints;
   private final Map<LogId, IOException> unrestored = new ConcurrentHashMap<>();
   private final Map<LogId, Long> syncedByReplay = new ConcurrentHashMap<>();
   private List<JournalWriter> writers = List.of();
@@ -39,8 +41,9 @@ public final class JournalFiles {
   /** Whether the files of an earlier process could not be removed yet. */
   private boolean hasOldFiles;
 
-  JournalFiles(Directory directory) {
+  JournalFiles(Directory directory, ToLongFunction<LogId> recoveryPoints) {
     this.directory = directory;
+    this.recoveryPoints = recoveryPoints;
   }
 
   /**
@@ -58,7 +61,7 @@ public final class JournalFiles {
     try {
       outcome =
           JournalReplay.atStartup(
-              directory, all, own::checkpointedRecoveryPoint, !own.cleanShutdown(), damage -> reportLoss(own, all, damage));
+              directory, all, recoveryPoints, !own.cleanShutdown(), damage -> reportLoss(own, all, damage));
     } catch (IOException e) {
       throw new IOException(
           "Cannot replay the journal of %s: %s. Repair that and start again. If a journal file stays unreadable, delete it to give up the records that only it has here"
@@ -122,7 +125,7 @@ public final class JournalFiles {
   /** Restores a closed log before it is reopened after a failure. Runs in any queue. */
   public void restore(LogId id) throws IOException {
     if (directory.exists(id.dirName())) {
-      JournalReplay.beforeReopening(directory, id);
+      JournalReplay.beforeReopening(directory, id, recoveryPoints.applyAsLong(id));
       unrestored.remove(id);
     }
   }

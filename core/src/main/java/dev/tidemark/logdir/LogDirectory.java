@@ -70,7 +70,7 @@ public final class LogDirectory {
       String bootId) {
     this.directory = directory;
     this.checkpoint = new CheckpointFiles(directory, bootId);
-    this.journal = new JournalFiles(directory);
+    this.journal = new JournalFiles(directory, this::checkpointedRecoveryPoint);
     this.directoryId = directoryId;
     this.partitionDirs = partitionDirs;
     this.futureLogs = futureLogs;
@@ -226,7 +226,7 @@ public final class LogDirectory {
   }
 
   /** A partition's checkpointed recovery point, or 0. */
-  long checkpointedRecoveryPoint(LogId id) {
+  private long checkpointedRecoveryPoint(LogId id) {
     LogDirCheckpoint.Entry entry = checkpointed.of(id);
     return entry == null ? 0 : entry.recoveryPoint();
   }

@@ -90,6 +90,31 @@ class JournalDoubleFaultTest {
   }
 
   @Test
+  void aReplayThatIsRetriedDoesNotHideThatASegmentWasShortened() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    PartitionLog log = node.openAndWarm(0);
+    node.write(log, "journaled");
+    long bytes = log.sizeInBytes();
+    log.append(Batches.plain(node.shard.clock().wallMs(), "flushed"), 0, AppendOrigin.CLIENT);
+    log.flushAndWait();
+    StoredCheckpoints.write(node.data(), id(0), log.recoveryPoint());
+    node.disk.powerLoss(1);
+    try (LogFile file =
+        node.data().directory("orders-0").open(SEGMENT, Directory.OpenMode.READ_WRITE)) {
+      file.truncate(bytes - 1);
+    }
+    node.disk.faults().failNext(DiskFaults.Change.WRITE, 0);
+    node.start();
+    assertThatThrownBy(() -> node.logDir.journal().requireRestored(id(0)))
+        .isInstanceOf(IOException.class);
+
+    node.logDir.journal().restore(id(0));
+
+    assertThat(values(node.open(0, node.logDir.reopenOptions(id(0))))).endsWith("journaled");
+    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  @Test
   void aTruncationAfterSyncingWasTurnedOffIsNotTakenForALoss() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
     PartitionLog log = node.openAndWarm(0);
