@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Component names are part of the wire format.
  *
  * @param nextOffset where the next scan continues; after the damage, if there is any
+ * @param isAtLogEnd whether the log has no batch from {@code nextOffset} on; always false from
+ *     release 0.1.0, whose scans stop at the high watermark
  * @param checksum the sum of a hash of each batch's offset, leader epoch and CRC, so that the
  *     checksums of adjacent ranges can be added
  * @param compactedEndOffset the offset after the last missing or rewritten record, or -1
@@ -19,6 +21,7 @@ public record RangeCheck(
     long logStartOffset,
     long highWatermark,
     long nextOffset,
+    boolean isAtLogEnd,
     long bytesRead,
     long checksum,
     long compactedEndOffset,

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the committed batches of one segment, up to {@link #STEP_BYTES} or the first damage. It
+ * Validates the batches of one segment, up to {@link #STEP_BYTES} or the first damage. It
  * runs once, in the background, while the log keeps changing. The result is valid only if {@link
  * Scrubbing#isCurrent} is true afterwards.
  */
@@ -30,7 +30,7 @@ public final class RangeScan {
    * The log's state when the scan was planned. The segment is only compared by identity, on the
    * shard.
    */
-  record Origin(LogId id, Segment segment, int truncations, long highWatermark) {}
+  record Origin(LogId id, Segment segment, int truncations, long highWatermark, long logEndOffset) {}
 
   final Origin origin;
   final StoredBatchRules rules;
@@ -232,6 +232,7 @@ public final class RangeScan {
         rules.logStartOffset(),
         origin.highWatermark(),
         nextOffset,
+        nextOffset >= origin.logEndOffset(),
         bytesRead,
         checksum,
         compactedEndOffset,

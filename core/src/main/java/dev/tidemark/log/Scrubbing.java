@@ -20,14 +20,17 @@ public final class Scrubbing {
     this.status = status;
   }
 
-  /** Plans a scan of the part of the range that is in the log and below the high watermark. */
+  /**
+   * Plans a scan of the part of the range that is in the log. It does not stop at the high
+   * watermark, which may be unable to advance until damage above it is repaired.
+   */
   public RangeScan plan(long startOffset, long endOffset, long highWatermark) {
     long from = Math.max(startOffset, state.logStartOffset);
     long committed = Math.min(highWatermark, state.logEndOffset);
     int index = Math.max(0, state.segments.floor(from));
     Segment segment = state.segments.get(index);
     return new RangeScan(
-        new RangeScan.Origin(state.id, segment, state.truncations, committed),
+        new RangeScan.Origin(state.id, segment, state.truncations, committed, state.logEndOffset),
         new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset),
         new SegmentView(
             state.dir,
@@ -36,7 +39,7 @@ public final class Scrubbing {
             segment.size(),
             segment.unwrittenIndexEntries()),
         from,
-        Math.min(endOffset, committed));
+        Math.min(endOffset, state.logEndOffset));
   }
 
   /** False if the scanned bytes may have been truncated, compacted or deleted since the plan. */

@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * data shard.
  */
 final class Repair {
+  private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
+
   enum Outcome {
     PATCHED,
     COPYING,
@@ -35,13 +39,10 @@ final class Repair {
   private final Consumer<Outcome> callback;
 
   /**
-   * True if retrying a patch will not help: the damage is too large, or another replica's intact
-   * batches did not fit.
+   * True if retrying a patch will not help: the damage is too large, another replica's intact
+   * batches did not fit, or the log of a source of the copy ends too early.
    */
   private boolean needsCopy;
-
-  /** The high watermark in the latest scan of a source of the copy. */
-  private long sourceHighWatermark = Long.MAX_VALUE;
 
   Repair(
       Context context,
@@ -89,7 +90,11 @@ final class Repair {
           }
           byte[] batches = Arrays.copyOf(before, before.length + check.batches().length);
           System.arraycopy(check.batches(), 0, batches, before.length, check.batches().length);
-          if (check.nextOffset() < damage.endOffset() && batches.length <= damage.bytes()) {
+          if (check.nextOffset() < damage.endOffset() && check.isAtLogEnd()) {
+            // Any other replica may just be lagging, which says nothing about the need for a copy.
+            needsCopy |= context.replicas().sources(id).contains(broker);
+            fallback.run();
+          } else if (check.nextOffset() < damage.endOffset() && batches.length <= damage.bytes()) {
             collect(broker, check.nextOffset(), batches, fallback);
           } else if (!patch(batches)) {
             needsCopy = true;
@@ -114,44 +119,52 @@ final class Repair {
   }
 
   private void considerCopy() {
-    List<Integer> inSync = context.replicas().inSyncIfSpare(id);
-    if (!needsCopy || !mayCopy || inSync.isEmpty() || !isCurrent()) {
-      callback.accept(Outcome.FAILED);
-    } else {
-      verify(context.replicas().sources(id, inSync), 0, 0);
+    List<Integer> sources = context.replicas().sources(id);
+    if (mayCopy && needsCopy && !sources.isEmpty() && isCurrent()) {
+      verify(sources, 0, 0, found.log().logEndOffset());
+      return;
     }
+    if (mayCopy && sources.isEmpty() && context.replicas().leadsOthers(id)) {
+      LOG.error(
+          "Cannot repair {} at {}: no replica has supplied matching batches, and this leader is kept because the other ISR members do not meet min ISR. Start the other replicas. If they are running, see docs/operations.md#when-a-leader-cannot-be-repaired",
+          id,
+          damage);
+    }
+    callback.accept(Outcome.FAILED);
   }
 
   /**
-   * Checks that every possible source of the copy is intact up to this replica's high watermark:
-   * the leader or, if this replica leads, each possible successor.
+   * Checks that every possible source of the copy is intact wherever this replica may have
+   * committed records. The sources are the leader or, if this replica leads, each possible
+   * successor.
+   *
+   * <p>No high watermark bounds those records: under min ISR it may stay below records that an
+   * earlier leader has committed. But an ISR member has all of them, so a source is read until its
+   * log or this one ends.
    */
-  private void verify(List<Integer> sources, int index, long offset) {
-    long endOffset = found.check().highWatermark();
+  private void verify(List<Integer> sources, int index, long offset, long endOffset) {
     if (index == sources.size()) {
       copyIfStillSpare(sources);
-    } else if (offset >= endOffset) {
-      verify(sources, index + 1, 0);
-    } else {
-      scanPeer(
-          sources.get(index),
-          new CheckQuery(id.topic(), id.partition(), offset, endOffset, false),
-          check -> {
-            if (check == null || !isCurrent()) {
-              callback.accept(Outcome.FAILED);
-            } else {
-              sourceHighWatermark = check.highWatermark();
-              verify(sources, index, check.nextOffset());
-            }
-          });
+      return;
     }
+    scanPeer(
+        sources.get(index),
+        new CheckQuery(id.topic(), id.partition(), offset, endOffset, false),
+        check -> {
+          if (check == null || !isCurrent()) {
+            callback.accept(Outcome.FAILED);
+          } else if (check.nextOffset() < endOffset && !check.isAtLogEnd()) {
+            verify(sources, index, check.nextOffset(), endOffset);
+          } else if (check.nextOffset() >= found.check().highWatermark()) {
+            verify(sources, index + 1, 0, endOffset);
+          } else {
+            callback.accept(Outcome.FAILED); // the source lacks committed records
+          }
+        });
   }
 
   private void copyIfStillSpare(List<Integer> verified) {
-    List<Integer> inSync = context.replicas().inSyncIfSpare(id);
-    if (isCurrent()
-        && context.replicas().sources(id, inSync).equals(verified)
-        && (!context.replicas().isInElr(id) || areAllCommittedRecordsVerified())) {
+    if (isCurrent() && context.replicas().sources(id).equals(verified)) {
       found.log().scrubbing().condemn(damage);
       callback.accept(Outcome.COPYING);
     } else {
@@ -160,22 +173,8 @@ final class Repair {
   }
 
   /**
-   * Whether this follower has no committed record beyond those that were read on the leader. The
-   * leader's high watermark proves that only for records of its own epoch: under min ISR it may
-   * stay below records that an earlier leader has committed.
-   */
-  private boolean areAllCommittedRecordsVerified() {
-    long verifiedEnd = found.check().highWatermark();
-    return found.log().logEndOffset() <= verifiedEnd
-        || (sourceHighWatermark <= verifiedEnd
-            && context
-                .replicas()
-                .isCurrentLeaderEpoch(id, found.log().epochForOffset(verifiedEnd)));
-  }
-
-  /**
    * Calls back after the throttle delay, with null unless the scan found an intact part of the
-   * range.
+   * range or the end of the log.
    */
   private void scanPeer(int broker, CheckQuery query, Consumer<@Nullable RangeCheck> next) {
     context
@@ -187,7 +186,7 @@ final class Repair {
               boolean isIntact =
                   check != null
                       && check.damage() == null
-                      && check.nextOffset() > query.startOffset()
+                      && (check.nextOffset() > query.startOffset() || check.isAtLogEnd())
                       && check.topicId().equals(id.topicId().toString());
               context
                   .throttle()

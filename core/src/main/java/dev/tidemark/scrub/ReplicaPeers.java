@@ -29,7 +29,7 @@ public final class ReplicaPeers {
    * The other ISR members if they meet min ISR without this replica, or if this replica is
    * outside the ISR, since it could then never rejoin with its damage. Otherwise none.
    */
-  List<Integer> inSyncIfSpare(LogId id) {
+  private List<Integer> inSyncIfSpare(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     if (state == null || !state.hasLeader()) {
       return List.of();
@@ -39,18 +39,15 @@ public final class ReplicaPeers {
     return others.size() >= minIsr || !Replicas.contains(state.isr, nodeId) ? others : List.of();
   }
 
-  boolean isInElr(LogId id) {
+  /** Whether this broker leads the partition, and it has other replicas. */
+  boolean leadsOthers(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
-    return state != null && Replicas.contains(state.elr, nodeId);
+    return state != null && state.leader == nodeId && state.replicas.length > 1;
   }
 
-  boolean isCurrentLeaderEpoch(LogId id, int leaderEpoch) {
-    PartitionRegistration state = view.partition(id.topicId(), id.partition());
-    return state != null && state.leaderEpoch == leaderEpoch;
-  }
-
-  /** The members of {@code inSync} that must be intact before this replica is copied again. */
-  List<Integer> sources(LogId id, List<Integer> inSync) {
+  /** The replicas that must be intact before this one is copied again; none if it must be kept. */
+  List<Integer> sources(LogId id) {
+    List<Integer> inSync = inSyncIfSpare(id);
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     return state != null && inSync.contains(state.leader) ? List.of(state.leader) : inSync;
   }

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all committed batches of this broker's replicas in throttled passes, and repairs the damage
+ * Reads all batches of this broker's replicas in throttled passes, and repairs the damage
  * that a pass or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it
  * holds one timer. Owned by the data shard.
  */
@@ -158,7 +158,7 @@ public final class Scrubber {
     partitions.visitReplicas(
         replica -> {
           if (replica.log().sizeInBytes() > 0) {
-            all.add(new Range(replica.log().id(), 0, replica.highWatermark()));
+            all.add(new Range(replica.log().id(), 0, replica.log().logEndOffset()));
           }
         });
     // Progress is not stored, so a broker that restarts often must not always start with the same
@@ -206,7 +206,7 @@ public final class Scrubber {
           RangeCheck check = scanned.check();
           bytesRead += check.bytesRead();
           recordScan(scanned, range.startOffset());
-          if (check.nextOffset() < Math.min(range.endOffset(), check.highWatermark())) {
+          if (check.nextOffset() < range.endOffset() && !check.isAtLogEnd()) {
             remainder.accept(new Range(id, check.nextOffset(), range.endOffset()));
           }
           Runnable next = () -> throttle.afterReading(check.bytesRead(), this::step);
@@ -261,6 +261,8 @@ public final class Scrubber {
 
   private boolean isObsolete(KnownDamage.Entry entry) {
     PartitionReplica replica = partitions.role(entry.id().topicId(), entry.id().partition());
-    return replica == null || entry.damage().endOffset() <= replica.log().logStartOffset();
+    return replica == null
+        || entry.damage().endOffset() <= replica.log().logStartOffset()
+        || entry.damage().startOffset() >= replica.log().logEndOffset();
   }
 }

@@ -257,6 +257,12 @@ final class ClusterDriver {
     assertThat(((ElectLeadersResponseData) callController(request)).errorCode()).isZero();
   }
 
+  /** Elects the best log among the running replicas of partition 0, if it has no leader. */
+  void electUncleanly(String topic) {
+    var request = AdminRequests.elect(true, topic, 0).setTimeoutMs(10_000);
+    assertThat(((ElectLeadersResponseData) callController(request)).errorCode()).isZero();
+  }
+
   /** Deletes a topic. Its files are deleted later. */
   void delete(String topic) {
     var request = AdminRequests.deleteTopics(List.of(topic), 6);

@@ -332,8 +332,7 @@ class ScrubberTest {
     flip(2, FIRST, 2 * batchBytes + 16, 1); // the magic byte, which the comparison reads
     cluster.await(() -> cluster.isr(TOPIC).size() == 1);
     if (withUncommittedRecord) {
-      assertThat(cluster.awaitResult(cluster.produce(1, TOPIC, 1, 5_000, "v")))
-          .isEqualTo(Errors.NONE);
+      writeUncommitted();
     }
     cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact");
     cluster.runForMs(20_000);
@@ -352,18 +351,177 @@ class ScrubberTest {
     assertThat(wasCopied(2)).isTrue();
   }
 
+  /** Flips the magic byte of the batch at the end of a log, which the comparison reads. */
+  private void damageLastBatch(int broker) throws IOException {
+    String name = lastSegment(broker);
+    ByteBuffer bytes = segments(broker).get(name);
+    int position = 0;
+    while (position + 12 + bytes.getInt(position + 8) < bytes.limit()) {
+      position += 12 + bytes.getInt(position + 8);
+    }
+    flip(broker, name, position + 16, 1);
+  }
+
+  private String lastSegment(int broker) {
+    return new TreeMap<>(segments(broker)).lastKey();
+  }
+
+  private void writeUncommitted() {
+    assertThat(cluster.awaitResult(cluster.produce(1, TOPIC, 1, 5_000, "v")))
+        .isEqualTo(Errors.NONE);
+  }
+
+  /**
+   * Leaves broker 1 alone in the ISR and cut off from broker 2. Both have a record above the high
+   * watermark, which broker 3 kept from being committed before it went down.
+   */
+  private void leaveUncommittedRecordUnderMinIsr() throws IOException {
+    start(14, List.of(1, 2, 3), "min.insync.replicas", "2");
+    cluster.broker(3).kill();
+    writeUncommitted();
+    cluster.await(() -> cluster.endOffset(2, TOPIC) == RECORDS + 1);
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    cluster.await(() -> cluster.isr(TOPIC).size() == 1);
+    cluster.cut(1, 2);
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.follows(2, TOPIC, 1));
+    assertThat(cluster.highWatermark(1, TOPIC)).isEqualTo(RECORDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void damageAboveTheHighWatermarkIsPatched(int broker) throws IOException {
+    leaveUncommittedRecordUnderMinIsr();
+    var intact = segments(broker);
+    damageLastBatch(broker);
+    cluster.heal();
+
+    cluster.runForMs(60_000);
+
+    assertThat(cluster.isr(TOPIC)).containsExactlyInAnyOrder(1, 2);
+    assertThat(segments(broker)).isEqualTo(intact);
+    write(1);
+  }
+
   @Test
-  void anElrMemberIsKeptIfAnEarlierLeaderMayHaveCommittedItsLastRecords() throws IOException {
+  void damageThatEndsAboveTheHighWatermarkIsPatched() throws IOException {
+    leaveUncommittedRecordUnderMinIsr();
+    var intact = segments(2);
+    try (LogFile file = partitionDir(2).open(lastSegment(2), Directory.OpenMode.READ_WRITE)) {
+      file.write(ByteBuffer.allocate((int) file.size()), 0);
+      file.sync();
+    }
+    cluster.heal();
+
+    cluster.runForMs(60_000);
+
+    assertThat(cluster.isr(TOPIC)).containsExactlyInAnyOrder(1, 2);
+    assertThat(segments(2)).isEqualTo(intact);
+  }
+
+  @Test
+  void aLeaderIsCopiedAgainIfOnlyItHasTheDamagedBatchAndTheOthersMeetMinIsr() throws IOException {
+    start(15, List.of(1, 2, 3), "min.insync.replicas", "2");
+    cluster.cut(1, 2);
+    cluster.cut(1, 3);
+    cluster.runForMs(600);
+    writeUncommitted();
+    damageLastBatch(1);
+    cluster.heal();
+
+    cluster.runForMs(60_000);
+
+    assertThat(wasCopied(1)).isTrue();
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    write(1);
+  }
+
+  @Test
+  void aFollowerIsCopiedAgainFromALeaderWithALowerHighWatermark() throws IOException {
+    start(16, List.of(1, 2), "min.insync.replicas", "2");
+    cluster.runForMs(15_000); // so that recovery does not scan the first segment
+    write(1);
+    cluster.broker(2).kill(); // before it has checkpointed the high watermark
+    cluster.await(() -> cluster.isr(TOPIC).size() == 1);
+    cluster.broker(1).stop();
+    cluster.await(cluster.broker(1)::isStopped);
+    flip(1, FIRST, 2 * batchBytes + 16, 1);
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.leads(2, TOPIC));
+    cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact");
+    cluster.runForMs(20_000);
+    cluster.broker(1).start();
+    cluster.await(() -> cluster.follows(1, TOPIC, 2));
+    assertThat(cluster.highWatermark(1, TOPIC)).isGreaterThan(cluster.highWatermark(2, TOPIC));
+
+    cluster.runForMs(60_000);
+
+    assertThat(wasCopied(1)).isTrue();
+    assertThat(cluster.isr(TOPIC)).hasSize(2);
+    assertThat(cluster.highWatermark(2, TOPIC)).isEqualTo(RECORDS + 1);
+  }
+
+  /** An earlier leader may have committed the records above the high watermark. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anElrMemberIsCopiedOnlyIfTheLeaderHasItsLastRecordsIntact(boolean isIntact)
+      throws IOException {
     damageElrMember(true);
     cluster.broker(1).kill();
     cluster.broker(1).start();
     cluster.broker(2).start();
+    cluster.await(() -> cluster.follows(2, TOPIC, 1) && cluster.endOffset(2, TOPIC) > RECORDS);
+    assertThat(cluster.highWatermark(1, TOPIC)).isEqualTo(RECORDS);
+    if (!isIntact) {
+      damageLastBatch(1);
+      damageLastBatch(2); // or the leader would be patched
+    }
 
-    cluster.runForMs(60_000);
+    cluster.runForMs(30_000);
 
-    assertThat(cluster.endOffset(2, TOPIC)).isGreaterThan(cluster.highWatermark(1, TOPIC));
-    assertThat(wasCopied(2)).isFalse();
-    assertThat(cluster.state(TOPIC).elr).containsExactly(2);
+    assertThat(wasCopied(2)).isEqualTo(isIntact);
+    assertThat(cluster.isr(TOPIC)).hasSize(isIntact ? 2 : 1);
+  }
+
+  /** Follows the steps in docs/operations.md. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderThatNoPatchFitsIsKeptUnderMinIsrUntilAnotherReplicaIsElected(boolean isCommitted)
+      throws IOException {
+    start(17, List.of(1, 2), "min.insync.replicas", "2");
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    cluster.cut(1, 2);
+    if (isCommitted) {
+      flip(1, FIRST, 2 * batchBytes + 16, 1);
+      cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact");
+    } else {
+      writeUncommitted();
+      damageLastBatch(1);
+    }
+    cluster.broker(2).start();
+    cluster.runForMs(20_000);
+    cluster.heal();
+    cluster.runForMs(40_000);
+    assertThat(cluster.awaitResult(cluster.produce(1, TOPIC, -1, 1_000, "v")))
+        .isNotEqualTo(Errors.NONE);
+    assertThat(damage(1)).hasSize(1);
+    assertThat(wasCopied(1)).isFalse();
+
+    cluster.broker(1).stop();
+    cluster.await(cluster.broker(1)::isStopped);
+    if (!cluster.state(TOPIC).hasLeader()) {
+      cluster.electUncleanly(TOPIC);
+    }
+    cluster.await(() -> cluster.leads(2, TOPIC));
+    cluster.broker(1).start();
+
+    cluster.await(() -> cluster.isr(TOPIC).size() == 2);
+    write(1);
+    cluster.runForMs(2 * PASS_MS);
+    assertThat(damage(1)).isEmpty();
+    assertThat(cluster.endOffset(1, TOPIC)).isEqualTo(RECORDS + 1);
   }
 
   @Test

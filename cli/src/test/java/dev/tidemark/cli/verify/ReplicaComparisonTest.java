@@ -42,7 +42,8 @@ class ReplicaComparisonTest {
         sum += checksums.getOrDefault(offset, 0L);
         compactedTo = checksums.containsKey(offset) ? compactedTo : offset + 1;
       }
-      return new RangeCheck("", start, end, to, to - from, sum, compactedTo, null, new byte[0]);
+      return new RangeCheck(
+          "", start, end, to, to >= end, to - from, sum, compactedTo, null, new byte[0]);
     }
   }
 

@@ -46,7 +46,7 @@ final class ReplicationChecks {
                   "damaged-replica",
                   range.topic() + "-" + range.partition(),
                   "Broker %d has damage at %s.".formatted(snapshot.brokerId(), range.damage()),
-                  "Start the other replicas, so that the scrubber can repair it, and check the disk.",
+                  "Start the other replicas, so that the scrubber can repair it, and check the disk. If it stays, see docs/operations.md#when-a-replica-is-damaged.",
                   SuggestedCommand.of("verify --partition " + range.partition(), range.topic(), ""))
               .in(range.topic())
               .proving(
