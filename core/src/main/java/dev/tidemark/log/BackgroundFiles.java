@@ -8,6 +8,7 @@ import dev.tidemark.env.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,9 +21,6 @@ import org.slf4j.LoggerFactory;
 final class BackgroundFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundFiles.class);
 
-  /** Not the queue of the flushes, in which an append would wait behind other logs' syncs. */
-  private static final String QUEUE = "segments";
-
   enum Renaming {
     RETENTION,
     COMPACTION
@@ -32,6 +30,7 @@ final class BackgroundFiles {
   private final LogStatus status;
   private final Background background;
   private @Nullable SegmentRoll roll;
+  private @Nullable SegmentRoll abandoned;
 
   BackgroundFiles(PartitionLog log, LogStatus status, Background background) {
     this.log = log;
@@ -46,7 +45,7 @@ final class BackgroundFiles {
   void startRoll(long baseOffset) throws IOException {
     SegmentRoll started = new SegmentRoll(log.state(), baseOffset);
     background.run(
-        QUEUE,
+        PartitionLog.SEGMENTS,
         () -> {
           started.writeFiles();
           return started;
@@ -88,6 +87,25 @@ final class BackgroundFiles {
     }
   }
 
+  /** See {@link PartitionLog#abandonRoll}. */
+  void abandonRoll(Consumer<Runnable> later) {
+    if (roll != null) {
+      List<Runnable> waiters = List.copyOf(roll.waiters);
+      roll.waiters.clear();
+      abandoned = roll;
+      roll = null;
+      log.state().hasUnfinishedRoll = true;
+      later.accept(() -> Callbacks.runAll(waiters));
+    }
+  }
+
+  /** Blocks until an abandoned roll can change no file. Runs on the thread that closes the log. */
+  void discardAbandonedRoll() throws IOException {
+    if (abandoned != null) {
+      abandoned.discard();
+    }
+  }
+
   private void finish(SegmentRoll started) {
     roll = null;
     try {
@@ -105,7 +123,7 @@ final class BackgroundFiles {
     DeferredRenames dir = log.state().dir;
     dir.defer(segments, step);
     background.run(
-        QUEUE,
+        PartitionLog.SEGMENTS,
         () -> {
           dir.finish();
           return dir;

@@ -9,6 +9,7 @@ import dev.tidemark.protocol.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * until it is reopened ({@link LogOpenOptions#afterFailure}). It still serves reads.
  */
 public final class PartitionLog implements AutoCloseable {
+  /**
+   * The background queue of rolls and segment renames. Not the queue of the flushes, in which an
+   * append would wait behind other logs' syncs.
+   */
+  public static final String SEGMENTS = "segments";
+
   private final LogState state;
   private final LogActivity activity;
   private final LogStatus status;
@@ -121,6 +128,18 @@ public final class PartitionLog implements AutoCloseable {
   public void finishRoll() {
     if (state.background != null) {
       state.background.finishRoll();
+    }
+  }
+
+  /**
+   * Gives up any roll in progress without blocking, for a disk that may hang. The log must get no
+   * further append, and must be closed before it is reopened.
+   *
+   * @param later runs the callbacks that wait for the roll, in a later event
+   */
+  public void abandonRoll(Consumer<Runnable> later) {
+    if (state.background != null) {
+      state.background.abandonRoll(later);
     }
   }
 
@@ -714,7 +733,13 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void close(boolean clean) throws IOException {
     finishRoll();
-    new LogClosing(state, status).close(clean);
+    try {
+      if (state.background != null) {
+        state.background.discardAbandonedRoll();
+      }
+    } finally {
+      new LogClosing(state, status).close(clean);
+    }
   }
 
   /**

@@ -12,6 +12,9 @@ import java.nio.ByteBuffer;
  * idle log. See docs/decisions/0036-the-scrubber-patches-in-place.md.
  */
 public final class Scrubbing {
+  /** The background queue of scans, and of the syncs of patches. */
+  public static final String QUEUE = "scrub";
+
   private final LogState state;
   private final LogStatus status;
 
@@ -79,7 +82,7 @@ public final class Scrubbing {
       return false;
     }
     background.run(
-        "scrub",
+        QUEUE,
         () -> {
           state.dir.syncFile(name);
           return name;

@@ -66,6 +66,18 @@ final class SegmentRoll {
     }
   }
 
+  /**
+   * Waits for a write that has started, and prevents a later one. The files are then as after a
+   * crash during the roll.
+   */
+  synchronized void discard() throws IOException {
+    hasStarted = true;
+    if (isWritten) {
+      isWritten = false;
+      next.closeNow();
+    }
+  }
+
   private void writeEach() throws IOException {
     TxnIndexChecksum.update(dir, sealedBaseOffset);
     if (snapshot != null) {

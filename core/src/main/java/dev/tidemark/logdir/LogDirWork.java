@@ -5,11 +5,13 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.Journal;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.Scrubbing;
 import dev.tidemark.replica.PartitionLeader;
 
 /**
  * The background queues of one log directory. Each directory has its own, so that a hung disk
- * delays no other. Syncs and probes are watched for hangs. Owned by the data shard.
+ * delays no other. Syncs, probes, rolls and scrubbing are watched for hangs. Owned by the data shard.
  */
 public final class LogDirWork implements Background {
   public static final String PROBES = "probe";
@@ -21,7 +23,7 @@ public final class LogDirWork implements Background {
   public static final String NAMES = "names";
 
   /**
-   * The timeout for one sync or probe. Even syncing a whole segment to a slow, busy disk takes less
+   * The timeout for one watched task. Even syncing a whole segment to a slow, busy disk takes less
    * time, and Linux uses the same timeout to report a hung task.
    */
   public static final long IO_TIMEOUT_MS = 120_000;
@@ -32,12 +34,14 @@ public final class LogDirWork implements Background {
   private final IoWatchdog syncs;
   private final IoWatchdog journalSyncs;
   private final IoWatchdog probes;
+  private final IoWatchdog segments;
+  private final ScrubQueue scrubbing;
 
   /**
    * Creates the queues.
    *
    * @param first data shard 0
-   * @param onHang called on the shard when a sync or probe times out
+   * @param onHang called on the shard when a watched task times out
    */
   public LogDirWork(Shard shard, Shard first, Directory dir, Runnable onHang) {
     this.shared = new SharedQueues(first, shard, dir);
@@ -46,6 +50,8 @@ public final class LogDirWork implements Background {
     this.syncs = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
     this.journalSyncs = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
     this.probes = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
+    this.segments = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
+    this.scrubbing = new ScrubQueue(shard, Scrubbing.QUEUE + suffix, onHang);
   }
 
   /**
@@ -67,6 +73,10 @@ public final class LogDirWork implements Background {
       background.run(queue + suffix, work, watched(syncs, reply));
     } else if (queue.equals(Journal.QUEUE)) {
       background.run(queue + suffix, work, watched(journalSyncs, reply));
+    } else if (queue.equals(PartitionLog.SEGMENTS)) {
+      background.run(queue + suffix, work, watched(segments, reply));
+    } else if (queue.equals(Scrubbing.QUEUE)) {
+      scrubbing.run(work, reply);
     } else if (queue.equals(PROBES)) {
       shared.run(queue, work, watched(probes, reply));
     } else {

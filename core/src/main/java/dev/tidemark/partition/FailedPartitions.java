@@ -43,6 +43,7 @@ public final class FailedPartitions {
 
   private static final String QUEUE = "repair";
 
+  private final Shard shard;
   private final LogDirWork work;
   private final LogDirectory logDir;
   private final Partitions partitions;
@@ -121,6 +122,7 @@ public final class FailedPartitions {
       Port port) {
     this.withdrawals = withdrawals;
 
+    this.shard = shard;
     this.work = new LogDirWork(shard, first, logDir.directory(), this::onHang);
     this.logDir = logDir;
     this.partitions = partitions;
@@ -235,10 +237,10 @@ public final class FailedPartitions {
     return isOffline;
   }
 
-  /** A sync or a probe has timed out. */
+  /** A task in one of the watched queues has timed out. */
   private void onHang() {
     failImmediately(
-        "its I/O hangs (a sync or a probe has taken more than %d s)"
+        "its I/O hangs (a sync, probe, roll or scan has taken more than %d s)"
             .formatted(LogDirWork.IO_TIMEOUT_MS / 1000),
         true);
   }
@@ -290,6 +292,7 @@ public final class FailedPartitions {
         });
     List<PartitionLog> open = new ArrayList<>();
     for (Failed entry : failed.values()) {
+      abandonRoll(entry.id());
       open.addAll(takeOffline(entry.id()));
       withdrawOffline(entry);
       partitions.addOffline(
@@ -297,6 +300,14 @@ public final class FailedPartitions {
     }
     isOffline = true;
     return open;
+  }
+
+  /** Stopping a replica finishes its roll, which would block the shard on a hung disk. */
+  private void abandonRoll(LogId id) {
+    HostedReplica replica = partitions.replica(id.topicId(), id.partition());
+    if (replica != null) {
+      replica.log().abandonRoll(shard::execute);
+    }
   }
 
   private void close(List<PartitionLog> logs, Runnable done) {

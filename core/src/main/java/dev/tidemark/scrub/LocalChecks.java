@@ -5,6 +5,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.log.RangeScan;
+import dev.tidemark.log.Scrubbing;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.PartitionReplica;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** Scans this broker's replicas in the background. Owned by the data shard. */
 final class LocalChecks {
-  static final String QUEUE = "scrub";
+  static final String QUEUE = Scrubbing.QUEUE;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalChecks.class);
 

@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
@@ -12,7 +13,9 @@ import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +26,7 @@ class HangingDiskTest {
   private static final List<String> LOG_DIRS = List.of("a", "b", "c");
   private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "t5");
   private static final long MAX_BACKOFF_MS = 31_000;
+  private static final long FIRST_SCRUB_MS = 600_000;
   private static final long UNTIL_NOTICED_MS = LogDirWork.IO_TIMEOUT_MS + 3_000;
 
   private final VirtualDisk disk = new VirtualDisk(1);
@@ -100,6 +104,65 @@ class HangingDiskTest {
       assertThat(client().produce(topic, 1)).isEqualTo(Errors.NONE);
       assertThat(client().latest(topic)).isBetween(4L, 5L);
     }
+  }
+
+  @Test
+  void aHangingRollTakesItsLogDirOfflineAndEndsTheProduceThatWaitsForIt() throws Exception {
+    List<String> before = topicsIn("b");
+    String rolling = createIn("b", "internal.segment.bytes", "1024");
+    broker.hold("segments /b");
+    SimExchange waiting = send(rolling);
+    long endOffset = 0;
+    for (; waiting.hasResponse(); endOffset++) {
+      waiting = send(rolling);
+    }
+    PartitionLog log = broker.leader(rolling).log();
+    int segments = log.dir().list().size();
+
+    broker.advanceMs(LogDirWork.IO_TIMEOUT_MS);
+    hang("b"); // only now, so that nothing but the roll times out, and no probe succeeds
+    broker.advanceMs(3_000);
+
+    assertOffline(before);
+    assertOthersServe(before);
+    assertThat(SimClient.acknowledged(waiting).errorCode())
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+    assertThat(log.dir().list()).as("the shard must not run the roll").hasSize(segments);
+
+    endHang();
+    broker.advanceMs(MAX_BACKOFF_MS);
+    assertThat(client().latest(rolling)).isEqualTo(endOffset);
+    assertThat(client().produce(rolling, 3)).isEqualTo(Errors.NONE);
+  }
+
+  /** Creates topics until one is placed in the log directory, and returns its name. */
+  private String createIn(String folder, String key, String value) throws IOException {
+    for (int i = 0; i < LOG_DIRS.size(); i++) {
+      assertThat(client().create("new" + i, key, value)).isEqualTo(Errors.NONE);
+      if (disk.root().directory(folder).exists("new" + i + "-0")) {
+        return "new" + i;
+      }
+    }
+    throw new AssertionError("No topic was placed in " + folder);
+  }
+
+  @Test
+  void aHangingScanTakesItsLogDirOfflineAndTheScrubberChecksTheOthers() throws Exception {
+    List<String> lost = topicsIn("b");
+    broker.hold("scrub /b");
+    broker.advanceMs(FIRST_SCRUB_MS - 1_000);
+    Set<String> scanned = new HashSet<>();
+    disk.faults()
+        .failWhere(
+            path -> {
+              TOPICS.stream().filter(topic -> path.contains(topic + "-0")).forEach(scanned::add);
+              return false;
+            });
+
+    broker.advanceMs(UNTIL_NOTICED_MS + MAX_BACKOFF_MS);
+
+    assertThat(scanned).containsAll(topicsIn("a")).containsAll(topicsIn("c"));
+    assertThat(broker.leader(lost.get(0)).leaderEpoch()).as("failed and reopened").isPositive();
   }
 
   @Test
