@@ -77,16 +77,8 @@ final class SegmentMarkers {
     return offsets;
   }
 
-  /**
-   * Marks the segment that a roll has just created.
-   *
-   * @param firstBaseOffset that of the log's only other segment; -1 if there are several
-   */
-  static void onRolled(Directory dir, long firstBaseOffset, long baseOffset, boolean followsGap)
-      throws IOException {
-    if (firstBaseOffset >= 0) {
-      create(dir, SEGMENT, firstBaseOffset);
-    }
+  /** Marks the segment that a roll has just created. */
+  static void onRolled(Directory dir, long baseOffset, boolean followsGap) throws IOException {
     if (followsGap) {
       create(dir, GAP, baseOffset);
     }

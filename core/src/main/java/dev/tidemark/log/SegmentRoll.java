@@ -83,9 +83,12 @@ final class SegmentRoll {
     if (snapshot != null) {
       new UnsyncedFiles(dir).replace(ProducerSnapshots.name(next.baseOffset()), snapshot);
     }
+    if (isFirstRoll) {
+      // Before the next segment exists, or the loss of this one would look like retention.
+      SegmentMarkers.create(dir, SegmentMarkers.SEGMENT, sealedBaseOffset);
+    }
     next.create();
-    SegmentMarkers.onRolled(
-        dir, isFirstRoll ? sealedBaseOffset : -1, next.baseOffset(), followsGap);
+    SegmentMarkers.onRolled(dir, next.baseOffset(), followsGap);
     next.createIndexes();
   }
 

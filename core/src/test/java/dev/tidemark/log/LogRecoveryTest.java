@@ -47,6 +47,24 @@ class LogRecoveryTest {
   }
 
   @Test
+  void aLostFirstSegmentIsDetectedAfterAPowerLossInTheFirstRoll() throws Exception {
+    for (int seed = 0; seed < 40; seed++) {
+      LogFixture own = new LogFixture();
+      PartitionLog log = own.open();
+      own.append(log, 0, "acknowledged");
+      log.flushAndWait();
+      own.disk.root().sync();
+      log.roll();
+      own.disk.powerLoss(seed);
+      if (own.dir().exists(FileNames.of(1, FileNames.LOG))) {
+        own.dir().delete(FileNames.of(0, FileNames.LOG));
+
+        assertThatThrownBy(own::open, "seed %d", seed).isInstanceOf(CorruptLogException.class);
+      }
+    }
+  }
+
+  @Test
   void aPartialBatchIsDetectedDespiteACleanShutdownMarker() throws Exception {
     log.close(true);
     String active = last();
