@@ -1,5 +1,6 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.node.NodeInsight;
@@ -62,13 +63,17 @@ final class RecoveredLogs {
 
   /** Called for each log that is open when the process ends. */
   void onEnd(ClusterNode node, ReplicaTracker replica, boolean losesPower) {
-    remember(node.id(), replica, losesPower, false);
+    PartitionLog log = replica.log;
+    // Reading through the log would run its pending renames, which the crash should interrupt.
+    boolean isRenaming = log.hasPendingRenames() && log.failure() == null;
+    Directory dir = isRenaming ? node.directoryOf(log.id().dirName()) : log.dir();
+    remember(node.id(), replica, dir, losesPower, false);
   }
 
   private void remember(
-      int nodeId, ReplicaTracker replica, boolean losesPower, boolean mayBeMoved) {
+      int nodeId, ReplicaTracker replica, Directory dir, boolean losesPower, boolean mayBeMoved) {
     PartitionLog log = replica.log;
-    List<BatchCursor.BatchId> batches = batches(log);
+    List<BatchCursor.BatchId> batches = batches(dir);
     if (batches != null) {
       // A truncation shortens the file in the background, and a move copies only up to the LEO.
       boolean isShortening =
@@ -114,7 +119,7 @@ final class RecoveredLogs {
 
   /** Called when a replica with an open log is reassigned away. */
   void onMovedAway(int nodeId, ReplicaTracker open) {
-    List<BatchCursor.BatchId> batches = batches(open.log);
+    List<BatchCursor.BatchId> batches = batches(open.log.dir());
     if (batches != null) {
       recordLost(open.log.id(), open.safeEndOffset(), batches, nodeId);
     }
@@ -126,7 +131,7 @@ final class RecoveredLogs {
    */
   void onClosed(int nodeId, ReplicaTracker replica) {
     if (!replica.isMovedAway) {
-      remember(nodeId, replica, replica.log.failure() != null, true);
+      remember(nodeId, replica, replica.log.dir(), replica.log.failure() != null, true);
     }
   }
 
@@ -152,10 +157,10 @@ final class RecoveredLogs {
   }
 
   /** The batches in a log's files, or null if the disk cannot be read. */
-  private static @Nullable List<BatchCursor.BatchId> batches(PartitionLog log) {
+  private static @Nullable List<BatchCursor.BatchId> batches(Directory dir) {
     List<BatchCursor.BatchId> batches = new ArrayList<>();
     try {
-      new BatchCursor(true).readMore(log.dir(), batches::add);
+      new BatchCursor(true).readMore(dir, batches::add);
       return batches;
     } catch (IOException e) {
       return null;
@@ -171,7 +176,7 @@ final class RecoveredLogs {
     LogBeforeCrash before = ended.remove(new ReplicaId(node.id(), log.id()));
     // A sync that fails during recovery loses the unsynced pages that had survived the kill.
     boolean lostPages = node.machine().disk().takeEviction(log.dir().path());
-    List<BatchCursor.BatchId> recovered = before == null ? null : batches(log);
+    List<BatchCursor.BatchId> recovered = before == null ? null : batches(log.dir());
     if (before == null || recovered == null) {
       return;
     }
