@@ -131,7 +131,12 @@ final class StateLog implements HighWatermarkListener {
    */
   void whenCommitted(Runnable action) {
     waiters.add(new Waiter(leader.log().logEndOffset(), action));
-    onHighWatermark(leader);
+    try {
+      onHighWatermark(leader);
+    } catch (RuntimeException e) {
+      waiters.removeLast(); // or the action would run twice if the caller retries
+      throw e;
+    }
   }
 
   @Override
