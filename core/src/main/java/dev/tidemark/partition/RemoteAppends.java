@@ -65,26 +65,33 @@ final class RemoteAppends {
 
     void drain() {
       draining = true;
-      while (!awaitsResult && !queue.isEmpty()) {
-        awaitsResult = true;
-        Relay relay = new Relay(queue.remove());
-        try {
-          appender.accept(relay.append.batch(), relay);
-        } catch (RuntimeException e) {
-          relay.onFailure(e);
+      try {
+        while (!awaitsResult && !queue.isEmpty()) {
+          appendNext();
         }
-      }
-      draining = false;
-      if (awaitsResult) {
-        blocked.put(connectionId, this);
-      } else {
-        blocked.remove(connectionId);
+      } finally { // a batch that an exception has dropped must not be overtaken either
+        draining = false;
+        if (awaitsResult) {
+          blocked.put(connectionId, this);
+        } else {
+          blocked.remove(connectionId);
+        }
       }
       if (!outbox.isEmpty()) {
         // One event for all results wakes the caller once.
         List<Runnable> results = outbox;
         outbox = new ArrayList<>();
         caller.execute(() -> results.forEach(Runnable::run));
+      }
+    }
+
+    private void appendNext() {
+      awaitsResult = true;
+      Relay relay = new Relay(queue.remove());
+      try {
+        appender.accept(relay.append.batch(), relay);
+      } catch (RuntimeException e) {
+        relay.onFailure(e);
       }
     }
 
