@@ -163,7 +163,10 @@ public final class ShardCalls<T> {
     throw failure;
   }
 
-  /** Returns a callback that passes its result to {@code done} in a new event of this shard. */
+  /**
+   * Returns a callback that passes its result to {@code done} in a new event of this shard. If that
+   * fails, {@code onFailure} gets the exception there.
+   */
   public <R> Consumer<R> onCallerShard(Consumer<R> done, Consumer<RuntimeException> onFailure) {
     return result -> {
       try {
@@ -181,7 +184,8 @@ public final class ShardCalls<T> {
         if (result instanceof Releasable held) {
           held.release();
         }
-        throw e;
+        // Not rethrown: an unrelated request may be delivering the result, and would catch it.
+        shards.get(here).execute(() -> onFailure.accept(e));
       }
     };
   }
