@@ -473,6 +473,11 @@ public final class Request {
     owner.logFailure(inner, cause);
   }
 
+  /** True once an exception has failed this request. Its frame may have been released since. */
+  public boolean isAborted() {
+    return aborted;
+  }
+
   /** True once the client has disconnected. */
   public boolean isAbandoned() {
     return abandoned;

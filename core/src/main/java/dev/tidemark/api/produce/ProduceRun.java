@@ -97,7 +97,8 @@ final class ProduceRun {
   }
 
   private void resume(Runnable step) {
-    request.runContinuation(request.isAbandoned() ? request::endSuspension : step);
+    boolean isOver = request.isAbandoned() || request.isAborted();
+    request.runContinuation(isOver ? request::endSuspension : step);
   }
 
   private @Nullable String nameOf(TopicProduceData data) {
