@@ -115,9 +115,10 @@ public final class ServingLease implements MetadataListener {
       if (waiting.isEmpty()) {
         grantor.run(0, LeaderLease::requestRenewal);
       }
+      // First, so that a request that fails here is not handled after the renewal.
+      timer = timers.schedule(lease.renewalWaitMs(sinceMs), this::onTimeout);
       waiting.add(this);
       request.suspend();
-      timer = timers.schedule(lease.renewalWaitMs(sinceMs), this::onTimeout);
     }
 
     private void onTimeout() {

@@ -2,6 +2,8 @@ package dev.tidemark.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.membership.GrantedLease;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.AccessRule;
@@ -13,10 +15,13 @@ import dev.tidemark.network.Request;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.FrameBytes;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -27,6 +32,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -93,6 +99,30 @@ class ServingLeaseTest {
     assertThat(peer.framesInUse).isZero();
     handled.remove().respond(new ListOffsetsResponseData());
     assertThat(peer.respondedIds()).containsExactly(1);
+  }
+
+  @Test
+  void aRequestWhoseTimeoutWasNotScheduledIsNotHandledAfterItsFailure() {
+    Timers broken =
+        (delayMs, task) -> {
+          throw new IllegalStateException("a bug");
+        };
+    InvocationHandler withBrokenTimers =
+        (proxy, method, args) ->
+            method.getName().equals("timers") ? broken : method.invoke(shard, args);
+    Shard faulty =
+        (Shard)
+            Proxy.newProxyInstance(
+                Shard.class.getClassLoader(), new Class<?>[] {Shard.class}, withBrokenTimers);
+    var calls = new ShardCalls<>(List.of(faulty), 0, i -> faulty);
+    new LeasedRegistry(registry, new ServingLease(granted.lease(), 1, calls))
+        .coordinatorWrite(ApiKeys.DELETE_GROUPS, AccessRule.OPEN, handled::add);
+
+    receive(new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData()).build(), 1);
+    assertThat(peer.respondedIds()).containsExactly(1);
+    granted.renew();
+
+    assertThat(handled).isEmpty();
   }
 
   @Test
