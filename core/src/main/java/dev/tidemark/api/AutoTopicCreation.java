@@ -81,7 +81,12 @@ public final class AutoTopicCreation {
     }
     if (!request.topics().isEmpty()) {
       CreationReply reply = new CreationReply(request);
-      freeSpace.check(() -> creator.create(request, reply), reply::fail);
+      try {
+        freeSpace.check(() -> creator.create(request, reply), reply::fail);
+      } catch (RuntimeException e) {
+        reply.names.forEach(waiting::remove); // or later requests would wait for this attempt
+        throw e;
+      }
     }
   }
 
