@@ -55,7 +55,7 @@ public final class ProducerIds {
       return;
     }
     requestInFlight = true;
-    source.next(
+    Reply<ProducerIdsBlock> reply =
         Reply.of(
             next -> {
               requestInFlight = false;
@@ -67,7 +67,13 @@ public final class ProducerIds {
               while (!waiting.isEmpty()) {
                 waiting.remove().fail(cause);
               }
-            }));
+            });
+    try {
+      source.next(reply);
+    } catch (RuntimeException e) {
+      requestInFlight = false; // set before the call, since the source may reply at once
+      throw e;
+    }
   }
 
   private void serveWaiting() {

@@ -1,0 +1,32 @@
+package dev.tidemark.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.tidemark.env.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.server.common.ProducerIdsBlock;
+import org.junit.jupiter.api.Test;
+
+class ProducerIdsTest {
+  private int requests;
+
+  @Test
+  void aBlockIsRequestedAgainAfterARequestHasThrown() {
+    ProducerIds ids =
+        new ProducerIds(
+            reply -> {
+              if (requests++ == 0) {
+                throw new IllegalStateException("a bug");
+              }
+              reply.succeed(new ProducerIdsBlock(1, 0, 10));
+            });
+    List<Long> served = new ArrayList<>();
+
+    assertThatIllegalStateException().isThrownBy(() -> ids.next(Reply.of(id -> {}, cause -> {})));
+    ids.next(Reply.of(served::add, cause -> {}));
+
+    assertThat(served).hasSize(1);
+  }
+}
