@@ -174,15 +174,17 @@ final class ConsumerReads {
 
   /** Releases what was read, and waits for the missing bytes or the fetch's timeout. */
   private DelayedFetch awaitMore(FetchAttempt first, ConsumerFetch fetch, Runnable readAgain) {
-    for (FetchAttempt.Part part : first.parts()) {
-      if (part.partition() != null && fetch.reader().urgent()) {
-        gates.refreshHighWatermark(part.partition());
-      }
-    }
     long missingBytes = (long) fetch.minBytes() - first.bytes();
     DelayedFetch delayed =
         new DelayedFetch(first.parts(), fetch.reader().readCommitted(), missingBytes, readAgain);
-    first.release();
+    List<FetchAttempt.Part> urgent =
+        fetch.reader().urgent() ? List.copyOf(first.parts()) : List.of();
+    first.release(); // before the calls that can throw
+    for (FetchAttempt.Part part : urgent) {
+      if (part.partition() != null) {
+        gates.refreshHighWatermark(part.partition());
+      }
+    }
     delayed.start(shard.timers(), fetch.maxWaitMs());
     return delayed;
   }
