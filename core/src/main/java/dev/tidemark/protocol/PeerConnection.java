@@ -113,8 +113,8 @@ public final class PeerConnection implements AutoCloseable {
       return;
     }
     InFlightRequest pending = new InFlightRequest(id, api, version, frame, handler);
-    inFlight.add(pending);
     pending.timer = timers.schedule(timeoutMs, () -> onTimedOut(pending));
+    inFlight.add(pending);
     Link current = link;
     if (current == null) {
       link = new Link();

@@ -7,7 +7,9 @@ import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.PeerConnection.Failure;
+import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.FakeShard;
+import dev.tidemark.virtual.PortCall;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -232,5 +234,19 @@ class PeerConnectionTest {
 
     assertThat(ends).map(end -> end.replaceAll("^x+", "")).containsExactly(" UNREADABLE", "next");
     assertThat(reported).hasSize(1);
+  }
+
+  @Test
+  void aRequestWhoseTimeoutWasNotScheduledDoesNotFailTheNext() {
+    listen();
+    sendRequest("a");
+    scheduler.runForMs(100);
+    near.setTrap(ExceptionTrap.within("PeerConnection", PortCall.TIMER), (where, failure) -> {});
+
+    sendRequest("b");
+    sendRequest("c");
+    scheduler.runForMs(100);
+
+    assertThat(ends).containsExactly("a", "c");
   }
 }
