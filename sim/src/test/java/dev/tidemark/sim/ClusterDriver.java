@@ -78,6 +78,7 @@ final class ClusterDriver {
   private final ClusterNode controller;
   private final SimShard client;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
+  private String clientId = "client";
 
   ClusterDriver(long seed, int count) throws IOException {
     this(seed, count, Map.of());
@@ -390,11 +391,16 @@ final class ClusterDriver {
                         new PeerConnection(
                             new VirtualDialer(client),
                             client.timers(),
-                            "client",
+                            clientId,
                             broker(id).host(),
                             ClusterNode.PORT))
                 .send(api, version, request, LIMIT_MS, exchange));
     return exchange;
+  }
+
+  /** Sets the client id of the connections that are opened from now on. */
+  void setClientId(String id) {
+    clientId = id;
   }
 
   /** Closes the client's connection to a broker, even with requests in flight. */
