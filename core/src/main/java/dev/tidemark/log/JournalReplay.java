@@ -71,7 +71,8 @@ public final class JournalReplay {
     void run(LogId id, Restored log, Directory partition) throws IOException;
   }
 
-  private JournalReplay(Directory logDir, List<Directory> allLogDirs, ToLongFunction<LogId> recoveryPoints) {
+  private JournalReplay(
+      Directory logDir, List<Directory> allLogDirs, ToLongFunction<LogId> recoveryPoints) {
     this.logDir = logDir;
     this.recoveryPoints = recoveryPoints;
     this.allLogDirs = allLogDirs;
@@ -112,7 +113,11 @@ public final class JournalReplay {
    * @param onDamage gets what is wrong with the journal, while all marks are still in place
    */
   public static Outcome atStartup(
-      Directory logDir, List<Directory> allLogDirs, ToLongFunction<LogId> recoveryPoints, boolean mayBeNeeded, DamageListener onDamage)
+      Directory logDir,
+      List<Directory> allLogDirs,
+      ToLongFunction<LogId> recoveryPoints,
+      boolean mayBeNeeded,
+      DamageListener onDamage)
       throws IOException {
     JournalReplay replay = new JournalReplay(logDir, allLogDirs, recoveryPoints);
     try {
@@ -215,7 +220,9 @@ public final class JournalReplay {
       Directory partition = log.partition == null ? locate(entry) : log.partition;
       log.partition = partition;
       long recoveryPoint = recoveryPoints.applyAsLong(entry.id());
-      target = Optional.ofNullable(partition == null ? null : JournalTarget.open(partition, entry, recoveryPoint));
+      target =
+          Optional.ofNullable(
+              partition == null ? null : JournalTarget.open(partition, entry, recoveryPoint));
       log.targets.put(entry.token(), target);
       target.ifPresent(log.open::add);
     }
@@ -266,8 +273,7 @@ public final class JournalReplay {
   }
 
   private void forEachTarget(TargetStep step) {
-    logs.values()
-        .forEach(log -> log.open.forEach(target -> attempt(log, () -> step.run(target))));
+    logs.values().forEach(log -> log.open.forEach(target -> attempt(log, () -> step.run(target))));
   }
 
   private void forEachPartition(PartitionStep step) {

@@ -38,7 +38,8 @@ final class JournalTarget {
       return null;
     }
     long fileBytes = partition.size(segment);
-    return new JournalTarget(partition.open(segment, Directory.OpenMode.READ_WRITE), fileBytes, recoveryPoint);
+    return new JournalTarget(
+        partition.open(segment, Directory.OpenMode.READ_WRITE), fileBytes, recoveryPoint);
   }
 
   /**

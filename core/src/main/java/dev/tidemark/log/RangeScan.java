@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the batches of one segment, up to {@link #STEP_BYTES} or the first damage. It
- * runs once, in the background, while the log keeps changing. The result is valid only if {@link
+ * Validates the batches of one segment, up to {@link #STEP_BYTES} or the first damage. It runs
+ * once, in the background, while the log keeps changing. The result is valid only if {@link
  * Scrubbing#isCurrent} is true afterwards.
  */
 public final class RangeScan {
@@ -30,7 +30,8 @@ public final class RangeScan {
    * The log's state when the scan was planned. The segment is only compared by identity, on the
    * shard.
    */
-  record Origin(LogId id, Segment segment, int truncations, long highWatermark, long logEndOffset) {}
+  record Origin(
+      LogId id, Segment segment, int truncations, long highWatermark, long logEndOffset) {}
 
   final Origin origin;
   final StoredBatchRules rules;

@@ -61,7 +61,11 @@ public final class JournalFiles {
     try {
       outcome =
           JournalReplay.atStartup(
-              directory, all, recoveryPoints, !own.cleanShutdown(), damage -> reportLoss(own, all, damage));
+              directory,
+              all,
+              recoveryPoints,
+              !own.cleanShutdown(),
+              damage -> reportLoss(own, all, damage));
     } catch (IOException e) {
       throw new IOException(
           "Cannot replay the journal of %s: %s. Repair that and start again. If a journal file stays unreadable, delete it to give up the records that only it has here"

@@ -11,7 +11,8 @@ import dev.tidemark.replica.PartitionLeader;
 
 /**
  * The background queues of one log directory. Each directory has its own, so that a hung disk
- * delays no other. Syncs, probes, rolls and scrubbing are watched for hangs. Owned by the data shard.
+ * delays no other. Syncs, probes, rolls and scrubbing are watched for hangs. Owned by the data
+ * shard.
  */
 public final class LogDirWork implements Background {
   public static final String PROBES = "probe";

@@ -26,8 +26,8 @@ public final class ReplicaPeers {
   }
 
   /**
-   * The other ISR members if they meet min ISR without this replica, or if this replica is
-   * outside the ISR, since it could then never rejoin with its damage. Otherwise none.
+   * The other ISR members if they meet min ISR without this replica, or if this replica is outside
+   * the ISR, since it could then never rejoin with its damage. Otherwise none.
    */
   private List<Integer> inSyncIfSpare(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all batches of this broker's replicas in throttled passes, and repairs the damage
- * that a pass or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it
- * holds one timer. Owned by the data shard.
+ * Reads all batches of this broker's replicas in throttled passes, and repairs the damage that a
+ * pass or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it holds
+ * one timer. Owned by the data shard.
  */
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);

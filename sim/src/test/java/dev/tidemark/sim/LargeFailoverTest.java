@@ -105,7 +105,8 @@ class LargeFailoverTest {
     cluster.await(() -> cluster.leads(2, "zlast"));
     assertThat(leaders(cluster.broker(2))).isLessThan(ahead);
     var response = (ProduceResponseData) cluster.awaitResult(write);
-    short errorCode = response.responses().iterator().next().partitionResponses().get(0).errorCode();
+    short errorCode =
+        response.responses().iterator().next().partitionResponses().get(0).errorCode();
     assertThat(Errors.forCode(errorCode)).isEqualTo(Errors.NONE);
   }
 

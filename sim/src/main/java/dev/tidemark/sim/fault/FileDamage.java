@@ -233,8 +233,8 @@ final class FileDamage {
 
   /**
    * After a crash that should lose no records, the broker may not detect a loss above the
-   * checkpointed high watermark. A journaled segment that ends above its recovery point is also just
-   * what a power loss leaves.
+   * checkpointed high watermark. A journaled segment that ends above its recovery point is also
+   * just what a power loss leaves.
    */
   private long detectableBelow(String name, Directory dir) throws IOException {
     for (LogDirCheckpoint.Entry entry : LogDirCheckpoint.read(node.logDirOf(name)).all()) {
