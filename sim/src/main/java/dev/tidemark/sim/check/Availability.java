@@ -65,7 +65,7 @@ public final class Availability {
   /**
    * Whether a partition is allowed to be offline. It is if the fault leaves it too few replicas, or
    * if it never syncs and a power loss has left too few complete logs outside the suspects to elect
-   * from.
+   * from. A suspect that is alone in the ISR then cannot resign either.
    */
   private boolean isExcused(
       String topic, PartitionRegistration state, int minIsr, LastingFault fault) {
@@ -78,7 +78,8 @@ public final class Availability {
     if (remaining == 0 || (fault.losesAll() && affected > 1 && !toleratesLoss)) {
       return true;
     }
-    if (!topic.equals(ClusterChecks.UNSAFE_TOPIC) || state.hasLeader()) {
+    boolean isSuspectAlone = state.isr.length == 1 && suspects.equals(List.of(state.isr[0]));
+    if (!topic.equals(ClusterChecks.UNSAFE_TOPIC) || (state.hasLeader() && !isSuspectAlone)) {
       return false;
     }
     int[] members = IntStream.concat(Arrays.stream(state.isr), Arrays.stream(state.elr)).toArray();
