@@ -74,7 +74,7 @@ public final class BrokerEpochFiles {
     return UNTRUSTED;
   }
 
-  private static String identity(Directory directory) throws IOException {
+  static String identity(Directory directory) throws IOException {
     return directory.exists(IDENTITY_FILE)
         ? IDENTITY_FILE + " " + directory.fileIdentity(IDENTITY_FILE)
         : directory.fileIdentity(LogDirIdentity.FILE);
@@ -109,6 +109,7 @@ public final class BrokerEpochFiles {
     text.append(identity(directory)).append('\n');
     stored.syncedTopics.stream().sorted().forEach(id -> text.append(id).append('\n'));
     directory.writeAtomically(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
+    PendingIncarnations.clear(directory);
   }
 
   /** Marks a shutdown after which no log needs recovery. */

@@ -58,6 +58,7 @@ public final class LogDirectory {
   private final Set<String> restored = ConcurrentHashMap.newKeySet();
   private List<String> lostTailDirs = List.of();
   private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
+  private List<String> pendingIncarnations = List.of();
   private boolean isNew;
 
   private LogDirectory(
@@ -124,6 +125,9 @@ public final class LogDirectory {
     // that a log is missing or shortened.
     if (clean || !checkpointed.bootId().isEmpty()) {
       logDir.storedEpoch = BrokerEpochFiles.read(directory);
+    }
+    if (!logDir.storedEpoch.equals(BrokerEpochFiles.UNTRUSTED)) {
+      logDir.pendingIncarnations = PendingIncarnations.read(directory);
     }
     if (clean) {
       directory.delete(BrokerEpochFiles.CLEAN_MARKER);
@@ -200,6 +204,20 @@ public final class LogDirectory {
   /** The incarnation of the broker that last used the directory. */
   public BrokerEpochFiles.Stored storedEpoch() {
     return storedEpoch;
+  }
+
+  /** Whether this incarnation started on the directory, but ended before storing its epoch. */
+  public boolean wasLeftEarlyBy(Uuid incarnationId) {
+    return pendingIncarnations.contains(incarnationId.toString());
+  }
+
+  /** Records the incarnation before it registers. A full disk must not stop the startup. Blocks. */
+  public void beforeRegistering(Uuid incarnationId) {
+    try {
+      PendingIncarnations.add(directory, pendingIncarnations, incarnationId);
+    } catch (IOException e) {
+      LOG.debug("The incarnation is not stored in {}: {}", directory.path(), e.getMessage());
+    }
   }
 
   public boolean cleanShutdown() {

@@ -296,6 +296,9 @@ public final class Broker {
             advertised,
             config.rack(),
             identities.stream().map(LogDirIdentity::directoryId).toList());
+    if (!config.cluster().isStandalone()) {
+      logDirs.forEach(logDir -> logDir.beforeRegistering(incarnation.incarnationId()));
+    }
     PreviousIncarnation previous =
         new PreviousIncarnation(
             logDirs, controlPlane.controller().quorumState().logEndOffset(), config);

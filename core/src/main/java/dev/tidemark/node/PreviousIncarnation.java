@@ -64,7 +64,7 @@ record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, B
     // whose offset is the broker epoch. A log restored from an older backup does not.
     return stored == BrokerEpochFiles.NO_EPOCH
         ? previous.epoch() < metadataEndOffset
-        : stored == previous.epoch();
+        : stored == previous.epoch() || logDir.wasLeftEarlyBy(previous.incarnationId());
   }
 
   private static boolean syncs(TopicConfigs configs, MetadataImage image, Uuid topicId) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.env.Directory;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +51,22 @@ class BrokerEpochFilesTest {
     disk.backUp();
     disk.restore();
     assertThat(BrokerEpochFiles.read(disk.root())).isEqualTo(BrokerEpochFiles.UNTRUSTED);
+  }
+
+  @Test
+  void anIncarnationCountsOnlyUntilTheEpochIsStoredAndNotInACopy() throws IOException {
+    VirtualDisk disk = new VirtualDisk(1);
+    disk.root().writeAtomically("meta.properties", new byte[0]);
+    PendingIncarnations.add(disk.root(), List.of("earlier"), Uuid.ONE_UUID);
+    disk.backUp();
+    assertThat(PendingIncarnations.read(disk.root()))
+        .containsExactly(Uuid.ONE_UUID.toString(), "earlier");
+
+    BrokerEpochFiles.write(disk.root(), RUNNING);
+    assertThat(PendingIncarnations.read(disk.root())).isEmpty();
+
+    disk.restore();
+    assertThat(PendingIncarnations.read(disk.root())).isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,36 @@ class KilledSoonAfterStartTest {
     cluster.awaitReady();
 
     assertThat(lostIsr).isFalse();
+  }
+
+  @Test
+  void aBrokerThatIsKilledBeforeItHasStoredItsEpochStaysEligible() throws IOException {
+    SimulatedCluster cluster =
+        new SimulatedCluster(1, null).formatted(List.of(BOTH, BOTH, BOTH), Map.of()).startAll();
+    assertThat(cluster.create(2, TOPIC, 3, 1)).isEqualTo(Errors.NONE);
+    cluster.scheduler.runForMs(10_000);
+    AtomicBoolean lostIsr = new AtomicBoolean();
+    cluster.node(2).setObserver(new IsrWatch(lostIsr));
+
+    cluster.node(1).kill();
+    for (int start = 0; start < 2; start++) {
+      long epoch = epochOfFirstBroker(cluster);
+      cluster.node(1).start();
+      assertThat(cluster.scheduler.runUntil(() -> epochOfFirstBroker(cluster) > epoch, 60_000))
+          .isTrue();
+      cluster.node(1).kill();
+    }
+    cluster.node(1).start();
+    cluster.awaitReady();
+
+    assertThat(lostIsr).isFalse();
+  }
+
+  private static long epochOfFirstBroker(SimulatedCluster cluster) {
+    return Stream.of(cluster.node(2), cluster.node(3))
+        .mapToLong(node -> node.insight().committed().cluster().broker(1).epoch())
+        .max()
+        .orElseThrow();
   }
 
   /** Records whether a partition ever has no replica that is known to be complete. */

@@ -1,0 +1,52 @@
+package dev.tidemark.logdir;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The incarnations that started on a log directory and have not stored their broker epoch in it. A
+ * broker learns its epoch only after it has registered. If it crashed before storing that, the
+ * directory would otherwise look like a backup from before the registration. All methods block.
+ *
+ * <p>The file's lines are the directory's identity, so that it does not count in a copy, and the
+ * incarnation ids.
+ */
+final class PendingIncarnations {
+  private static final String FILE = "tidemark-incarnations";
+
+  /** Bounds the file for a broker that keeps failing at startup. */
+  private static final int MAX_IDS = 8;
+
+  private PendingIncarnations() {}
+
+  static List<String> read(Directory directory) throws IOException {
+    if (!directory.exists(FILE)) {
+      return List.of();
+    }
+    List<String> lines =
+        new String(directory.readAll(FILE), StandardCharsets.UTF_8).lines().toList();
+    return !lines.isEmpty() && lines.get(0).equals(BrokerEpochFiles.identity(directory))
+        ? lines.subList(1, lines.size())
+        : List.of();
+  }
+
+  static void add(Directory directory, List<String> earlier, Uuid id) throws IOException {
+    List<String> lines = new ArrayList<>();
+    lines.add(BrokerEpochFiles.identity(directory));
+    lines.add(id.toString());
+    earlier.stream().limit(MAX_IDS - 1).forEach(lines::add);
+    directory.writeAtomically(FILE, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Call once the epoch is stored, or a backup that is copied over the directory might count. */
+  static void clear(Directory directory) throws IOException {
+    if (directory.exists(FILE)) {
+      directory.delete(FILE);
+      directory.sync();
+    }
+  }
+}
