@@ -53,7 +53,7 @@ public final class Availability {
           .forEach(
               (index, state) -> {
                 TopicPartition partition = new TopicPartition(topic.name(), index);
-                if (!isExcused(topic.name(), state, minIsr, fault)
+                if (!isExcused(partition, state, minIsr, fault)
                     && !isAvailable(partition, state, minIsr, fault.suspects())) {
                   unavailable.add(partition + " " + state);
                 }
@@ -64,11 +64,12 @@ public final class Availability {
 
   /**
    * Whether a partition is allowed to be offline. It is if the fault leaves it too few replicas, or
-   * if it never syncs and a power loss has left too few complete logs outside the suspects to elect
-   * from. A suspect that is alone in the ISR then cannot resign either.
+   * if a second fault has left too few complete logs outside the suspects to elect from. A suspect
+   * that is alone in the ISR then cannot resign either.
    */
   private boolean isExcused(
-      String topic, PartitionRegistration state, int minIsr, LastingFault fault) {
+      TopicPartition partition, PartitionRegistration state, int minIsr, LastingFault fault) {
+    String topic = partition.topic();
     List<Integer> suspects = fault.suspects();
     int slack = CommitConfig.of(checks.image(), topic).slack();
     long affected = Arrays.stream(state.replicas).filter(suspects::contains).count();
@@ -79,17 +80,33 @@ public final class Availability {
       return true;
     }
     boolean isSuspectAlone = state.isr.length == 1 && suspects.equals(List.of(state.isr[0]));
-    if (!topic.equals(ClusterChecks.UNSAFE_TOPIC) || (state.hasLeader() && !isSuspectAlone)) {
+    if (state.hasLeader() && !isSuspectAlone) {
       return false;
     }
     int[] members = IntStream.concat(Arrays.stream(state.isr), Arrays.stream(state.elr)).toArray();
-    boolean hasLostPower =
+    boolean neverSyncs = topic.equals(ClusterChecks.UNSAFE_TOPIC);
+    boolean hasSecondFault =
         Arrays.stream(state.replicas)
             .filter(id -> !suspects.contains(id))
-            .anyMatch(
-                id -> cluster.node(id).powerLosses() > earlierPowerLosses.getOrDefault(id, 0));
+            .anyMatch(id -> (neverSyncs && hasLostPower(id)) || isForged(id, partition));
     long reachable = Arrays.stream(members).filter(id -> !suspects.contains(id)).count();
-    return members.length == 0 || (hasLostPower && reachable <= slack);
+    return (neverSyncs && members.length == 0) || (hasSecondFault && reachable <= slack);
+  }
+
+  private boolean hasLostPower(int nodeId) {
+    return cluster.node(nodeId).powerLosses() > earlierPowerLosses.getOrDefault(nodeId, 0);
+  }
+
+  /** Whether a node has found its own replica to differ, which only a forgery may cause. */
+  private boolean isForged(int nodeId, TopicPartition partition) {
+    NodeInsight node = cluster.node(nodeId).insight();
+    return node != null
+        && node.differences().stream()
+            .anyMatch(
+                one ->
+                    one.state() == ReplicaDifference.State.REPAIRING
+                        && one.brokerId() == nodeId
+                        && partition.equals(new TopicPartition(one.topic(), one.partition())));
   }
 
   private boolean isAvailable(
