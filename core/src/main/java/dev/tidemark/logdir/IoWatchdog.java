@@ -31,11 +31,16 @@ final class IoWatchdog {
     this.onHang = onHang;
   }
 
-  void onQueued() {
-    if (pending++ == 0) {
+  /** Does whatever can throw, so that a task is counted exactly if it was queued. */
+  void beforeQueueing() {
+    if (pending == 0) {
       sinceMs = clock.monotonicMs();
     }
     scheduleCheck();
+  }
+
+  void onQueued() {
+    pending++;
   }
 
   /** The oldest task has succeeded or failed. */
@@ -43,13 +48,19 @@ final class IoWatchdog {
     pending--;
     isReported = false;
     sinceMs = clock.monotonicMs();
-    scheduleCheck();
+    scheduleCheckIfPending();
+  }
+
+  private void scheduleCheckIfPending() {
+    if (pending > 0) {
+      scheduleCheck();
+    }
   }
 
   private void scheduleCheck() {
-    if (!isCheckScheduled && !isReported && pending > 0) {
-      isCheckScheduled = true;
+    if (!isCheckScheduled && !isReported) {
       timers.schedule(limitMs - elapsedMs(), this::check);
+      isCheckScheduled = true;
     }
   }
 
@@ -64,7 +75,7 @@ final class IoWatchdog {
       return;
     }
     isCheckScheduled = false;
-    scheduleCheck();
+    scheduleCheckIfPending();
   }
 
   private void recheck(long seenMs) {
@@ -73,7 +84,7 @@ final class IoWatchdog {
       isReported = true;
       onHang.run();
     } else {
-      scheduleCheck();
+      scheduleCheckIfPending();
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.tidemark.log.Journal;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Scrubbing;
 import dev.tidemark.replica.PartitionLeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The background queues of one log directory. Each directory has its own, so that a hung disk
@@ -70,23 +71,33 @@ public final class LogDirWork implements Background {
 
   @Override
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
-    if (queue.equals(PartitionLeader.SYNCS)) {
-      background.run(queue + suffix, work, watched(syncs, reply));
-    } else if (queue.equals(Journal.QUEUE)) {
-      background.run(queue + suffix, work, watched(journalSyncs, reply));
-    } else if (queue.equals(PartitionLog.SEGMENTS)) {
-      background.run(queue + suffix, work, watched(segments, reply));
-    } else if (queue.equals(Scrubbing.QUEUE)) {
+    IoWatchdog watchdog = watchdogOf(queue);
+    if (queue.equals(Scrubbing.QUEUE)) {
       scrubbing.run(work, reply);
-    } else if (queue.equals(PROBES)) {
-      shared.run(queue, work, watched(probes, reply));
-    } else {
+    } else if (watchdog == null) {
       background.run(queue + suffix, work, reply);
+    } else {
+      watchdog.beforeQueueing();
+      if (queue.equals(PROBES)) {
+        shared.run(queue, work, watched(watchdog, reply));
+      } else {
+        background.run(queue + suffix, work, watched(watchdog, reply));
+      }
+      watchdog.onQueued();
     }
   }
 
+  private @Nullable IoWatchdog watchdogOf(String queue) {
+    return switch (queue) {
+      case PartitionLeader.SYNCS -> syncs;
+      case Journal.QUEUE -> journalSyncs;
+      case PartitionLog.SEGMENTS -> segments;
+      case PROBES -> probes;
+      default -> null;
+    };
+  }
+
   private static <T> Reply<T> watched(IoWatchdog watchdog, Reply<T> reply) {
-    watchdog.onQueued();
     return reply.via(
         callback -> {
           watchdog.onCompleted();

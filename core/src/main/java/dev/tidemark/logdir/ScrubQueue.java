@@ -33,21 +33,19 @@ final class ScrubQueue {
       failLater(reply);
       return;
     }
-    pending.add(reply);
+    Reply<T> unlessTimedOut =
+        reply.via(
+            callback -> {
+              watchdog.onCompleted();
+              isHung = false;
+              if (pending.remove(reply)) {
+                callback.run();
+              }
+            });
+    watchdog.beforeQueueing();
+    shard.background().run(name, work, unlessTimedOut);
     watchdog.onQueued();
-    shard
-        .background()
-        .run(
-            name,
-            work,
-            reply.via(
-                callback -> {
-                  watchdog.onCompleted();
-                  isHung = false;
-                  if (pending.remove(reply)) {
-                    callback.run();
-                  }
-                }));
+    pending.add(reply);
   }
 
   private void onTimeout() {

@@ -15,23 +15,28 @@ class IoWatchdogTest {
   private int hangs;
   private final IoWatchdog watch = new IoWatchdog(clock, timers, LIMIT_MS, () -> hangs++);
 
+  private void queueTask() {
+    watch.beforeQueueing();
+    watch.onQueued();
+  }
+
   @Test
   void aHangingTaskIsReportedOnce() {
-    watch.onQueued();
+    queueTask();
     timers.advanceMs(LIMIT_MS + RECHECK_MS - 1);
     assertThat(hangs).isZero();
     timers.advanceMs(1);
     assertThat(hangs).isEqualTo(1);
-    watch.onQueued();
+    queueTask();
     timers.advanceMs(10 * LIMIT_MS);
     assertThat(hangs).isEqualTo(1);
   }
 
   @Test
   void manyTasksThatTakeLongInTotalAreNotAHang() {
-    watch.onQueued();
+    queueTask();
     for (int i = 0; i < 100; i++) {
-      watch.onQueued();
+      queueTask();
       timers.advanceMs(LIMIT_MS / 2);
       watch.onCompleted();
     }
@@ -40,7 +45,7 @@ class IoWatchdogTest {
 
   @Test
   void aPausedShardProcessesCompletionsBeforeItReportsAHang() {
-    watch.onQueued();
+    queueTask();
     clock.advanceMs(10 * LIMIT_MS);
     timers.advanceMs(0);
     watch.onCompleted(); // an event that waited behind the timer
@@ -50,17 +55,17 @@ class IoWatchdogTest {
 
   @Test
   void aDirectoryThatRecoveredFromAHangIsWatchedAgain() {
-    watch.onQueued();
+    queueTask();
     timers.advanceMs(LIMIT_MS + RECHECK_MS);
     watch.onCompleted();
-    watch.onQueued();
+    queueTask();
     timers.advanceMs(LIMIT_MS + RECHECK_MS);
     assertThat(hangs).isEqualTo(2);
   }
 
   @Test
   void withoutWorkThereIsNoTimer() {
-    watch.onQueued();
+    queueTask();
     watch.onCompleted();
     timers.advanceMs(2 * LIMIT_MS);
     assertThat(timers.size()).isZero();

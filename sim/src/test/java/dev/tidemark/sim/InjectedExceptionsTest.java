@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.virtual.ExceptionTrap;
@@ -54,6 +55,21 @@ class InjectedExceptionsTest {
     assertThat(cluster.produceAll(1, "a", "y")).isEqualTo(Errors.NONE);
     assertThat(cluster.read(1, "a")).containsExactly("x", "y");
     assertThat(uncaught).isEmpty();
+  }
+
+  @Test
+  void aSyncThatWasNotStartedIsNotTakenForAHungDisk() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    cluster.create("a", List.of(1), "flush.messages", "1");
+    ExceptionTrap trap = setTrap(cluster.broker(1), "PartitionLeader", PortCall.BACKGROUND);
+
+    cluster.produceAll(1, "a", "x");
+    cluster.runForMs(5_000);
+    var reopened = cluster.leader(1, "a").log();
+    cluster.runForMs(2 * LogDirWork.IO_TIMEOUT_MS);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(cluster.leader(1, "a").log()).isSameAs(reopened);
   }
 
   @Test
