@@ -158,9 +158,19 @@ public final class Compaction {
         end = segmentEnd;
       }
     }
-    return dirty == 0
+    return dirty == 0 || hasUncommittedAbort(end, highWatermark)
         ? null
         : new DirtySection(first, end, clean, dirty, overdue, highWatermark, state.logEndOffset);
+  }
+
+  /**
+   * Whether a transaction below {@code endOffset} has an abort marker that may yet be truncated.
+   * The last stable offset misses that after a restart, since summaries list only open
+   * transactions.
+   */
+  private boolean hasUncommittedAbort(long endOffset, long highWatermark) throws IOException {
+    return highWatermark < state.logEndOffset
+        && !reader.abortedTransactions(highWatermark, endOffset).isEmpty();
   }
 
   private boolean isTooYoung(Segment segment, long nowMs) throws IOException {

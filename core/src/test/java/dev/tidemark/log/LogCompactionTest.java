@@ -255,6 +255,25 @@ class LogCompactionTest {
     assertThat(log.lastStableOffset(log.logEndOffset())).isEqualTo(log.logEndOffset());
   }
 
+  /** If the marker were truncated, this replica would differ from the others. */
+  @Test
+  void abortedRecordsStayUntilTheirMarkerIsCommittedEvenAfterARestart() throws Exception {
+    inTransaction(7, 0, "a", "aborted");
+    append("b", "1");
+    log.roll();
+    end(7, false);
+    log.flushAndWait();
+    LogSummary summary = log.summary();
+    fixture.disk.processKill();
+    log =
+        PartitionLog.resume(
+            LogFixture.ID, fixture.dir(), fixture.settings, summary, false, fixture.clock);
+
+    assertThat(compact(2)).isFalse();
+    assertThat(compact(3)).isTrue();
+    assertThat(records()).containsExactly("1 b=1", "2 marker");
+  }
+
   @Test
   void theLastBatchOfAProducerStaysForItsSequence() throws Exception {
     log.append(
