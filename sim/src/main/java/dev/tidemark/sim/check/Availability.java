@@ -4,6 +4,7 @@ import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.fault.LastingFault;
 import java.util.ArrayList;
@@ -97,16 +98,12 @@ public final class Availability {
     return cluster.node(nodeId).powerLosses() > earlierPowerLosses.getOrDefault(nodeId, 0);
   }
 
-  /** Whether a node has found its own replica to differ, which only a forgery may cause. */
+  /** Whether a node's replica is known to differ, which only a forgery may cause. */
   private boolean isForged(int nodeId, TopicPartition partition) {
     NodeInsight node = cluster.node(nodeId).insight();
-    return node != null
-        && node.differences().stream()
-            .anyMatch(
-                one ->
-                    one.state() == ReplicaDifference.State.REPAIRING
-                        && one.brokerId() == nodeId
-                        && partition.equals(new TopicPartition(one.topic(), one.partition())));
+    PartitionReplica replica =
+        node == null ? null : node.replica(partition.topic(), partition.partition());
+    return replica != null && replica.marks().differs();
   }
 
   private boolean isAvailable(
