@@ -498,6 +498,11 @@ public final class GroupCoordination implements MetadataListener {
 
   private final class DetourListener implements ShardEvents.Listener {
     @Override
+    public boolean awaitRoll(TopicPartition partition, Runnable action) {
+      return partitions.awaitRoll(partition, action);
+    }
+
+    @Override
     public void beforeDetour(TopicPartition partition) {
       writer.beforeDetour(partition);
     }

@@ -26,6 +26,12 @@ public interface OffsetsPartitions {
       short transactionVersion);
 
   /**
+   * Returns whether the next {@link #append} should wait for a segment roll. If so, {@code action}
+   * runs after the roll.
+   */
+  boolean awaitRoll(TopicPartition partition, Runnable action);
+
+  /**
    * The error with which a non-transactional {@link #append} would be rejected now, or {@code
    * NONE}.
    */

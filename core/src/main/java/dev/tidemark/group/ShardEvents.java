@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Runs the coordinator's events, in order for each offsets partition. An event whose duration grows
  * with the size of a group or the number of groups runs in the background as a {@link Detour},
  * because Kafka's coordinator cannot split it. Meanwhile, only later events of the same partition
- * wait.
+ * wait. They also wait while the partition's log rolls a segment.
  */
 final class ShardEvents implements CoordinatorEventProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(ShardEvents.class);
@@ -60,6 +60,9 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   /** The owner of the offsets partitions. Called on the shard. */
   interface Listener {
+    /** See {@link OffsetsPartitions#awaitRoll}. */
+    boolean awaitRoll(TopicPartition partition, Runnable action);
+
     void beforeDetour(TopicPartition partition);
 
     /**
@@ -91,7 +94,9 @@ final class ShardEvents implements CoordinatorEventProcessor {
   private final Listener listener;
   private final Deque<Queued> events = new ArrayDeque<>();
 
-  /** For each partition that is on a detour, the events that wait for the detour to end. */
+  /**
+   * For each partition that is on a detour or rolling, the events that wait for the end of that.
+   */
   private final Map<Integer, Deque<Queued>> parked = new TreeMap<>();
 
   private @Nullable Consumer<CoordinatorEvent> diversion;
@@ -220,6 +225,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
       Deque<Queued> waiting = parked.get(next.event().key().partition());
       if (waiting != null) {
         waiting.addLast(next);
+      } else if (awaitRoll(next.event().key())) {
+        parked.put(next.event().key().partition(), new ArrayDeque<>(List.of(next)));
       } else if (next.takesDetour()) {
         startDetour(next.event());
       } else {
@@ -227,6 +234,15 @@ final class ShardEvents implements CoordinatorEventProcessor {
       }
     }
     schedule();
+  }
+
+  private boolean awaitRoll(TopicPartition partition) {
+    try {
+      return listener.awaitRoll(partition, () -> unpark(partition));
+    } catch (RuntimeException e) { // the log has failed, and so will the event
+      LOG.error("The roll of {} failed", partition, e);
+      return false;
+    }
   }
 
   private boolean hasTimeLeft(long turnStartNs) {
@@ -258,7 +274,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
                   failure -> {
                     listener.onDetourFailed(partition, failure);
                     batch.forEach(event -> event.complete(failure));
-                    apply(partition, new ArrayDeque<>());
+                    unpark(partition);
                   }));
       parked.put(partition.partition(), new ArrayDeque<>());
     } catch (RuntimeException e) {
@@ -279,6 +295,10 @@ final class ShardEvents implements CoordinatorEventProcessor {
       shard.execute(() -> apply(partition, effects));
       return;
     }
+    unpark(partition);
+  }
+
+  private void unpark(TopicPartition partition) {
     Deque<Queued> waiting = parked.remove(partition.partition());
     if (waiting != null) {
       waiting.descendingIterator().forEachRemaining(events::addFirst);

@@ -6,6 +6,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -23,7 +24,8 @@ final class BackgroundFiles {
 
   enum Renaming {
     RETENTION,
-    COMPACTION
+    COMPACTION,
+    TRUNCATION
   }
 
   private final PartitionLog log;
@@ -31,6 +33,7 @@ final class BackgroundFiles {
   private final Background background;
   private @Nullable SegmentRoll roll;
   private @Nullable SegmentRoll abandoned;
+  private @Nullable Segment overfilled;
 
   BackgroundFiles(PartitionLog log, LogStatus status, Background background) {
     this.log = log;
@@ -52,6 +55,31 @@ final class BackgroundFiles {
         },
         Reply.whenDone(failure -> onRollWritten(started, failure)));
     roll = started;
+  }
+
+  /** The active segment takes an append that was due for the next one, but could not wait. */
+  void onOverfilled(Segment active) {
+    overfilled = active;
+  }
+
+  /** Starts the roll that such an append has skipped. A failure fails the log. */
+  void rollIfOverfilled() {
+    LogState state = log.state();
+    if (overfilled == null || roll != null || state.flushes.isTruncationPending()) {
+      return;
+    }
+    boolean isDue = overfilled == state.segments.active() && overfilled.size() > 0;
+    overfilled = null;
+    if (isDue && !status.isClosedOrFailed()) {
+      try {
+        log.activity().touch();
+        startRoll(state.logEndOffset);
+      } catch (IOException e) {
+        IOException unused = status.failed("roll", e);
+      } catch (RuntimeException e) {
+        throw status.failedUnexpectedly("roll", e);
+      }
+    }
   }
 
   /** Runs {@code action} in a later event, once the current roll has succeeded or failed. */
@@ -121,7 +149,12 @@ final class BackgroundFiles {
   /** Starts renames that the log's state already reflects. A failure fails the log. */
   void rename(Renaming operation, List<Segment> segments, DeferredRenames.Step step) {
     DeferredRenames dir = log.state().dir;
-    dir.defer(segments, step);
+    List<String> names = new ArrayList<>();
+    segments.forEach(segment -> names.add(FileNames.of(segment.baseOffset(), "")));
+    if (operation == Renaming.TRUNCATION) {
+      names.add(FileNames.EPOCHS);
+    }
+    dir.defer(names, step);
     background.run(
         PartitionLog.SEGMENTS,
         () -> {
@@ -133,14 +166,17 @@ final class BackgroundFiles {
 
   private void onRenameFailed(Renaming operation, Throwable failure) {
     String name = operation.name().toLowerCase(Locale.ROOT);
+    if (operation == Renaming.TRUNCATION) {
+      status.onTruncationFailed();
+    }
     if (failure instanceof RuntimeException bug) {
       onBug(name, bug);
     }
     IOException cause = new IOException(failure.getMessage(), failure);
-    // Only compaction leaves segments in the log whose files may not match.
+    // Only retention leaves no segment in the log whose files may not match.
     IOException unused =
-        operation == Renaming.COMPACTION
-            ? status.failedHalfway(name, cause)
-            : status.failed(name, cause);
+        operation == Renaming.RETENTION
+            ? status.failed(name, cause)
+            : status.failedHalfway(name, cause);
   }
 }

@@ -7,10 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition directory in which the renames of retention and compaction may be pending. Callers
- * see it as if they had run: any call that could notice the difference runs them first, or waits
- * for the thread that does. Only opening or inspecting a file of another segment need not. So the
- * disk goes through the same states as with immediate renames, only later. Thread-safe.
+ * A partition directory in which the renames of retention, compaction and truncation may be
+ * pending. Callers see it as if they had run: any call that could notice the difference runs them
+ * first, or waits for the thread that does. Only opening or inspecting a file of another segment
+ * need not. So the disk goes through the same states as with immediate renames, only later.
+ * Thread-safe.
  */
 final class DeferredRenames extends ForwardingDirectory {
   /** Changes the files of some segments, in the directory that it is given. */
@@ -19,14 +20,14 @@ final class DeferredRenames extends ForwardingDirectory {
   }
 
   private static final class Pending {
-    final List<String> baseOffsets;
+    final List<String> nameParts;
     final Step step;
     volatile boolean isDone;
     boolean hasStarted;
     volatile @Nullable IOException failure;
 
-    Pending(List<String> baseOffsets, Step step) {
-      this.baseOffsets = baseOffsets;
+    Pending(List<String> nameParts, Step step) {
+      this.nameParts = nameParts;
       this.step = step;
     }
   }
@@ -38,13 +39,11 @@ final class DeferredRenames extends ForwardingDirectory {
     super(dir);
   }
 
-  /** Queues a step that changes only files with these segments' base offsets in their names. */
-  void defer(List<Segment> segments, Step step) {
+  /** Queues a step that changes only files with one of {@code nameParts} in their names. */
+  void defer(List<String> nameParts, Step step) {
     List<Pending> next = new ArrayList<>(steps);
     next.removeIf(pending -> pending.isDone);
-    next.add(
-        new Pending(
-            segments.stream().map(one -> FileNames.of(one.baseOffset(), "")).toList(), step));
+    next.add(new Pending(nameParts, step));
     steps = next;
   }
 
@@ -95,7 +94,7 @@ final class DeferredRenames extends ForwardingDirectory {
   @Override
   Directory readyFor(String name) throws IOException {
     for (Pending pending : steps) {
-      if (!pending.isDone && pending.baseOffsets.stream().anyMatch(name::contains)) {
+      if (!pending.isDone && pending.nameParts.stream().anyMatch(name::contains)) {
         return ready();
       }
     }

@@ -56,13 +56,11 @@ final class JournaledAppends {
   }
 
   /**
-   * Call before creating a segment. If it reuses the name of the mark's segment, a replay before
-   * the next flush would fill it with that segment's records.
+   * The mark to end before a segment is created, or null. If the segment reuses the name of the
+   * mark's segment, a replay before the next flush would fill it with that segment's records.
    */
-  void beforeSegmentCreated(long baseOffset) throws IOException {
-    if (mark != null && mark.segment.baseOffset() == baseOffset) {
-      JournalMark.end(log.dir(), mark.fileName());
-    }
+  @Nullable String markReusedBy(long baseOffset) {
+    return mark != null && mark.segment.baseOffset() == baseOffset ? mark.fileName() : null;
   }
 
   /** Syncs what the journal has of this log, and ends its mark. Blocks. */

@@ -88,7 +88,9 @@ final class LogAppender {
     }
     long base = state.logEndOffset;
     long last = assign(batches, leaderEpoch, origin);
-    maybeRoll(end - start, base, last, header.maxTimestampMs(), mayWait);
+    if (origin != AppendOrigin.COORDINATOR || !postponeRoll(end - start, last)) {
+      maybeRoll(end - start, base, last, header.maxTimestampMs(), mayWait);
+    }
     writeRun(batches, start, end, false);
     long appendTimeMs =
         origin == AppendOrigin.CLIENT && state.config.logAppendTime()
@@ -288,6 +290,22 @@ final class LogAppender {
       at += (int) header.sizeInBytes();
     }
     state.flushes.onAppend(state.clock.monotonicMs());
+  }
+
+  /**
+   * A coordinator cannot wait within an append, so a served log's segment takes its records even if
+   * it is full; see {@link PartitionLog#awaitRoll}. Returns false if they cannot be stored there.
+   */
+  private boolean postponeRoll(int bytes, long last) throws IOException {
+    Segment active = state.segments.active();
+    BackgroundFiles background = state.background;
+    if (background == null || !active.canHold(bytes, last)) {
+      return false;
+    }
+    if (active.mustRoll(bytes, last, header.maxTimestampMs(), state.config, state.clock.wallMs())) {
+      background.onOverfilled(active);
+    }
+    return true;
   }
 
   private void maybeRoll(int bytes, long base, long last, long maxTimestampMs, boolean mayWait)

@@ -133,14 +133,34 @@ final class LogState {
 
   /** Creates a new active segment, which is durable after the next flush. */
   void startSegment(long baseOffset) throws IOException {
+    creationOf(baseOffset).run(dir);
+    addEmptySegment(baseOffset);
+  }
+
+  /** The step that creates the files of a new segment, on any thread. */
+  DeferredRenames.Step creationOf(long baseOffset) {
     JournaledAppends journaled = flushes.journaled();
-    if (journaled != null) {
-      journaled.beforeSegmentCreated(baseOffset);
-    }
+    String reusedMark = journaled == null ? null : journaled.markReusedBy(baseOffset);
+    return files -> {
+      if (reusedMark != null) {
+        JournalMark.end(files, reusedMark);
+      }
+      Segment created = new Segment(files, baseOffset, 0, 0);
+      try {
+        created.create();
+      } finally {
+        created.closeNow();
+      }
+    };
+  }
+
+  /** Makes a segment active whose files the caller creates with {@link #creationOf}. */
+  Segment addEmptySegment(long baseOffset) {
     Segment segment = new Segment(dir, baseOffset, 0, clock.wallMs());
-    segment.create();
     segments.add(segment);
+    unsynced.markWritten(segment.name());
     unsynced.markNamesChanged();
+    return segment;
   }
 
   /** Rolls on the calling thread. */

@@ -124,6 +124,21 @@ public final class PartitionLog implements AutoCloseable {
     requireNonNull(state.background).afterRoll(action);
   }
 
+  /**
+   * Call before a coordinator's work that may append, since that append does not roll. If the log
+   * is rolling, or starts to because the last such append has found the segment full, this returns
+   * true and runs {@code action} {@linkplain #afterRoll after the roll}.
+   */
+  public boolean awaitRoll(Runnable action) {
+    if (state.background != null) {
+      state.background.rollIfOverfilled();
+    }
+    if (isRolling()) {
+      afterRoll(action);
+    }
+    return isRolling();
+  }
+
   /** Completes any roll in progress, which may block. Call before another thread gets the log. */
   public void finishRoll() {
     if (state.background != null) {
@@ -606,6 +621,9 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
+    if (removesRecords) {
+      finishRoll();
+    }
     runTruncation(offset, () -> truncation().truncateTo(offset, null));
     if (removesRecords) {
       flushAndWait();
@@ -623,12 +641,14 @@ public final class PartitionLog implements AutoCloseable {
    */
   public FlushTask truncateToAsync(long offset, @Nullable PreparedTruncation prepared)
       throws IOException {
+    finishRoll();
     runTruncation(offset, () -> truncation().truncateTo(offset, prepared));
     return flush();
   }
 
   /** Like {@link #truncateFullyAndStartAt}, but asynchronous as {@link #truncateToAsync} is. */
   public FlushTask truncateFullyAndStartAtAsync(long offset) throws IOException {
+    finishRoll();
     runTruncation(0, () -> truncation().truncateFullyAndStartAt(offset));
     return flush();
   }
@@ -637,7 +657,6 @@ public final class PartitionLog implements AutoCloseable {
   private void runTruncation(long lowestEndOffset, LogFlush.TruncationStep step)
       throws IOException {
     activity.touch();
-    finishRoll();
     if (state.hasUnfinishedRoll) { // the unlisted segment would follow a gap
       throw new IOException(state.id + " cannot be truncated until it is reopened: " + failure());
     }

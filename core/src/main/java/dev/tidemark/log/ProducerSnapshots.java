@@ -83,15 +83,14 @@ final class ProducerSnapshots {
   }
 
   void deleteAbove(long offset) throws IOException {
-    for (long stale : offsets) { // delete() replaces the array
-      if (stale > offset) {
-        delete(stale);
-      }
+    for (String name : removeAbove(offset)) {
+      dir.delete(name);
     }
   }
 
-  void deleteAll() throws IOException {
-    deleteAbove(-1);
+  /** Like {@link #deleteAbove}, but the caller deletes the files. Returns their names. */
+  List<String> removeAbove(long offset) {
+    return Arrays.stream(offsets).filter(one -> one > offset).mapToObj(this::remove).toList();
   }
 
   /** Deletes all snapshots except the newest and those at a segment's base offset. */

@@ -219,6 +219,11 @@ final class Segment {
     }
   }
 
+  /** Whether the file format allows the next batches here, whatever the topic's configs say. */
+  boolean canHold(int bytes, long lastOffset) {
+    return bytes <= Integer.MAX_VALUE - size && lastOffset - baseOffset <= Integer.MAX_VALUE;
+  }
+
   /** Whether the next batches need a new segment. Relative offsets must fit an int (KAFKA-6264). */
   boolean mustRoll(int bytes, long lastOffset, long newestTimestampMs, LogConfig config, long nowMs)
       throws IOException {

@@ -4,6 +4,8 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +16,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A crash at any point leaves a prefix of the old log: segments are renamed from last to first,
  * and the flush truncates the remaining file only after it has synced those renames. The indexes
- * and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on.
+ * and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on. A
+ * served log changes its file names in the background, in the same order.
  */
 final class Truncation {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
@@ -44,7 +47,7 @@ final class Truncation {
     LOG.info(
         "[Log partition={}, dir={}] Truncating to offset {}", state.id, state.dir.path(), offset);
     Boundary boundary = boundary(state.segments.get(state.segments.floor(offset)), offset);
-    state.snapshots.deleteAbove(offset);
+    Renames renames = new Renames(offset);
     if (state.config.compact() && state.segments.active().baseOffset() > offset) {
       // The segment that becomes active may have offset gaps from compaction.
       SegmentMarkers.markSparse(
@@ -52,7 +55,7 @@ final class Truncation {
     }
     boolean dropped = false;
     while (state.segments.active().baseOffset() > offset) {
-      dropLast();
+      renames.dropLast();
       dropped = true;
     }
     if (dropped) {
@@ -61,6 +64,7 @@ final class Truncation {
     truncateSegment(state.segments.active(), boundary.position(), boundary.offset(), dropped);
     long end = Math.min(boundary.offset(), offset); // the log ends with a whole batch
     setLogEndOffset(end);
+    renames.start();
     restoreProducers(end, current);
   }
 
@@ -108,20 +112,15 @@ final class Truncation {
         // Open before truncating, since opening checks the file against the segment's size.
         active.file();
     active.truncate(position, offset);
-    Directory dir = state.dir;
+    DeferredRenames dir = state.dir;
     state.flushes.truncateInNextFlush(
         () -> {
+          dir.finish();
           if (syncDirFirst) {
             dir.sync();
           }
           file.truncate(position);
         });
-  }
-
-  private void dropLast() throws IOException {
-    Segment last = state.segments.active();
-    state.segments.removeLast();
-    state.drop(last);
   }
 
   /** Empties the log and restarts it at {@code offset}. */
@@ -132,15 +131,15 @@ final class Truncation {
         state.dir.path(),
         offset);
     Probe.LOG_BEGINS_ANEW.reached();
-    state.snapshots.deleteAll();
+    Renames renames = new Renames(-1);
     boolean dropped = state.segments.count() > 1;
     while (state.segments.count() > 1) {
-      dropLast();
+      renames.dropLast();
     }
     Segment last = state.segments.first();
     if (last.baseOffset() != offset) {
-      dropLast();
-      state.startSegment(offset);
+      renames.dropLast();
+      renames.startSegment(offset);
     } else if (last.size() > 0) {
       truncateSegment(last, 0, offset, dropped);
     }
@@ -148,9 +147,10 @@ final class Truncation {
     state.epochs.clear();
     state.logStartOffset = offset;
     setLogEndOffset(offset);
+    renames.start();
   }
 
-  private void setLogEndOffset(long offset) throws IOException {
+  private void setLogEndOffset(long offset) {
     state.logEndOffset = offset;
     state.truncations++;
     state.compactionProgress.onTruncated(offset);
@@ -159,7 +159,48 @@ final class Truncation {
     state.epochs.truncateFromEnd(offset);
     state.clearPositionCache();
     state.flushes.onTruncated(offset);
-    state.writeEpochs();
     state.unsynced.markNamesChanged();
+  }
+
+  /** Collects the changes to the directory, while the log's state changes at once. */
+  private final class Renames {
+    private final List<Segment> segments = new ArrayList<>();
+    private final List<DeferredRenames.Step> steps = new ArrayList<>();
+
+    Renames(long lastSnapshotOffset) {
+      for (String snapshot : state.snapshots.removeAbove(lastSnapshotOffset)) {
+        steps.add(dir -> dir.delete(snapshot));
+      }
+    }
+
+    void dropLast() throws IOException {
+      Segment last = state.segments.active();
+      state.segments.removeLast();
+      state.onDropped(last);
+      segments.add(last);
+      steps.add(dir -> Segment.markDeleted(dir, last.baseOffset()));
+    }
+
+    void startSegment(long baseOffset) {
+      steps.add(state.creationOf(baseOffset));
+      segments.add(state.addEmptySegment(baseOffset));
+    }
+
+    void start() throws IOException {
+      if (state.epochs.takeChanged()) {
+        byte[] epochs = state.epochs.toFile();
+        steps.add(dir -> new UnsyncedFiles(dir).replace(FileNames.EPOCHS, epochs));
+        state.unsynced.markWritten(FileNames.EPOCHS);
+      }
+      if (!steps.isEmpty()) {
+        state.rename(BackgroundFiles.Renaming.TRUNCATION, segments, this::run);
+      }
+    }
+
+    private void run(Directory dir) throws IOException {
+      for (DeferredRenames.Step step : steps) {
+        step.run(dir);
+      }
+    }
   }
 }

@@ -75,6 +75,12 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
   }
 
   @Override
+  public boolean awaitRoll(TopicPartition partition, Runnable action) {
+    PartitionLeader leader = find(partition);
+    return leader != null && leader.log().awaitRoll(action);
+  }
+
+  @Override
   public Errors appendError(TopicPartition partition) {
     PartitionLeader leader = find(partition);
     if (leader == null || leader.isDraining()) {

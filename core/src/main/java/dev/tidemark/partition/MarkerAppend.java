@@ -10,6 +10,7 @@ import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -35,6 +36,9 @@ final class MarkerAppend {
       return;
     }
     PartitionLeader leader = requireNonNull(partitions.find(marker.partition()));
+    if (leader.log().awaitRoll(() -> runAfterRoll(partitions, marker, nowMs, done))) {
+      return;
+    }
     AppendResult appended;
     try {
       if (marker.version2()) {
@@ -51,5 +55,23 @@ final class MarkerAppend {
     }
     Probe.TXN_MARKER_APPENDED.reached();
     leader.whenCommitted(appended.lastOffset() + 1, done::accept);
+  }
+
+  /** No request handler is on the stack here, which would answer for an exception. */
+  private static void runAfterRoll(
+      Partitions partitions, TransactionMarker marker, long nowMs, Consumer<Errors> done) {
+    AtomicBoolean isAnswered = new AtomicBoolean();
+    Consumer<Errors> once =
+        error -> {
+          if (!isAnswered.getAndSet(true)) {
+            done.accept(error);
+          }
+        };
+    try {
+      run(partitions, marker, nowMs, once);
+    } catch (RuntimeException e) {
+      once.accept(Errors.UNKNOWN_SERVER_ERROR);
+      throw e;
+    }
   }
 }

@@ -259,24 +259,14 @@ final class PartitionAppend implements WaitingAcknowledgement {
           sequences.ifUnacknowledged(topic, batch.partition(), batch.records(), recordsAt);
       awaitAck(leader, appended.lastOffset() + 1);
     } catch (SegmentRollingException e) {
-      appendAfterRoll(leader, valid);
+      leader.log().afterRoll(() -> resume(() -> appendIfLeader(leader, valid)));
+      awaitsRoll = true;
     } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     } catch (IOException e) {
       listener.onMayBeWritten(); // recovery keeps a batch that reached the file whole
       leader.countProduce(false);
       failBeforeRetry(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
-    }
-  }
-
-  /** With acks=0 the client may disconnect at once, which would cancel a waiting append. */
-  private void appendAfterRoll(PartitionLeader leader, ClientBatch valid) {
-    if (batch.options().expectsResponse()) {
-      leader.log().afterRoll(() -> resume(() -> appendIfLeader(leader, valid)));
-      awaitsRoll = true;
-    } else {
-      leader.log().finishRoll();
-      append(leader, valid);
     }
   }
 

@@ -73,7 +73,10 @@ final class FollowerTruncation {
     state = next;
   }
 
-  /** True from the request to lower the checkpoint until the truncation is durable or canceled. */
+  /**
+   * True from the wait for a roll or the lowered checkpoint until the truncation is durable or
+   * canceled.
+   */
   boolean isWriting() {
     return state == State.WRITING;
   }
@@ -231,6 +234,26 @@ final class FollowerTruncation {
     follower.awaitTruncation();
     transitionTo(State.WRITING);
     int epoch = follower.leaderEpoch();
+    if (follower.log().isRolling()) {
+      follower.log().afterRoll(() -> lowerAfterRoll(epoch, endOffset, change));
+    } else {
+      lower(epoch, endOffset, change);
+    }
+  }
+
+  private void lowerAfterRoll(int epoch, long endOffset, LogChange change) {
+    if (follower.isStopped()) {
+      end();
+      return;
+    }
+    try {
+      lower(epoch, endOffset, change);
+    } catch (RuntimeException e) { // or the truncation would never end
+      throw follower.log().failUnexpectedly("truncation", e);
+    }
+  }
+
+  private void lower(int epoch, long endOffset, LogChange change) {
     follower
         .context()
         .checkpoints()

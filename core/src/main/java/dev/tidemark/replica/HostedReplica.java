@@ -227,6 +227,10 @@ public final class HostedReplica {
 
   /** Ends the role, as on shutdown or when the partition is deleted. The log stays open. */
   public void stop() {
-    endRole();
+    try {
+      endRole();
+    } finally {
+      log.finishRoll();
+    }
   }
 }

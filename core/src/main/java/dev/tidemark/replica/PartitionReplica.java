@@ -186,10 +186,20 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     // A listener may add or remove listeners during the notification.
     List<HighWatermarkListener> current = listeners;
     listeners = new ArrayList<>(current.size());
+    RuntimeException first = null;
     for (HighWatermarkListener listener : current) {
-      if (listener.onHighWatermark(this)) {
+      boolean stays = true;
+      try {
+        stays = listener.onHighWatermark(this);
+      } catch (RuntimeException e) { // a bug in one listener must not leave the others waiting
+        first = first == null ? e : first;
+      }
+      if (stays) {
         listeners.add(listener);
       }
+    }
+    if (first != null) {
+      throw first;
     }
   }
 
@@ -372,7 +382,6 @@ public abstract sealed class PartitionReplica implements AutoCloseable
       stopped = true;
       onStopped();
       notifyListeners();
-      log.finishRoll();
     }
   }
 

@@ -102,6 +102,24 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
+  /**
+   * Returns whether the next append should wait for a segment roll. If so, {@code action} runs
+   * after the roll, unless the leadership has ended.
+   */
+  boolean awaitRoll(Runnable action) {
+    return !isStopped() && leader.log().awaitRoll(() -> afterRoll(action));
+  }
+
+  private void afterRoll(Runnable action) {
+    try {
+      if (!isStopped()) {
+        action.run();
+      }
+    } catch (RuntimeException e) {
+      throw failUnexpectedly(e);
+    }
+  }
+
   /** Appends the batch and returns {@code NONE}, or a retriable error if the append failed. */
   Errors append(ByteBuffer batch) {
     if (isStopped()) {

@@ -180,6 +180,7 @@ final class StatePartition {
     }
     List<String> names = expired.stream().map(TransactionalId::name).toList();
     if (!names.isEmpty()
+        && !log.awaitRoll(this::expireIds)
         && log.append(TransactionLogFormat.tombstones(names, nowMs)) == Errors.NONE) {
       expired.forEach(this::remove);
       context.shard().execute(this::expireIds);

@@ -115,6 +115,10 @@ final class TransactionalId {
       operation.fail(Errors.NOT_COORDINATOR);
       return;
     }
+    if (partition.log().awaitRoll(() -> runAgain(operation))) {
+      startOperation(operation);
+      return;
+    }
     Transition transition = operation.decide(record, context().clock().wallMs());
     operation.offerProducerId(ProducerIdentity.NONE);
     if (transition instanceof Transition.Respond respond) {
@@ -189,15 +193,15 @@ final class TransactionalId {
             Reply.of(
                 id -> {
                   operation.offerProducerId(id);
-                  context().shard().execute(() -> onAllocated(operation));
+                  context().shard().execute(() -> runAgain(operation));
                 },
                 cause -> {
                   operation.fail(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-                  context().shard().execute(() -> onAllocated(operation));
+                  context().shard().execute(() -> runAgain(operation));
                 }));
   }
 
-  private void onAllocated(Operation operation) {
+  private void runAgain(Operation operation) {
     running = null;
     if (!operation.isDone()) {
       run(operation);
@@ -226,6 +230,9 @@ final class TransactionalId {
    * committing a later record, which commits this one too.
    */
   private void complete(TransactionRecord prepared) {
+    if (partition.log().awaitRoll(() -> complete(prepared))) {
+      return;
+    }
     TransactionRecord completed = prepared.completed(context().clock().wallMs());
     if (partition.log().append(encode(completed)) == Errors.NONE) {
       Probe.TXN_COMPLETED.reached();

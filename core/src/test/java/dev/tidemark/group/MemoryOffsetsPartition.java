@@ -39,6 +39,11 @@ final class MemoryOffsetsPartition implements OffsetsPartitions {
   }
 
   @Override
+  public boolean awaitRoll(TopicPartition partition, Runnable action) {
+    return false;
+  }
+
+  @Override
   public Errors appendError(TopicPartition partition) {
     return Errors.NONE;
   }

@@ -76,6 +76,66 @@ class BackgroundFilesTest {
   }
 
   @Test
+  void aCoordinatorOverfillsTheSegmentAndThenWaitsForTheRoll() throws Exception {
+    List<String> names = fixture.dir().list();
+    List<Integer> segmentsSeen = new ArrayList<>();
+    assertThat(log.awaitRoll(() -> segmentsSeen.add(-1))).isFalse();
+    log.append(Batches.plain(fixture.clock.wallMs(), VALUE), 0, AppendOrigin.COORDINATOR);
+    assertThat(log.awaitRoll(() -> segmentsSeen.add(log.segmentCount()))).isTrue();
+    assertThat(fixture.dir().list()).isEqualTo(names);
+
+    shard.runAll();
+    assertThat(segmentsSeen).containsExactly(3);
+    assertThat(segments()).containsExactly(0L, 1L, 3L);
+    assertThat(log.awaitRoll(() -> segmentsSeen.add(-1))).isFalse();
+  }
+
+  @Test
+  void aTruncationRenamesInTheBackground() throws Exception {
+    log.flushAndWait();
+    List<String> names = fixture.dir().list();
+    FlushTask sync = log.truncateToAsync(0, null);
+    assertThat(log.logEndOffset()).isZero();
+    assertThat(fixture.dir().list()).isEqualTo(names);
+
+    sync.runAndComplete(); // may overtake the queued renames
+    assertThat(segments()).containsExactly(0L);
+    assertThat(fixture.openAfterKill(0).logEndOffset()).isZero();
+  }
+
+  @Test
+  void aFullTruncationCreatesItsSegmentInTheBackground() throws Exception {
+    log.flushAndWait();
+    List<String> names = fixture.dir().list();
+    FlushTask sync = log.truncateFullyAndStartAtAsync(1); // the name of a removed segment
+    assertThat(fixture.dir().list()).isEqualTo(names);
+
+    shard.runAll();
+    sync.runAndComplete();
+    log.appendReplicated(next(), true);
+    assertThat(segments()).containsExactly(1L);
+    assertThat(LogFixture.bases(fixture.openAfterKill(0))).containsExactly(1L);
+  }
+
+  @Test
+  void aKillBeforeTheRenamesOfATruncationLeavesTheOldLog() throws Exception {
+    log.flushAndWait();
+    FlushTask unused = log.truncateToAsync(0, null);
+
+    assertThat(LogFixture.bases(fixture.openAfterKill(0))).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aFailedRenameFailsTheTruncation() throws Exception {
+    FlushTask sync = log.truncateToAsync(0, null);
+    fixture.disk.faults().failAt(fixture.disk.faults().changes());
+    shard.runAll();
+
+    assertThat(log.hasFailedInTruncation()).isTrue();
+    assertThatThrownBy(sync::runAndComplete).isInstanceOf(IOException.class);
+  }
+
+  @Test
   void aFailedRollFailsTheLogAndItsWaiters() throws Exception {
     List<String> failures = new ArrayList<>();
     startRoll();

@@ -6,13 +6,6 @@ import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.PortCall;
 import java.io.IOException;
 import java.util.List;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
-import org.apache.kafka.common.message.EndTxnRequestData;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +20,7 @@ class CoordinatorLoadTest {
     cluster.create("a", List.of(2));
     cluster.runForMs(2_000);
     cluster.broker(2).kill(); // so that the marker cannot be written
-    decideToCommit(cluster);
+    EmptyTransactions.commit(cluster, "a");
     long prepared = cluster.endOffset(1, STATE);
 
     cluster.broker(1).kill();
@@ -39,32 +32,6 @@ class CoordinatorLoadTest {
 
     assertThat(trap.thrown()).isNotNull();
     assertThat(cluster.endOffset(1, STATE)).isEqualTo(prepared + 1);
-  }
-
-  private static void decideToCommit(ClusterDriver cluster) {
-    var init =
-        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(60_000);
-    var producer = (InitProducerIdResponseData) call(cluster, init, 4);
-    var add =
-        new AddPartitionsToTxnRequestData()
-            .setV3AndBelowTransactionalId("id")
-            .setV3AndBelowProducerId(producer.producerId())
-            .setV3AndBelowProducerEpoch(producer.producerEpoch());
-    add.v3AndBelowTopics()
-        .add(new AddPartitionsToTxnTopic().setName("a").setPartitions(List.of(0)));
-    call(cluster, add, 3);
-    var end =
-        new EndTxnRequestData()
-            .setTransactionalId("id")
-            .setProducerId(producer.producerId())
-            .setProducerEpoch(producer.producerEpoch())
-            .setCommitted(true);
-    call(cluster, end, 3);
-  }
-
-  private static Object call(ClusterDriver cluster, ApiMessage request, int version) {
-    return cluster.awaitResult(
-        cluster.send(1, ApiKeys.forId(request.apiKey()), (short) version, request, any -> any));
   }
 
   private static boolean isAwaitingCommit() {

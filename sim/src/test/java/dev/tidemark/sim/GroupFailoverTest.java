@@ -27,7 +27,7 @@ class GroupFailoverTest {
         Objects.requireNonNull(cluster.awaitResult(sendCommit(cluster, broker, offset)));
   }
 
-  private static ClusterDriver.Exchange sendCommit(ClusterDriver cluster, int broker, long offset) {
+  static ClusterDriver.Exchange sendCommit(ClusterDriver cluster, int broker, long offset) {
     OffsetCommitRequestData request =
         new OffsetCommitRequestData()
             .setGroupId("g")

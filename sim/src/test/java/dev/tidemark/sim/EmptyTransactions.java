@@ -1,0 +1,42 @@
+package dev.tidemark.sim;
+
+import java.util.List;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Transactions without records, whose coordinator is broker 1. */
+final class EmptyTransactions {
+  private EmptyTransactions() {}
+
+  /** Returns once the decision is committed; the marker for partition 0 may follow later. */
+  static void commit(ClusterDriver cluster, String topic) {
+    var init =
+        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(60_000);
+    var producer = (InitProducerIdResponseData) call(cluster, init, 4);
+    var add =
+        new AddPartitionsToTxnRequestData()
+            .setV3AndBelowTransactionalId("id")
+            .setV3AndBelowProducerId(producer.producerId())
+            .setV3AndBelowProducerEpoch(producer.producerEpoch());
+    add.v3AndBelowTopics()
+        .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(List.of(0)));
+    call(cluster, add, 3);
+    var end =
+        new EndTxnRequestData()
+            .setTransactionalId("id")
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setCommitted(true);
+    call(cluster, end, 3);
+  }
+
+  private static Object call(ClusterDriver cluster, ApiMessage request, int version) {
+    return cluster.awaitResult(
+        cluster.send(1, ApiKeys.forId(request.apiKey()), (short) version, request, any -> any));
+  }
+}
