@@ -233,7 +233,10 @@ final class FollowerTruncation {
   private void afterLowering(long endOffset, LogChange change) {
     follower.awaitTruncation();
     transitionTo(State.WRITING);
-    int epoch = follower.leaderEpoch();
+    lowerUnlessRolling(follower.leaderEpoch(), endOffset, change);
+  }
+
+  private void lowerUnlessRolling(int epoch, long endOffset, LogChange change) {
     if (follower.log().isRolling()) {
       follower.log().afterRoll(() -> lowerAfterRoll(epoch, endOffset, change));
     } else {
@@ -266,6 +269,9 @@ final class FollowerTruncation {
                 end();
               } else if (failure != null) {
                 fail(failure);
+              } else if (follower.log().isRolling()) {
+                // Retention has started a roll, during which the checkpoint may rise again.
+                lowerUnlessRolling(epoch, endOffset, change);
               } else {
                 write(change);
               }

@@ -10,6 +10,7 @@ import dev.tidemark.log.LogConfig;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -211,6 +212,29 @@ class PartitionFollowerTest {
     assertThat(cluster.node(2).lostTails()).hasSize(1);
     assertThat(cluster.node(2).lostTails().get(0).removed().recordsBelowHighWatermark())
         .isEqualTo(1);
+  }
+
+  @Test
+  void aTruncationWaitsForARollThatStartsWhileTheCheckpointIsLowered() throws Exception {
+    ReplicaCluster cluster = withOneRecordEverywhere();
+    ReplicaNode node = cluster.node(2);
+    node.log.useBackground(node.background);
+    ArrayDeque<Runnable> lowered = new ArrayDeque<>();
+    node.whenLowered = lowered::add;
+    PartitionFollower follower = cluster.follower(2);
+    follower.onFetchResponse(
+        follower.position(), LeaderResponse.failed(Errors.OFFSET_OUT_OF_RANGE));
+    follower.onLeaderOffsets(follower.position(), 5, 9);
+    node.log.advanceLogStartOffset(1, 1);
+    node.log.deleteOldSegments(1);
+    assertThat(node.log.isRolling()).isTrue();
+
+    node.whenLowered = Runnable::run;
+    lowered.remove().run();
+    assertThat(node.log.isRolling()).as("the roll is left to the background").isTrue();
+    node.work();
+    assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);
+    assertThat(cluster.end(2)).isEqualTo(5);
   }
 
   @Test

@@ -35,6 +35,9 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   long checkpointedHighWatermark;
   private long recoveryPoint;
 
+  /** Runs the completion of a lowered checkpoint, which a test may delay. */
+  Consumer<Runnable> whenLowered = Runnable::run;
+
   /** Counts restarts. A fetch from an earlier incarnation never gets its response. */
   int incarnation;
 
@@ -130,7 +133,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   public void lower(PartitionLog shorter, long endOffset, Consumer<@Nullable Throwable> done) {
     recoveryPoint = Math.min(recoveryPoint, endOffset);
     checkpointedHighWatermark = Math.min(checkpointedHighWatermark, endOffset);
-    done.accept(null);
+    whenLowered.accept(() -> done.accept(null));
   }
 
   @Override
