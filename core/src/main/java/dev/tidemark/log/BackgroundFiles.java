@@ -35,6 +35,11 @@ final class BackgroundFiles {
   private @Nullable SegmentRoll abandoned;
   private @Nullable Segment overfilled;
 
+  /** The number of truncations, and of those whose renames any thread has completed. */
+  private int truncations;
+
+  private volatile int renamedTruncations;
+
   BackgroundFiles(PartitionLog log, LogStatus status, Background background) {
     this.log = log;
     this.status = status;
@@ -153,8 +158,16 @@ final class BackgroundFiles {
     segments.forEach(segment -> names.add(FileNames.of(segment.baseOffset(), "")));
     if (operation == Renaming.TRUNCATION) {
       names.add(FileNames.EPOCHS);
+      int number = ++truncations;
+      dir.defer(
+          names,
+          files -> {
+            step.run(files);
+            renamedTruncations = number;
+          });
+    } else {
+      dir.defer(names, step);
     }
-    dir.defer(names, step);
     background.run(
         PartitionLog.SEGMENTS,
         () -> {
@@ -162,6 +175,11 @@ final class BackgroundFiles {
           return dir;
         },
         Reply.onFailure(failure -> onRenameFailed(operation, failure)));
+  }
+
+  /** Whether a failed rename has stopped a truncation, whichever operation noticed that first. */
+  boolean hasInterruptedTruncation() {
+    return renamedTruncations != truncations && log.state().dir.hasFailed();
   }
 
   private void onRenameFailed(Renaming operation, Throwable failure) {

@@ -307,7 +307,8 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Whether the {@link #failure} interrupted a truncation, which reopening may then undo. */
   public boolean hasFailedInTruncation() {
-    return status.hasFailedInTruncation();
+    return status.hasFailedInTruncation()
+        || (state.background != null && state.background.hasInterruptedTruncation());
   }
 
   /** Whether the log failed because its files are damaged or were changed externally. */

@@ -136,6 +136,17 @@ class BackgroundFilesTest {
   }
 
   @Test
+  void aFailedRenameFailsAFullTruncationEvenIfItsFlushNoticesFirst() throws Exception {
+    log.flushAndWait();
+    FlushTask sync = log.truncateFullyAndStartAtAsync(5);
+    fixture.disk.faults().failAt(fixture.disk.faults().changes());
+    assertThatThrownBy(sync::runAndComplete).isInstanceOf(IOException.class);
+
+    assertThat(segments()).containsExactly(0L, 1L);
+    assertThat(log.hasFailedInTruncation()).isTrue();
+  }
+
+  @Test
   void aFailedRollFailsTheLogAndItsWaiters() throws Exception {
     List<String> failures = new ArrayList<>();
     startRoll();
