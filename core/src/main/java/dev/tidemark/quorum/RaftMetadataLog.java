@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -171,7 +172,8 @@ public final class RaftMetadataLog implements MetadataLog {
     } catch (NotLeaderException e) {
       reply.fail(notActive());
       return;
-    } catch (RuntimeException e) {
+    } catch (RecordBatchTooLargeException e) {
+      // Any other exception stops the node, since Raft may hold the records and commit them later.
       reply.fail(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
     }

@@ -5,6 +5,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -293,10 +294,16 @@ final class RaftNode {
       onResponse.accept(errorResponse);
       return;
     }
-    turnFollows = true;
-    enqueue(requests++, listener, version, request, onResponse);
-    turnFollows = false;
-    turn();
+    try {
+      turnFollows = true;
+      enqueue(requests++, listener, version, request, onResponse);
+      turnFollows = false;
+      turn();
+    } catch (RuntimeException e) {
+      // Stops the node. Failing only this request could leave Raft without a timer.
+      shard.execute(() -> ShardCalls.rethrow(e));
+      throw e;
+    }
     if (request.apiKey() == ApiKeys.UPDATE_RAFT_VOTER.id) {
       shard.execute(this::storeStaticVoters);
     }

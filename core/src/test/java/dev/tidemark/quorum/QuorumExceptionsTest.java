@@ -1,0 +1,60 @@
+package dev.tidemark.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Reply;
+import dev.tidemark.virtual.ExceptionTrap;
+import dev.tidemark.virtual.PortCall;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Exceptions from a voter's ports. The server stops for one that no event catches. */
+class QuorumExceptionsTest {
+  private final List<RuntimeException> uncaught = new ArrayList<>();
+
+  /** The controller makes its next decision as if the failed append had changed nothing. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void anAppendThatHasFailedDoesNotCommitInTheSameEpoch(int site) throws IOException {
+    QuorumCluster cluster = new QuorumCluster(1, 1, 0);
+    cluster.startAll();
+    QuorumMember leader = cluster.awaitActive();
+    int leaderChanges = leader.leaderChanges().size();
+    ExceptionTrap trap = ExceptionTrap.inPackage("quorum", PortCall.CLOCK, site);
+    List<Throwable> failures = new ArrayList<>();
+
+    leader.run(
+        () -> {
+          leader.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
+          leader.log().append(List.of(QuorumMember.record("a")), Reply.onFailure(failures::add));
+        });
+    cluster.scheduler.runForMs(1);
+
+    assertThat(trap.thrown()).isNotNull();
+    if (uncaught.isEmpty() && leader.leaderChanges().size() == leaderChanges) {
+      assertThat(cluster.append(leader, "b", 1_000)).isTrue();
+      assertThat(leader.topics().contains("a")).as("committed").isEqualTo(failures.isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aLeaderThatLosesATimerInAPeersRequestStopsOrStillResigns(int site) throws IOException {
+    QuorumCluster cluster = new QuorumCluster(1, 2, 0);
+    cluster.startAll();
+    QuorumMember leader = cluster.awaitActive();
+    cluster.scheduler.runForMs(1_000);
+    // The package of QuorumHandler.
+    ExceptionTrap trap = ExceptionTrap.inPackage("api.controller", PortCall.TIMER, site);
+    leader.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
+    assertThat(cluster.scheduler.runUntil(() -> trap.thrown() != null, 5_000)).isTrue();
+
+    cluster.member(3 - leader.id()).kill();
+    cluster.scheduler.runForMs(30_000);
+
+    assertThat(uncaught.isEmpty() && leader.isActive()).as("after %s", trap.thrown()).isFalse();
+  }
+}
