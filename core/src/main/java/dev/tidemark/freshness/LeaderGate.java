@@ -51,16 +51,21 @@ final class LeaderGate extends ReadGate {
     }
     Moment requested = gates.now();
     points(true).onRequested(requested);
-    gates.leadership.startRound(
-        this,
-        confirmed -> {
-          if (confirmed && leadsInMetadata()) {
-            points(true).add(requested, leader.highWatermark());
-            wakeReads();
-          } else {
-            points(true).onRequestFailed();
-          }
-        });
+    try {
+      gates.leadership.startRound(this, confirmed -> onRoundEnded(requested, confirmed));
+    } catch (RuntimeException e) {
+      points(true).onRequestFailed(); // or later reads would wait for this round
+      throw e;
+    }
+  }
+
+  private void onRoundEnded(Moment requested, boolean confirmed) {
+    if (confirmed && leadsInMetadata()) {
+      points(true).add(requested, leader.highWatermark());
+      wakeReads();
+    } else {
+      points(true).onRequestFailed();
+    }
   }
 
   /**

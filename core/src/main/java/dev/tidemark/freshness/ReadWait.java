@@ -83,16 +83,16 @@ public final class ReadWait {
         isRedirectDue() ? timeoutMs : Math.min(timeoutMs, gates.config().followerWaitMs());
     long delayMs =
         Math.min(untilMs - waitedMs, Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS + waitedMs));
-    timer =
-        gates
-            .shard
-            .timers()
-            .schedule(
-                delayMs,
-                () -> {
-                  waitedMs += delayMs;
-                  poll();
-                });
+    try {
+      timer = gates.shard.timers().schedule(delayMs, () -> onBackoffEnded(delayMs));
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private void onBackoffEnded(long delayMs) {
+    waitedMs += delayMs;
+    poll();
   }
 
   /** Runs the attempt in a later event, so that it does not re-enter the replica. */
@@ -113,8 +113,12 @@ public final class ReadWait {
         cancel();
       }
     } catch (RuntimeException e) {
-      cancel();
-      onFailure.accept(e);
+      fail(e);
     }
+  }
+
+  private void fail(RuntimeException cause) {
+    cancel();
+    onFailure.accept(cause);
   }
 }

@@ -45,8 +45,8 @@ final class DelayedFetch {
   }
 
   void start(Timers timers, long maxWaitMs) {
+    timer = timers.schedule(maxWaitMs, this::finish); // first, so that a failure leaves no listener
     parts.forEach(Part::register);
-    timer = timers.schedule(maxWaitMs, this::finish);
   }
 
   /**
