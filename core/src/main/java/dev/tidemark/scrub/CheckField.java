@@ -18,14 +18,19 @@ import org.jspecify.annotations.Nullable;
  * Carries a {@link CheckQuery} and its {@link RangeCheck} in a tagged field of DescribeLogDirs,
  * which older brokers skip.
  *
- * <p>The request's field is int32 partition, int64 start and end offset, int8 batches flag, and the
- * topic in UTF-8. The response's field is JSON, so that later releases can add to it.
+ * <p>The request's field is int32 partition, int64 start and end offset, int8 flags, and the topic
+ * in UTF-8. The response's field is JSON, so that later releases can add to it.
  */
 public final class CheckField {
   /** The DescribeLogDirs version to send. */
   public static final short VERSION = 4;
 
   private static final int FIXED_BYTES = Integer.BYTES + 2 * Long.BYTES + 1;
+  private static final int FLAGS_AT = FIXED_BYTES - 1;
+  private static final int WITH_BATCHES = 1;
+
+  /** Never sent, since release 0.1.0 takes any flag for {@link #WITH_BATCHES}. */
+  private static final int COMMITTED_ONLY = 2;
 
   private CheckField() {}
 
@@ -43,7 +48,7 @@ public final class CheckField {
             .putInt(query.partition())
             .putLong(query.startOffset())
             .putLong(query.endOffset())
-            .put((byte) (query.withBatches() ? 1 : 0))
+            .put((byte) (query.withBatches() ? WITH_BATCHES : 0))
             .put(topic);
     DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
     PrivateField.RANGE_CHECK.put(request, field.array());
@@ -59,9 +64,22 @@ public final class CheckField {
     int partition = field.getInt();
     long startOffset = field.getLong();
     long endOffset = field.getLong();
-    boolean withBatches = field.get() != 0;
+    byte flags = field.get();
     return new CheckQuery(
-        UTF_8.decode(field).toString(), partition, startOffset, endOffset, withBatches);
+        UTF_8.decode(field).toString(),
+        partition,
+        startOffset,
+        endOffset,
+        (flags & WITH_BATCHES) != 0,
+        (flags & COMMITTED_ONLY) != 0);
+  }
+
+  /** Makes a received request's scan, if it has one, stop at the high watermark. */
+  public static void limitToCommitted(DescribeLogDirsRequestData request) {
+    ByteBuffer field = PrivateField.RANGE_CHECK.bufferIn(request, FIXED_BYTES);
+    if (field != null) {
+      field.put(FLAGS_AT, (byte) (field.get(FLAGS_AT) | COMMITTED_ONLY));
+    }
   }
 
   static ApiMessage response(RangeCheck check) throws IOException {

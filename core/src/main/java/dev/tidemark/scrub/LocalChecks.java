@@ -50,8 +50,10 @@ final class LocalChecks {
       return;
     }
     PartitionLog log = replica.log();
-    RangeScan scan =
-        log.scrubbing().plan(query.startOffset(), query.endOffset(), replica.highWatermark());
+    long highWatermark = replica.highWatermark();
+    long endOffset =
+        query.isCommittedOnly() ? Math.min(query.endOffset(), highWatermark) : query.endOffset();
+    RangeScan scan = log.scrubbing().plan(query.startOffset(), endOffset, highWatermark);
     background.run(
         QUEUE,
         () -> scan.run(query.withBatches()),

@@ -40,7 +40,8 @@ final class LogDirRules {
       return true; // a broker that repairs or compares replicas
     }
     // A range check also needs READ on the topic, since the checksum of a single batch can reveal
-    // its records.
+    // its records. READ does not cover the records above the high watermark.
+    CheckField.limitToCommitted(data);
     return AccessRule.cluster(DESCRIBE).admit(request, caller)
         && (check == null || Filter.require(request, caller.check(READ, TOPIC, check.topic())));
   }
