@@ -38,8 +38,7 @@ record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, B
         logDirs.stream()
             .filter(logDir -> previous.directories().contains(logDir.directoryId()))
             .toList();
-    if (used.size() < previous.directories().size()
-        || !used.stream().allMatch(logDir -> wasLastUsedBy(logDir, previous))) {
+    if (used.size() < previous.directories().size() || !wereLastUsedBy(used, previous)) {
       return;
     }
     List<LogDirectory> lostPageCache =
@@ -58,13 +57,21 @@ record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, B
     }
   }
 
-  private boolean wasLastUsedBy(LogDirectory logDir, BrokerRegistration previous) {
-    long stored = logDir.storedEpoch().brokerEpoch();
+  private boolean wereLastUsedBy(List<LogDirectory> used, BrokerRegistration previous) {
+    if (used.stream().allMatch(logDir -> hasRecordOf(logDir, previous))) {
+      return true;
+    }
     // Without a stored epoch, check that the local metadata log contains the previous registration,
-    // whose offset is the broker epoch. A log restored from an older backup does not.
-    return stored == BrokerEpochFiles.NO_EPOCH
-        ? previous.epoch() < metadataEndOffset
-        : stored == previous.epoch() || logDir.wasLeftEarlyBy(previous.incarnationId());
+    // whose offset is the broker epoch. A log restored from an older backup does not. If only some
+    // directories lack an epoch, those are older than the others.
+    return previous.epoch() < metadataEndOffset
+        && used.stream()
+            .allMatch(logDir -> logDir.storedEpoch().brokerEpoch() == BrokerEpochFiles.NO_EPOCH);
+  }
+
+  private static boolean hasRecordOf(LogDirectory logDir, BrokerRegistration previous) {
+    return logDir.storedEpoch().brokerEpoch() == previous.epoch()
+        || logDir.wasLeftEarlyBy(previous.incarnationId());
   }
 
   private static boolean syncs(TopicConfigs configs, MetadataImage image, Uuid topicId) {
