@@ -174,6 +174,19 @@ final class ClusterDriver {
     return begun::get;
   }
 
+  /** Delays each of a broker's accesses to the files of a partition. */
+  void delayEachAccess(int id, String topic, long delayMs) {
+    broker(id)
+        .machine()
+        .denyAccess(
+            path -> {
+              if (path.contains("/" + topic + "-0")) {
+                cluster.scheduler.spend(delayMs * 1_000_000);
+              }
+              return false;
+            });
+  }
+
   /** Makes each sync on a broker's disk take this long per byte written. */
   void slowDown(int id, long nsPerByte) {
     faults(id).syncCost(bytes -> cluster.scheduler.spend(bytes * nsPerByte));
