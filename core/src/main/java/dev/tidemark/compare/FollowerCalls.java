@@ -81,6 +81,8 @@ public final class FollowerCalls {
       follower.discardFrom(offset);
     } catch (IOException e) {
       LOG.error("[Partition {}] Cannot truncate to {}: {}", id, offset, e.getMessage());
+    } catch (RuntimeException e) { // the request's handler would hide a truncation that never ends
+      throw follower.log().failUnexpectedly("truncation", e);
     }
   }
 }

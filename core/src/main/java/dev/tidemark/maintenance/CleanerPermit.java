@@ -24,6 +24,7 @@ public final class CleanerPermit {
     return true;
   }
 
+  /** If this throws, the caller still has the permit. */
   void release() {
     Runnable next;
     synchronized (this) {
@@ -31,7 +32,14 @@ public final class CleanerPermit {
       isTaken = next != null;
     }
     if (next != null) {
-      next.run();
+      try {
+        next.run();
+      } catch (RuntimeException e) {
+        synchronized (this) {
+          waiting.addFirst(next);
+        }
+        throw e;
+      }
     }
   }
 }

@@ -168,8 +168,8 @@ public final class LogCleaner {
     chosen = null;
     isIdle = true;
     if (hasPermit) {
-      hasPermit = false;
       permit.release();
+      hasPermit = false;
     }
     if (!stopped && isEnabled) {
       timer = shard.timers().schedule(delayMs, this::cleanNext);

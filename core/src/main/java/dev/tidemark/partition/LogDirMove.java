@@ -132,8 +132,14 @@ final class LogDirMove {
 
   /** Aborts the move. Does nothing once the partition has paused. */
   void cancel() {
-    if (!isReplacing()) {
+    if (isReplacing()) {
+      return;
+    }
+    try {
       end();
+    } catch (RuntimeException e) {
+      shard.execute(this::restore); // a request's handler catches e, and the copy would stay
+      throw e;
     }
   }
 

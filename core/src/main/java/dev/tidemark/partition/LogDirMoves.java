@@ -127,8 +127,8 @@ public final class LogDirMoves implements LogDirMoveAccess {
     for (LogDirectory logDir : port.logDirs()) {
       if (logDir.holds(id)) {
         LogDirMove move = new LogDirMove(shard, this, port, replica, logDir, target);
+        move.start(); // first, since a move that fails to start would never end
         moves.put(id, move);
-        move.start();
         return;
       }
     }
