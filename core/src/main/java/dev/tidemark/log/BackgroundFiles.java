@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import java.io.IOException;
@@ -162,11 +163,11 @@ final class BackgroundFiles {
       dir.defer(
           names,
           files -> {
-            step.run(files);
+            step.run(new WithProgress(files));
             renamedTruncations = number;
           });
     } else {
-      dir.defer(names, step);
+      dir.defer(names, files -> step.run(new WithProgress(files)));
     }
     background.run(
         PartitionLog.SEGMENTS,
@@ -175,6 +176,25 @@ final class BackgroundFiles {
           return dir;
         },
         Reply.onFailure(failure -> onRenameFailed(operation, failure)));
+  }
+
+  /** One step may rename thousands of segments, which a slow disk cannot do within one timeout. */
+  private final class WithProgress extends ForwardingDirectory {
+    private static final int CALLS_PER_REPORT = 100;
+
+    private int calls;
+
+    WithProgress(Directory dir) {
+      super(dir);
+    }
+
+    @Override
+    Directory ready() {
+      if (++calls % CALLS_PER_REPORT == 0) {
+        background.onProgress();
+      }
+      return dir;
+    }
   }
 
   /** Whether a failed rename has stopped a truncation, whichever operation noticed that first. */

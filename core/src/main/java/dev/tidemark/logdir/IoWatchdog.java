@@ -2,6 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Detects a hung task in a sequential background queue. The kernel may wait for a disk forever
@@ -12,6 +13,7 @@ final class IoWatchdog {
   private final Timers timers;
   private final long limitMs;
   private final Runnable onHang;
+  private final AtomicBoolean hasProgressed = new AtomicBoolean();
   private int pending;
   private long sinceMs; // when the running task started, which is when the previous one ended
   private boolean isCheckScheduled;
@@ -35,6 +37,7 @@ final class IoWatchdog {
   void beforeQueueing() {
     if (pending == 0) {
       sinceMs = clock.monotonicMs();
+      hasProgressed.set(false);
     }
     scheduleCheck();
   }
@@ -43,8 +46,14 @@ final class IoWatchdog {
     pending++;
   }
 
+  /** A long task has made progress, which grants it another timeout. Any thread may call this. */
+  void onProgress() {
+    hasProgressed.set(true);
+  }
+
   /** The oldest task has succeeded or failed. */
   void onCompleted() {
+    hasProgressed.set(false);
     pending--;
     isReported = false;
     sinceMs = clock.monotonicMs();
@@ -69,6 +78,9 @@ final class IoWatchdog {
   }
 
   private void check() {
+    if (hasProgressed.getAndSet(false)) {
+      sinceMs = clock.monotonicMs();
+    }
     if (elapsedMs() >= limitMs && pending > 0) {
       long seenMs = sinceMs;
       timers.schedule(RECHECK_DELAY_MS, () -> recheck(seenMs));

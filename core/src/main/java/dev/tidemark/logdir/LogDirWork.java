@@ -87,6 +87,13 @@ public final class LogDirWork implements Background {
     }
   }
 
+  /** Only renames report progress, and a flush may be running them or waiting for them. */
+  @Override
+  public void onProgress() {
+    segments.onProgress();
+    syncs.onProgress();
+  }
+
   private @Nullable IoWatchdog watchdogOf(String queue) {
     return switch (queue) {
       case PartitionLeader.SYNCS -> syncs;

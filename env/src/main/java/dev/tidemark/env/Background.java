@@ -52,4 +52,7 @@ public interface Background {
   interface Work<T> {
     T run() throws IOException;
   }
+
+  /** Tells a watchdog, from any thread, that a task with very many steps is slow and not hung. */
+  default void onProgress() {}
 }
