@@ -158,7 +158,9 @@ public final class Compaction {
         end = segmentEnd;
       }
     }
-    return dirty == 0 || hasUncommittedAbort(end, highWatermark)
+    return dirty == 0
+            || mayHaveUncommittedMarker(highWatermark)
+            || hasUncommittedAbort(end, highWatermark)
         ? null
         : new DirtySection(first, end, clean, dirty, overdue, highWatermark, state.logEndOffset);
   }
@@ -171,6 +173,12 @@ public final class Compaction {
   private boolean hasUncommittedAbort(long endOffset, long highWatermark) throws IOException {
     return highWatermark < state.logEndOffset
         && !reader.abortedTransactions(highWatermark, endOffset).isEmpty();
+  }
+
+  /** No index lists commit markers, so any offset from before a restart may be one. */
+  private boolean mayHaveUncommittedMarker(long highWatermark) {
+    return highWatermark < state.compactionProgress.restoredEndOffset()
+        && state.producers.sorted().stream().anyMatch(window -> window.coordinatorEpoch() >= 0);
   }
 
   private boolean isTooYoung(Segment segment, long nowMs) throws IOException {

@@ -11,12 +11,20 @@ final class CompactionProgress {
   /** The lowest log end offset since the log was opened or the latest pass started. */
   private long lowestLogEnd;
 
+  private long restoredEndOffset;
+
+  /** The log end offset when the producer state was last restored, without ended transactions. */
+  long restoredEndOffset() {
+    return restoredEndOffset;
+  }
+
   /** The first dirty offset, or -1 if unknown. */
   long offset() {
     return offset;
   }
 
   void onOpened(long logEndOffset) {
+    restoredEndOffset = logEndOffset;
     lowestLogEnd = logEndOffset;
   }
 
@@ -34,6 +42,7 @@ final class CompactionProgress {
   }
 
   void onTruncated(long logEndOffset) {
+    restoredEndOffset = logEndOffset;
     lowestLogEnd = Math.min(lowestLogEnd, logEndOffset);
     offset = Math.min(offset, logEndOffset);
   }
