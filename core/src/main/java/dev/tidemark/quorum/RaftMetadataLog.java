@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.raft.errors.BufferAllocationException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -172,7 +173,7 @@ public final class RaftMetadataLog implements MetadataLog {
     } catch (NotLeaderException e) {
       reply.fail(notActive());
       return;
-    } catch (RecordBatchTooLargeException e) {
+    } catch (RecordBatchTooLargeException | BufferAllocationException e) {
       // Any other exception stops the node, since Raft may hold the records and commit them later.
       reply.fail(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
