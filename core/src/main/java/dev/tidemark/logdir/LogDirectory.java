@@ -60,6 +60,7 @@ public final class LogDirectory {
   private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
   private List<String> pendingIncarnations = List.of();
   private boolean isNew;
+  private final String bootId;
 
   private LogDirectory(
       Directory directory,
@@ -70,6 +71,7 @@ public final class LogDirectory {
       LogDirCheckpoint checkpointed,
       String bootId) {
     this.directory = directory;
+    this.bootId = bootId;
     this.checkpoint = new CheckpointFiles(directory, bootId);
     this.journal = new JournalFiles(directory, this::checkpointedRecoveryPoint);
     this.directoryId = directoryId;
@@ -126,14 +128,27 @@ public final class LogDirectory {
     if (clean || !checkpointed.bootId().isEmpty()) {
       logDir.storedEpoch = BrokerEpochFiles.read(directory);
     }
-    if (!logDir.storedEpoch.equals(BrokerEpochFiles.UNTRUSTED)) {
+    if (logDir.isNew || !logDir.storedEpoch.equals(BrokerEpochFiles.UNTRUSTED)) {
       logDir.pendingIncarnations = PendingIncarnations.read(directory);
     }
     if (clean) {
+      logDir.carryCheckpointOver(checkpointed);
       directory.delete(BrokerEpochFiles.CLEAN_MARKER);
       directory.sync();
     }
     return logDir;
+  }
+
+  /** A reboot after a clean shutdown loses nothing, so a later kill must not look like one. */
+  private void carryCheckpointOver(LogDirCheckpoint last) {
+    if (sameBoot || last.bootId().isEmpty() || storedEpoch.equals(BrokerEpochFiles.UNTRUSTED)) {
+      return;
+    }
+    try {
+      last.withBootId(bootId).write(directory);
+    } catch (IOException e) {
+      LOG.debug("The boot id is not stored in {}: {}", directory.path(), e.getMessage());
+    }
   }
 
   /** Reports the deletion before it starts, since it may take long and cannot be undone. */
@@ -197,7 +212,7 @@ public final class LogDirectory {
   }
 
   /** Whether this is the first startup since the directory was formatted. */
-  boolean isNew() {
+  public boolean isNew() {
     return isNew;
   }
 
@@ -208,13 +223,27 @@ public final class LogDirectory {
 
   /** Whether this incarnation started on the directory, but ended before storing its epoch. */
   public boolean wasLeftEarlyBy(Uuid incarnationId) {
-    return pendingIncarnations.contains(incarnationId.toString());
+    return pendingIncarnations.contains(pendingLine(incarnationId));
+  }
+
+  /** A new directory has no checkpoint to show a reboot, so its lines count only in this boot. */
+  private String pendingLine(Uuid incarnationId) {
+    return isNew ? incarnationId + " " + bootId : incarnationId.toString();
+  }
+
+  /** The metadata log's end offset without what interrupted startups have fetched. */
+  public long metadataEndBeforeStartups(long current) {
+    return PendingIncarnations.metadataEndOffset(pendingIncarnations, current);
   }
 
   /** Records the incarnation before it registers. A full disk must not stop the startup. Blocks. */
-  public void beforeRegistering(Uuid incarnationId) {
+  public void beforeRegistering(Uuid incarnationId, long metadataEndOffset) {
+    if (isNew && bootId.isEmpty()) {
+      return;
+    }
     try {
-      PendingIncarnations.add(directory, pendingIncarnations, incarnationId);
+      PendingIncarnations.add(
+          directory, pendingIncarnations, pendingLine(incarnationId), metadataEndOffset);
     } catch (IOException e) {
       LOG.debug("The incarnation is not stored in {}: {}", directory.path(), e.getMessage());
     }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 
 /**
  * The incarnations that started on a log directory and have not stored their broker epoch in it. A
@@ -21,7 +20,23 @@ final class PendingIncarnations {
   /** Bounds the file for a broker that keeps failing at startup. */
   private static final int MAX_IDS = 8;
 
+  private static final String METADATA_END = "metadata-end ";
+
   private PendingIncarnations() {}
+
+  /** Where the metadata log ended before the first of these incarnations fetched anything. */
+  static long metadataEndOffset(List<String> lines, long current) {
+    for (String line : lines) {
+      if (line.startsWith(METADATA_END)) {
+        try {
+          return Math.min(current, Long.parseLong(line.substring(METADATA_END.length())));
+        } catch (NumberFormatException e) {
+          return 0;
+        }
+      }
+    }
+    return current;
+  }
 
   static List<String> read(Directory directory) throws IOException {
     if (!directory.exists(FILE)) {
@@ -34,11 +49,16 @@ final class PendingIncarnations {
         : List.of();
   }
 
-  static void add(Directory directory, List<String> earlier, Uuid id) throws IOException {
+  static void add(Directory directory, List<String> earlier, String id, long metadataEndOffset)
+      throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(BrokerEpochFiles.identity(directory));
-    lines.add(id.toString());
-    earlier.stream().limit(MAX_IDS - 1).forEach(lines::add);
+    lines.add(METADATA_END + metadataEndOffset);
+    lines.add(id);
+    earlier.stream()
+        .filter(line -> !line.startsWith(METADATA_END))
+        .limit(MAX_IDS - 1)
+        .forEach(lines::add);
     directory.writeAtomically(FILE, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
   }
 

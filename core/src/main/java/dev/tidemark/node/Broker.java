@@ -296,12 +296,14 @@ public final class Broker {
             advertised,
             config.rack(),
             identities.stream().map(LogDirIdentity::directoryId).toList());
+    long metadataEnd =
+        logDirs
+            .get(0)
+            .metadataEndBeforeStartups(controlPlane.controller().quorumState().logEndOffset());
     if (!config.cluster().isStandalone()) {
-      logDirs.forEach(logDir -> logDir.beforeRegistering(incarnation.incarnationId()));
+      logDirs.forEach(logDir -> logDir.beforeRegistering(incarnation.incarnationId(), metadataEnd));
     }
-    PreviousIncarnation previous =
-        new PreviousIncarnation(
-            logDirs, controlPlane.controller().quorumState().logEndOffset(), config);
+    PreviousIncarnation previous = new PreviousIncarnation(logDirs, metadataEnd, config);
     data.execute(() -> join(incarnation, previous, first.clusterId(), reply));
   }
 

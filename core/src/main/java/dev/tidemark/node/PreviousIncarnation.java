@@ -42,7 +42,9 @@ record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, B
       return;
     }
     List<LogDirectory> lostPageCache =
-        used.stream().filter(logDir -> !logDir.cleanShutdown() && !logDir.isSameBoot()).toList();
+        used.stream()
+            .filter(logDir -> !logDir.cleanShutdown() && !logDir.isSameBoot() && !logDir.isNew())
+            .toList();
     if (lostPageCache.isEmpty()) {
       request.setPreviousBrokerEpoch(previous.epoch());
     } else {

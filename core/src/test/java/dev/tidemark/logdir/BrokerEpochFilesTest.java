@@ -57,10 +57,10 @@ class BrokerEpochFilesTest {
   void anIncarnationCountsOnlyUntilTheEpochIsStoredAndNotInACopy() throws IOException {
     VirtualDisk disk = new VirtualDisk(1);
     disk.root().writeAtomically("meta.properties", new byte[0]);
-    PendingIncarnations.add(disk.root(), List.of("earlier"), Uuid.ONE_UUID);
+    PendingIncarnations.add(disk.root(), List.of("earlier"), Uuid.ONE_UUID.toString(), 7);
     disk.backUp();
     assertThat(PendingIncarnations.read(disk.root()))
-        .containsExactly(Uuid.ONE_UUID.toString(), "earlier");
+        .containsExactly("metadata-end 7", Uuid.ONE_UUID.toString(), "earlier");
 
     BrokerEpochFiles.write(disk.root(), RUNNING);
     assertThat(PendingIncarnations.read(disk.root())).isEmpty();
