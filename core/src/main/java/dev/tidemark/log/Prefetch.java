@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,8 +49,20 @@ public final class Prefetch {
    * Creates a prefetch for reads that together return at most {@code maxBytes}, or the first batch
    * if that is larger.
    */
-  public Prefetch(int maxBytes) {
+  Prefetch(int maxBytes) {
     this.bytesLeft = Math.max(1, maxBytes);
+  }
+
+  /** Creates a prefetch to which {@code reads} adds. If that throws, nothing is left to start. */
+  public static Prefetch plan(int maxBytes, Consumer<Prefetch> reads) {
+    Prefetch prefetch = new Prefetch(maxBytes);
+    try {
+      reads.accept(prefetch);
+    } catch (RuntimeException e) {
+      prefetch.byLogDir.values().forEach(slices -> slices.forEach(FileSlice::release));
+      throw e;
+    }
+    return prefetch;
   }
 
   /**
@@ -67,10 +80,12 @@ public final class Prefetch {
       Background background,
       Runnable action,
       int roundsLeft) {
-    Prefetch prefetch = new Prefetch(maxBytes);
-    if (roundsLeft > 0) {
-      prefetch.add(log, startOffset, maxBytes, Long.MAX_VALUE);
+    if (roundsLeft == 0) {
+      action.run();
+      return;
     }
+    Prefetch prefetch =
+        plan(maxBytes, reads -> reads.add(log, startOffset, maxBytes, Long.MAX_VALUE));
     if (!prefetch.isEmpty()) {
       prefetch.start(
           background, () -> before(log, startOffset, maxBytes, background, action, roundsLeft - 1));

@@ -54,25 +54,26 @@ final class ConsumerReads {
     return requireNonNull(
         new PrefetchedRead(
                 shard.background(),
-                () -> plan(read),
+                () -> Prefetch.plan(read.maxBytes(), prefetch -> addTo(prefetch, read)),
                 () -> gates.await(read.timeoutMs(), pending, onFailure)::cancel,
                 onFailure)
             .start());
   }
 
   private Prefetch plan(List<PartitionFetch> wanted, int maxBytes) {
-    Prefetch prefetch = new Prefetch(maxBytes);
+    return Prefetch.plan(maxBytes, prefetch -> addTo(prefetch, wanted));
+  }
+
+  private void addTo(Prefetch prefetch, List<PartitionFetch> wanted) {
     for (PartitionFetch one : wanted) {
       PartitionReplica replica = one.key().roleIn(partitions);
       if (replica != null) {
         prefetch.add(replica.log(), one.fetchOffset(), one.maxBytes(), replica.highWatermark());
       }
     }
-    return prefetch;
   }
 
-  private Prefetch plan(ContractRead read) {
-    Prefetch prefetch = new Prefetch(read.maxBytes());
+  private void addTo(Prefetch prefetch, ContractRead read) {
     PartitionReplica replica = partitions.role(read.topic(), read.partition());
     if (replica != null) {
       long end = replica.highWatermark();
@@ -88,7 +89,6 @@ final class ConsumerReads {
         prefetch.add(replica.log(), end - 1, 1, end); // an empty read returns the last position
       }
     }
-    return prefetch;
   }
 
   private @Nullable Runnable fetchWhenFresh(

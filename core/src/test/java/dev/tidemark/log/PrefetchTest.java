@@ -9,6 +9,7 @@ import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +86,21 @@ class PrefetchTest {
           }
         },
         () -> {});
+
+    assertThat(disk.slicesInUse()).isZero();
+  }
+
+  @Test
+  void aPlanThatThrowsReleasesItsSlices() throws IOException {
+    cache.evictAll();
+    Consumer<Prefetch> reads =
+        prefetch -> {
+          prefetch.add(log, 5, 1_000, Long.MAX_VALUE);
+          assertThat(disk.slicesInUse()).isPositive();
+          throw new IllegalStateException("injected");
+        };
+
+    assertThatThrownBy(() -> Prefetch.plan(1_000, reads)).hasMessage("injected");
 
     assertThat(disk.slicesInUse()).isZero();
   }

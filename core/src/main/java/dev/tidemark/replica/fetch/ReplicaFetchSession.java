@@ -422,10 +422,20 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
    * send.
    */
   private void readChanged(FetchRequestData request, Reading into) {
-    boolean quotaExceeded = throttle.isQuotaExceeded(context.clock().monotonicMs());
     int limit = Math.min(request.maxBytes(), config.maxBytes());
-    Prefetch prefetch = new Prefetch(Math.max(0, limit - into.bytes));
     List<SessionPartition> loading = new ArrayList<>(0);
+    Prefetch prefetch =
+        Prefetch.plan(
+            Math.max(0, limit - into.bytes), cold -> readOrPlan(into, limit, cold, loading));
+    if (!prefetch.isEmpty()) {
+      prefetch.start(context.background(), () -> loading.forEach(SessionPartition::onLoaded));
+    }
+  }
+
+  /** A partition whose records are not cached is added to {@code prefetch} and {@code loading}. */
+  private void readOrPlan(
+      Reading into, int limit, Prefetch prefetch, List<SessionPartition> loading) {
+    boolean quotaExceeded = throttle.isQuotaExceeded(context.clock().monotonicMs());
     for (int i = 0; i < readsPerEvent && into.left > 0; i++) {
       into.left--;
       SessionPartition partition = changed.remove();
@@ -455,9 +465,6 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
       } else if (partition.hasUnsentRecords(data)) {
         enqueue(partition); // the response was full, so this partition goes first next time
       }
-    }
-    if (!prefetch.isEmpty()) {
-      prefetch.start(context.background(), () -> loading.forEach(SessionPartition::onLoaded));
     }
   }
 
