@@ -23,6 +23,7 @@ import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.IsolatedLeaders;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.partition.ReplicaReporter;
+import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.scrub.PeerChecks;
 import dev.tidemark.scrub.ReplicaPeers;
@@ -240,10 +241,11 @@ final class ShardStorage {
     List<PartitionLog> unclean = logs.stop();
     beforeRolesEnd.run();
     List<PartitionLog> open = new ArrayList<>();
-    partitions.forEach(
-        partition -> {
-          partition.stop();
-          open.add(partition.log());
+    partitions.forEach(PartitionReplica::stop);
+    partitions.forEachReplica( // also those that an exception has left without a role
+        replica -> {
+          replica.log().finishRoll();
+          open.add(replica.log());
         });
     CleanShutdown shutdown =
         new CleanShutdown(
