@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
   private static final int MAX_PER_TURN = 64;
 
   private static final int EFFECTS_PER_TURN = 5_000;
+
+  private static final String STOPPED = "The group coordinator is stopped";
 
   /** A turn also ends after this long, since one large commit or response takes milliseconds. */
   private static final long MAX_TURN_NS = 5_000_000;
@@ -202,12 +205,13 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   private void requireOpen() {
     if (closed) {
-      throw stopped();
+      throw new RejectedExecutionException(STOPPED); // the runtime turns it into NOT_COORDINATOR
     }
   }
 
-  private static RejectedExecutionException stopped() {
-    return new RejectedExecutionException("The group coordinator is stopped");
+  /** Retriable. Any other exception would reach clients as UNKNOWN_SERVER_ERROR, which is fatal. */
+  private static NotCoordinatorException stopped() {
+    return new NotCoordinatorException(STOPPED);
   }
 
   private void schedule() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.virtual.VirtualClock;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator leaves the shard to other work between its slow events. */
@@ -30,6 +31,15 @@ class CoordinatorTurnsTest {
     }
 
     assertOnePerEvent();
+  }
+
+  @Test
+  void aRequestThatIsQueuedAtAShutdownGetsARetriableError() {
+    var queued = node.join("g", List.of("t0"));
+
+    node.groups.stop();
+
+    assertThat(Errors.forCode(queued.getNow(null).errorCode())).isEqualTo(Errors.NOT_COORDINATOR);
   }
 
   @Test
