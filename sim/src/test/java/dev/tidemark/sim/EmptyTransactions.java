@@ -18,6 +18,19 @@ final class EmptyTransactions {
     var init =
         new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(60_000);
     var producer = (InitProducerIdResponseData) call(cluster, init, 4);
+    addPartition(cluster, producer, topic);
+    var end =
+        new EndTxnRequestData()
+            .setTransactionalId("id")
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setCommitted(true);
+    call(cluster, end, 3);
+  }
+
+  /** Adds partition 0 to the transaction of the transactional id "id". */
+  static void addPartition(
+      ClusterDriver cluster, InitProducerIdResponseData producer, String topic) {
     var add =
         new AddPartitionsToTxnRequestData()
             .setV3AndBelowTransactionalId("id")
@@ -26,13 +39,6 @@ final class EmptyTransactions {
     add.v3AndBelowTopics()
         .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(List.of(0)));
     call(cluster, add, 3);
-    var end =
-        new EndTxnRequestData()
-            .setTransactionalId("id")
-            .setProducerId(producer.producerId())
-            .setProducerEpoch(producer.producerEpoch())
-            .setCommitted(true);
-    call(cluster, end, 3);
   }
 
   private static Object call(ClusterDriver cluster, ApiMessage request, int version) {

@@ -14,8 +14,6 @@ import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -199,14 +197,7 @@ class InjectedExceptionsTest {
         (InitProducerIdResponseData)
             cluster.awaitResult(
                 cluster.send(1, ApiKeys.INIT_PRODUCER_ID, (short) 4, init, any -> any));
-    var add =
-        new AddPartitionsToTxnRequestData()
-            .setV3AndBelowTransactionalId("id")
-            .setV3AndBelowProducerId(producer.producerId())
-            .setV3AndBelowProducerEpoch(producer.producerEpoch());
-    add.v3AndBelowTopics()
-        .add(new AddPartitionsToTxnTopic().setName("a").setPartitions(List.of(0)));
-    cluster.awaitResult(cluster.send(1, ApiKeys.ADD_PARTITIONS_TO_TXN, (short) 3, add, any -> ""));
+    EmptyTransactions.addPartition(cluster, producer, "a");
     ExceptionTrap trap = setTrap(cluster.broker(1), "MarkerSender", PortCall.EXECUTE);
 
     cluster.runForMs(30_000); // the transaction times out

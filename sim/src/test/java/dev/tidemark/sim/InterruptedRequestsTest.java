@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -120,14 +118,7 @@ class InterruptedRequestsTest {
     cluster.create(topic, List.of(1, 2));
     cluster.runForMs(2_000);
     InitProducerIdResponseData producer = initProducer(cluster);
-    var add =
-        new AddPartitionsToTxnRequestData()
-            .setV3AndBelowTransactionalId("id")
-            .setV3AndBelowProducerId(producer.producerId())
-            .setV3AndBelowProducerEpoch(producer.producerEpoch());
-    add.v3AndBelowTopics()
-        .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(List.of(0)));
-    cluster.awaitResult(cluster.send(1, ApiKeys.ADD_PARTITIONS_TO_TXN, (short) 3, add, any -> ""));
+    EmptyTransactions.addPartition(cluster, producer, topic);
     ExceptionTrap trap = setTrap(cluster, "Acknowledgements", PortCall.EXECUTE);
 
     cluster.runForMs(30_000); // the transaction times out
