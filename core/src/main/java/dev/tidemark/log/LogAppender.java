@@ -37,7 +37,7 @@ final class LogAppender {
           state.clock.wallMs());
       return append(batch, leaderEpoch, false);
     }
-    return write(records, leaderEpoch, origin, false);
+    return write(records, leaderEpoch, origin, origin == AppendOrigin.TRANSACTION_MARKER);
   }
 
   ClientBatch clientBatch(ByteBuffer records) {

@@ -181,7 +181,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
       throws AppendRejectedException, IOException {
-    requireWritable(false);
+    requireWritable(origin == AppendOrigin.TRANSACTION_MARKER);
     try {
       return appender().append(records, leaderEpoch, origin);
     } catch (IOException e) {

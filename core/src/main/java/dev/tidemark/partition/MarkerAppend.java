@@ -6,6 +6,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
+import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
@@ -36,16 +37,16 @@ final class MarkerAppend {
       return;
     }
     PartitionLeader leader = requireNonNull(partitions.find(marker.partition()));
-    if (leader.log().awaitRoll(() -> runAfterRoll(partitions, marker, nowMs, done))) {
-      return;
-    }
     AppendResult appended;
     try {
       if (marker.version2()) {
         TransactionChecks.checkVersion2Marker(
             leader.log(), marker.producerId(), marker.producerEpoch());
       }
-      appended = leader.append(marker.batch(nowMs), AppendOrigin.COORDINATOR);
+      appended = leader.append(marker.batch(nowMs), AppendOrigin.TRANSACTION_MARKER);
+    } catch (SegmentRollingException e) {
+      leader.log().afterRoll(() -> runAfterRoll(partitions, marker, nowMs, done));
+      return;
     } catch (AppendRejectedException e) {
       done.accept(e.error());
       return;

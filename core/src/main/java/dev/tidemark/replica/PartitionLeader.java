@@ -253,7 +253,7 @@ public final class PartitionLeader extends PartitionReplica {
    */
   public AppendResult append(ByteBuffer records, AppendOrigin origin)
       throws AppendRejectedException, IOException {
-    if (origin == AppendOrigin.COORDINATOR) {
+    if (origin == AppendOrigin.COORDINATOR || origin == AppendOrigin.TRANSACTION_MARKER) {
       LeaderAppends.requireMinIsr(log().id(), isrState, minInSyncReplicas);
     }
     LeaderAppends.requireNotDraining(this);

@@ -80,4 +80,18 @@ class RollsOffTheShardTest {
     assertRolledInTheBackground("t");
     assertRolledInTheBackground(TRANSACTION_STATE_TOPIC_NAME);
   }
+
+  /** In the old segment, the marker's timestamp would delay the retention of its records. */
+  @Test
+  void aMarkerStartsANewSegmentIfTheActiveOneIsTooOld() {
+    cluster.create("aged", List.of(1), "segment.ms", "1000", "min.insync.replicas", "1");
+    cluster.awaitResult(cluster.produce(1, "aged", -1, 5_000, "old"));
+    cluster.runForMs(2_000);
+
+    EmptyTransactions.commit(cluster, "aged");
+    cluster.await(() -> cluster.endOffset(1, "aged") == 2);
+
+    assertThat(cluster.leader(1, "aged").log().segmentCount()).isEqualTo(2);
+    assertThat(fileCallsOnShard).isZero();
+  }
 }
