@@ -176,6 +176,9 @@ final class Convergence {
   void verify(String topic, int partition, PartitionHistory history) throws IOException {
     String name = topic + "-" + partition;
     boolean isUnsafe = topic.equals(ClusterChecks.UNSAFE_TOPIC);
+    if (!isUnsafe && !awaitReader(topic, partition)) {
+      return;
+    }
     // Check both conditions at the same instant, because an election under quorum commit can append
     // a marker at any time.
     if (!await(
@@ -203,6 +206,23 @@ final class Convergence {
     } else {
       var unused = history.verify(records, checks.lost(topic, partition));
     }
+  }
+
+  /**
+   * Bounds the time between the reader's steps, not their sum: a response holds at most one
+   * segment, and each Fetch queues behind the long polls of the reader's other partitions.
+   */
+  private boolean awaitReader(String topic, int partition) {
+    long endOffset = replicas.endOffset(topic, partition);
+    while (load.reader().position(partition) < endOffset) {
+      long before = load.reader().position(partition);
+      if (!await(
+          () -> "the reader of %s-%d to pass offset %d".formatted(topic, partition, before),
+          () -> load.reader().position(partition) > before)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
