@@ -44,6 +44,7 @@ final class SegmentRot {
   private final String path;
   private final StoredBatch batch;
   private @Nullable PartitionLog lastLog;
+  private @Nullable NodeInsight lastProcess;
   private boolean isOver;
 
   private SegmentRot(
@@ -58,6 +59,8 @@ final class SegmentRot {
     this.isCompacted = replica.log().config().compact();
     this.path = node.directoryOf(id.dirName()).path() + "/" + file;
     this.batch = batch;
+    this.lastLog = node.isRunning() ? replica.log() : null;
+    this.lastProcess = node.insight();
   }
 
   /** Damages one committed batch of the segment. Does nothing and returns null if there is none. */
@@ -153,19 +156,26 @@ final class SegmentRot {
   }
 
   /**
-   * Notifies the checkers when a running broker discards the damaged replica to copy it again. It
-   * may do so after the damage is gone, but only with the log that was open then.
+   * Notifies the checkers when the broker may discard the damaged replica to copy it again: if it
+   * closes a log in which it has found the damage, even one that is gone by then, or if a recovery
+   * will read the damage because the log has failed or the process has ended.
    */
   private void watchForCopy() {
     PartitionReplica replica = replica();
     PartitionLog log = replica == null ? null : replica.log();
-    if (lastLog != null && log != lastLog && lastLog.isDamaged()) {
+    if (lastLog != null && log != lastLog && (lastLog.isDamaged() || recoversDamage(lastLog))) {
       node.notifyDamage(id.dirName());
     }
     if (isOver && log != lastLog) {
       node.afterEvents(() -> {});
     }
     lastLog = log;
+    lastProcess = node.insight();
+  }
+
+  private boolean recoversDamage(PartitionLog closed) {
+    return node.machine().disk().hasLatentRot(path)
+        && (closed.failure() != null || node.insight() != lastProcess);
   }
 
   private @Nullable PartitionReplica replica() {
