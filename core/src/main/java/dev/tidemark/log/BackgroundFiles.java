@@ -169,10 +169,17 @@ final class BackgroundFiles {
     } else {
       dir.defer(names, files -> step.run(new WithProgress(files)));
     }
+    boolean syncsEpochs = operation == Renaming.RETENTION && log.state().hasDeletedUnsyncedEpoch();
     background.run(
         PartitionLog.SEGMENTS,
         () -> {
-          dir.finish();
+          try {
+            if (syncsEpochs) {
+              dir.syncAhead(FileNames.EPOCHS);
+            }
+          } finally {
+            dir.finish();
+          }
           return dir;
         },
         Reply.onFailure(failure -> onRenameFailed(operation, failure)));

@@ -73,6 +73,17 @@ final class DeferredRenames extends ForwardingDirectory {
     }
   }
 
+  /**
+   * Makes a file durable before the pending steps run. It takes no lock, so a caller that cannot
+   * wait for a sync still runs them first.
+   */
+  void syncAhead(String name) throws IOException {
+    if (isPending()) {
+      dir.syncFile(name);
+      dir.sync();
+    }
+  }
+
   boolean hasFailed() {
     return steps.stream().anyMatch(pending -> pending.failure != null);
   }

@@ -221,6 +221,16 @@ final class LogState {
     flushes.markAllSynced();
   }
 
+  /**
+   * Whether an epoch that no flush has covered starts below the first segment. Recovery cannot
+   * rebuild it from the batches.
+   */
+  boolean hasDeletedUnsyncedEpoch() {
+    List<EpochStart> deleted = epochs.startsBelow(segments.first().baseOffset());
+    return !deleted.isEmpty()
+        && deleted.get(deleted.size() - 1).startOffset() >= flushes.syncedEndOffset();
+  }
+
   /** Writes the epoch file if it changed; durable with the next flush. */
   void writeEpochs() throws IOException {
     if (epochs.takeChanged()) {

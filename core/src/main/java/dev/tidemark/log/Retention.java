@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the oldest segments by age, by size, or because they are below the log start offset. Only
@@ -42,17 +43,41 @@ final class Retention {
         maybeIncrementLogStartOffset(state.segments.first().baseOffset());
         state.isRetentionInterrupted = false;
       }
-      if (!deleted.isEmpty() && !diskFull) {
-        state.writeEpochs();
-      }
     } finally {
       if (!deleted.isEmpty() && !state.isRetentionInterrupted) {
-        state.isRetentionInterrupted = true;
-        renameFiles(deleted);
-        state.isRetentionInterrupted = false;
+        removeFiles(deleted, diskFull);
       }
     }
     return deleted.size();
+  }
+
+  private void removeFiles(List<Segment> deleted, boolean diskFull) throws IOException {
+    state.isRetentionInterrupted = true;
+    IOException failure = diskFull && !state.hasDeletedUnsyncedEpoch() ? null : saveEpochs();
+    renameFiles(deleted);
+    state.isRetentionInterrupted = false;
+    if (failure != null && !diskFull) {
+      throw failure;
+    }
+  }
+
+  /**
+   * Updates the epoch file, or else deletes it and returns the failure. An outdated file would
+   * extend an older epoch over the deleted offsets, so that the log would seem to diverge.
+   */
+  private @Nullable IOException saveEpochs() throws IOException {
+    if (state.hasDeletedUnsyncedEpoch()) {
+      state.epochs.markChanged(); // an earlier write of the file may have failed
+    }
+    try {
+      state.writeEpochs();
+      return null;
+    } catch (IOException e) {
+      if (state.hasDeletedUnsyncedEpoch()) {
+        state.dir.delete(FileNames.EPOCHS); // needs no space
+      }
+      return e;
+    }
   }
 
   /**
