@@ -14,7 +14,7 @@ public final class ExpectedEndMarker {
   static final String FILE = FileNames.TIDEMARK_PREFIX + "expected-end";
 
   /** The expected log end offset when the number of missing records is unknown. */
-  static final long UNKNOWN = Long.MAX_VALUE;
+  public static final long UNKNOWN = Long.MAX_VALUE;
 
   private ExpectedEndMarker() {}
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * @param segments base offsets, ascending
  * @param snapshots the offsets of producer snapshots, ascending
  */
-record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
+public record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
   // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.LogFolder");
   private static final List<String> INDEXES =
@@ -108,6 +108,18 @@ record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean hasEpoc
           "%s belongs to the topic id %s, not to %s of %s. If the disk ignores case and another topic's name differs only in case, delete %s and choose another name. Otherwise the topic was deleted and created again, or the directory was copied: move the directory away."
               .formatted(dir.path(), found, id.topicId(), id, id.topic()));
     }
+  }
+
+  /** Whether a segment has content, while the topic id is missing or damaged. Blocks. */
+  public static boolean hasRecordsWithoutTopicId(Directory dir) throws IOException {
+    if (topicIdIn(dir) == null) {
+      for (String name : dir.list()) {
+        if (FileNames.offsetIn(name, FileNames.LOG) >= 0 && dir.size(name) > 0) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   static byte[] metadataOf(LogId id) {

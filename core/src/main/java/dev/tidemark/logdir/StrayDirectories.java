@@ -1,6 +1,9 @@
 package dev.tidemark.logdir;
 
+import dev.tidemark.env.Directory;
+import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionFiles;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -147,6 +150,10 @@ public final class StrayDirectories {
       return;
     }
     Uuid found = logDir.topicIdIn(name);
+    if (found == null && !copy && hasUnidentifiedRecords(logDir, name)) {
+      setAsideUnidentified(logDir, name, expected);
+      return;
+    }
     boolean stray =
         expected == null
             ? found != null && !isManualCopy(image, idOf(name, found))
@@ -176,6 +183,41 @@ public final class StrayDirectories {
           renamed);
     } catch (IOException e) {
       LOG.error("{} belongs to no partition of this log directory and cannot be renamed", path, e);
+    }
+  }
+
+  /**
+   * Whether a power loss may have destroyed the topic id of a directory that the checkpoint does
+   * not account for. Its records were then never synced, since the first sync includes the id. They
+   * may belong to an earlier topic of the same name.
+   */
+  private static boolean hasUnidentifiedRecords(LogDirectory logDir, String name) {
+    try {
+      return !logDir.cleanShutdown()
+          && !logDir.isSameBoot()
+          && PartitionFiles.hasRecordsWithoutTopicId(logDir.directory().directory(name));
+    } catch (IOException e) {
+      return false; // the id may be intact; opening the log reports the error
+    }
+  }
+
+  private static void setAsideUnidentified(
+      LogDirectory logDir, String name, @Nullable AssignedLog expected) {
+    String path = logDir.directory().path() + "/" + name;
+    try {
+      LOG.warn(
+          "{} has no topic id after a power loss; it was renamed to {}, and stays until you delete it",
+          path,
+          logDir.setAside(name));
+      if (expected != null && expected.directoryId().equals(logDir.directoryId())) {
+        // A disk fault may have destroyed a synced id instead, so the replica must not be elected.
+        Directory empty = logDir.directory().directory(name);
+        empty.create();
+        logDir.added(expected.id());
+        ExpectedEndMarker.raise(empty, ExpectedEndMarker.UNKNOWN);
+      }
+    } catch (IOException e) {
+      LOG.error("{} has no topic id after a power loss, and cannot be replaced", path, e);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.tidemark.virtual.VirtualDisk;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,5 +56,36 @@ class LeftoverDirectoryTest {
     List<String> left = logDir.list().stream().filter(name -> name.startsWith(TOPIC)).toList();
     assertThat(left).singleElement().asString().endsWith("-stray");
     assertThat(logDir.directory(left.get(0)).readAll("00000000000000000000.log")).isEqualTo(bytes);
+  }
+
+  /** The directory could as well be that of a topic which was re-created during the outage. */
+  @Test
+  void recordsWithoutATopicIdAreNotAdoptedAfterAPowerLoss() throws Exception {
+    SimBroker broker = afterLosingTheTopicId(0);
+
+    assertThat(new SimClient(broker, clock).latest(TOPIC)).isZero();
+    assertThat(disk.root().directory("a").list()).anyMatch(name -> name.endsWith("-stray"));
+  }
+
+  @Test
+  void theCheckpointIdentifiesADirectoryWithoutATopicId() throws Exception {
+    SimBroker broker = afterLosingTheTopicId(120_000);
+
+    assertThat(new SimClient(broker, clock).latest(TOPIC)).isEqualTo(3);
+  }
+
+  private SimBroker afterLosingTheTopicId(long ageMs) throws Exception {
+    SimBroker broker = SimBroker.formatted(disk, clock, List.of("a"));
+    SimClient client = new SimClient(broker, clock);
+    assertThat(client.create(TOPIC)).isEqualTo(Errors.NONE);
+    assertThat(client.produce(TOPIC, 3)).isEqualTo(Errors.NONE);
+    broker.advanceMs(ageMs);
+    disk.root()
+        .directory("a")
+        .directory(PARTITION)
+        .writeAtomically("partition.metadata", new byte[0]);
+    disk.writeBack();
+    disk.root().directory("a").sync();
+    return broker.afterPowerLoss(1);
   }
 }
