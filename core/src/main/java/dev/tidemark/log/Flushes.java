@@ -87,6 +87,10 @@ final class Flushes {
   void startAt(long synced, long recoverFrom) {
     syncedEndOffset = synced;
     recoveryPoint = recoverFrom;
+    if (synced == 0) {
+      // The log may never have been flushed. Records without a topic id are set aside at startup.
+      state.unsynced.markWritten(FileNames.METADATA);
+    }
   }
 
   void onAppend(long monotonicMs) {

@@ -36,6 +36,9 @@ final class UnsyncedRewrite {
       }
     }
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    if (recoveryPoint == 0) {
+      rewriteTopicId(dir, chunk);
+    }
     long position = from;
     for (String name : unsynced) {
       try (LogFile file = dir.open(name, OpenMode.READ_WRITE)) {
@@ -54,12 +57,25 @@ final class UnsyncedRewrite {
   static void run(LogState state, long syncedByReplay) throws IOException {
     long synced = Math.max(state.flushes.syncedEndOffset(), syncedByReplay);
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    if (synced == 0 && state.logEndOffset > 0) {
+      rewriteTopicId(state.dir, chunk);
+    }
     for (int i = 0; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
       if (segment.exists() && state.segments.endOffset(i, state.logEndOffset) > synced) {
         int from = segment.baseOffset() >= synced ? 0 : segment.positionOf(synced);
         rewrite(segment.file(), from, chunk);
         segment.markDirty();
+      }
+    }
+  }
+
+  /** The sync that failed may have been the first, which includes this file. */
+  private static void rewriteTopicId(Directory dir, ByteBuffer chunk) throws IOException {
+    if (dir.exists(FileNames.METADATA)) {
+      try (LogFile file = dir.open(FileNames.METADATA, OpenMode.READ_WRITE)) {
+        rewrite(file, 0, chunk);
+        file.sync();
       }
     }
   }
