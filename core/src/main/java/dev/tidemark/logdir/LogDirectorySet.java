@@ -133,6 +133,12 @@ public final class LogDirectorySet {
         : logDir.isCheckpointed(id) || (assigned != null && assigned.hasFutureLog(id));
   }
 
+  /** Whether the partition's assigned log directory has the future log of an interrupted move. */
+  boolean hasFutureLog(LogId id, Uuid directoryId) {
+    LogDirectory assigned = withId(directoryId);
+    return assigned != null && assigned.hasFutureLog(id);
+  }
+
   /** Whether the partition is in {@code logDir} and also in its assigned log directory. */
   boolean isDuplicate(LogDirectory logDir, LogId id, Uuid directoryId) {
     LogDirectory assigned = withId(directoryId);

@@ -150,7 +150,9 @@ public final class StrayDirectories {
       return;
     }
     Uuid found = logDir.topicIdIn(name);
-    if (found == null && !copy && hasUnidentifiedRecords(logDir, name)) {
+    boolean isMoving =
+        expected != null && logDirs.hasFutureLog(expected.id(), expected.directoryId());
+    if (found == null && !copy && !isMoving && hasUnidentifiedRecords(logDir, name)) {
       setAsideUnidentified(logDir, name, expected);
       return;
     }
@@ -216,6 +218,7 @@ public final class StrayDirectories {
         logDir.added(expected.id());
         ExpectedEndMarker.raise(empty, ExpectedEndMarker.UNKNOWN);
       }
+      logDir.directory().sync();
     } catch (IOException e) {
       LOG.error("{} has no topic id after a power loss, and cannot be replaced", path, e);
     }

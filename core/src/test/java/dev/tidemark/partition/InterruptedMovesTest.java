@@ -183,6 +183,32 @@ class InterruptedMovesTest {
   }
 
   @Test
+  void aPowerLossThatTearsTheSourcesTopicIdLeavesThePartitionOnline() throws Exception {
+    boolean ended = false;
+    for (int steps = 0; !ended; steps++) {
+      disk = new VirtualDisk(steps);
+      broker = SimBroker.formatted(disk, clock, LOG_DIRS);
+      assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);
+      assertThat(client().produce(TOPIC, RECORDS)).isEqualTo(Errors.NONE);
+      String source = logDir("a").exists(PARTITION) ? "a" : currentLogDir();
+      logDir(source).directory(PARTITION).syncFile("00000000000000000000.log");
+      logDir(source).directory(PARTITION).sync();
+      client().startMove(TOPIC, source.equals("c") ? "/b" : "/c");
+      for (int i = 0; i < steps && !ended; i++) {
+        ended = !broker.runNext();
+      }
+      disk.powerLoss(steps);
+      if (logDir(source).exists(PARTITION)) {
+        logDir(source).directory(PARTITION).writeAtomically("partition.metadata", new byte[0]);
+      }
+
+      broker = SimBroker.started(disk, clock, LOG_DIRS);
+
+      assertThat(client().produceErrorMessage(TOPIC)).as("after step %d", steps).isNull();
+    }
+  }
+
+  @Test
   void aKillDuringAMoveDoesNotRecreateThePartition() throws Exception {
     for (String lost : List.of("b", "c")) {
       atEachStepOfAMove(() -> disk.processKill(), () -> assertAllOrNothingWithout(lost));
