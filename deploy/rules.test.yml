@@ -290,3 +290,21 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: tidemark-findings }
             exp_annotations: { summary: "No broker reports findings, so the cluster may be down. Run: tidemark doctor" }
+
+  - name: LinkLag
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_link_lag_seconds{link="old", topic="orders", partition="0"}', values: 1x9 60+60x10 }
+      - { series: 'tidemark_link_copying{link="old", topic="orders", partition="0"}', values: 1x20 }
+      - { series: 'tidemark_link_copying{link="old", topic="users", partition="0"}', values: 1x9 0x10 }
+    alert_rule_test:
+      - { alertname: TidemarkLinkLag, eval_time: 8m }
+      - alertname: TidemarkLinkLag
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, link: old, topic: orders }
+            exp_annotations:
+              summary: "The mirror orders has stopped or is over 30 s behind. Run: tidemark link describe old"
+          - exp_labels: { severity: warning, link: old, topic: users }
+            exp_annotations:
+              summary: "The mirror users has stopped or is over 30 s behind. Run: tidemark link describe old"

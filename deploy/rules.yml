@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: "The ISR of {{ $labels.topic }}-{{ $labels.partition }} is below the replication factor. Run: tidemark catch-up"
 
+      - alert: TidemarkLinkLag
+        expr: max by (job, link, topic) (tidemark_link_lag_seconds > 30 or tidemark_link_copying == 0)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The mirror {{ $labels.topic }} has stopped or is over 30 s behind. Run: tidemark link describe {{ $labels.link }}"
+
       - alert: TidemarkApplyBelowWriteRate
         expr: >-
           avg_over_time(tidemark_follower_apply_bytes_per_second[2m])

@@ -15,6 +15,7 @@ import dev.tidemark.cli.group.GroupCommand;
 import dev.tidemark.cli.health.CatchUpCommand;
 import dev.tidemark.cli.health.ContractCommand;
 import dev.tidemark.cli.health.DoctorCommand;
+import dev.tidemark.cli.link.LinkCommand;
 import dev.tidemark.cli.losttail.LostTailCommand;
 import dev.tidemark.cli.node.FormatCommand;
 import dev.tidemark.cli.node.RandomUuidCommand;
@@ -64,6 +65,7 @@ final class RootCommand implements Runnable {
           ClusterIdCommand.class,
           QuorumCommand.class,
           FeatureCommand.class,
+          LinkCommand.class,
           LostTailCommand.class,
           ContractCommand.class,
           DoctorCommand.class,

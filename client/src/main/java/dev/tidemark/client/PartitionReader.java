@@ -70,7 +70,8 @@ final class PartitionReader {
     this.cursors = cursors;
   }
 
-  Served read(Read read) {
+  Served read(Read given) {
+    Read read = withLocalTokens(given);
     Deadline redirect = redirects.get(read.partition());
     if (!config.hasRack() || (redirect != null && redirect.remainingMs() > 0)) {
       return readFromLeader(read);
@@ -81,6 +82,26 @@ final class PartitionReader {
       redirects.put(read.partition(), Deadline.after(REDIRECT_TIME));
     }
     return result;
+  }
+
+  /** A mirror has the offsets and epochs of its origins, so their tokens hold for it too. */
+  private Read withLocalTokens(Read read) {
+    if (read.tokens().isEmpty()) {
+      return read;
+    }
+    Uuid topicId = topics.id(read.partition(), read.deadline());
+    List<Token> tokens =
+        read.tokens().stream()
+            .map(
+                token ->
+                    token.topicId().equals(topicId)
+                            || !topics.hasOrigin(
+                                read.partition().topic(), topicId, token.topicId(), read.deadline())
+                        ? token
+                        : new Token(
+                            topicId, token.partition(), token.offset(), token.leaderEpoch()))
+            .toList();
+    return new Read(read.partition(), read.offset(), tokens, read.point(), read.deadline());
   }
 
   private Served readFromLeader(Read read) {

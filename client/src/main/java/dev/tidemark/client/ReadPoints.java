@@ -11,7 +11,6 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -61,15 +60,7 @@ final class ReadPoints {
           && readable != null
           && latest != null
           && readable.leaderEpoch().equals(latest.leaderEpoch())) {
-        int epoch =
-            latest
-                .leaderEpoch()
-                .orElseThrow(
-                    () ->
-                        new KafkaException(
-                            "The leader of "
-                                + partition
-                                + " reports no leader epoch. Upgrade the broker."));
+        int epoch = latest.leaderEpoch().orElse(-1); // a mirror without records has none
         ReadPoint point =
             new ReadPoint(topicId, epoch, latest.offset(), readable.offset(), requestedAt);
         // If a newer epoch is already known, this response came from a deposed leader, so retry.
@@ -107,7 +98,9 @@ final class ReadPoints {
   }
 
   private static ReadPoint newer(ReadPoint a, ReadPoint b) {
-    if (a.topicId().equals(b.topicId()) && a.leaderEpoch() != b.leaderEpoch()) {
+    if (a.topicId().equals(b.topicId())
+        && a.leaderEpoch() != b.leaderEpoch()
+        && Math.min(a.leaderEpoch(), b.leaderEpoch()) >= 0) {
       return a.leaderEpoch() > b.leaderEpoch() ? a : b;
     }
     return a.requestedAt().monotonicNs() - b.requestedAt().monotonicNs() > 0 ? a : b;

@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,12 @@ final class TopicCache {
   /** How long a new topic may take to reach every broker's metadata. */
   private static final Duration PROPAGATION = Duration.ofSeconds(1);
 
+  private static final String ORIGIN = "tidemark.link.origin";
+
+  private record Descent(Uuid topicId, Uuid origin) {}
+
   private final Admin admin;
+  private final Set<Descent> descents = ConcurrentHashMap.newKeySet();
   private final Map<String, TopicDescription> topics = new ConcurrentHashMap<>();
 
   TopicCache(Admin admin) {
@@ -68,6 +76,30 @@ final class TopicCache {
       topics.remove(topic);
       return false;
     }
+  }
+
+  /**
+   * Whether the topic with this id is, or was, a mirror of {@code origin}. Needs DescribeConfigs.
+   */
+  boolean hasOrigin(String topic, Uuid topicId, Uuid origin, Deadline deadline) {
+    Descent descent = new Descent(topicId, origin);
+    if (descents.contains(descent)) {
+      return true;
+    }
+    ConfigEntry origins;
+    try {
+      origins = configs(topic, deadline).get(ORIGIN);
+    } catch (TopicAuthorizationException e) {
+      return false;
+    }
+    // Configs are read by name, so they may be those of a newer topic.
+    if (origins != null
+        && origins.value() != null
+        && List.of(origins.value().split("\\s*,\\s*", -1)).contains(origin.toString())
+        && isCurrent(topic, topicId, deadline)) {
+      descents.add(descent);
+    }
+    return descents.contains(descent);
   }
 
   private TopicDescription get(TopicPartition partition, Deadline deadline) {

@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsResult;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
@@ -161,9 +164,17 @@ final class FakeCluster implements ClientFactory {
                 switch (method.getName()) {
                   case "describeTopics" -> describe(arguments[0]);
                   case "listOffsets" -> listOffsets((Map<?, ?>) arguments[0]);
+                  case "describeConfigs" -> noConfigs((List<?>) arguments[0]);
                   case "close" -> null;
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
+  }
+
+  private static DescribeConfigsResult noConfigs(List<?> resources) {
+    return new DescribeConfigsResult(
+        Map.of(
+            (ConfigResource) resources.get(0),
+            KafkaFuture.completedFuture(new Config(List.of())))) {};
   }
 
   private synchronized DescribeTopicsResult describe(Object topics) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
@@ -201,6 +202,14 @@ public final class Authorization {
       boolean allowed = decision(check);
       audit.logDecision(check, request, allowed);
       return allowed;
+    }
+
+    @Override
+    public Map<String, String> topicConfigs(String topic) {
+      return metadata
+          .get()
+          .configs()
+          .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     }
 
     @Override

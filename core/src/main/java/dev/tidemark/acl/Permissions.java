@@ -1,5 +1,6 @@
 package dev.tidemark.acl;
 
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,6 +33,9 @@ public interface Permissions {
    * names.
    */
   TopicsImage topics();
+
+  /** The configs that are set on a topic; empty if it does not exist. */
+  Map<String, String> topicConfigs(String topic);
 
   /**
    * Remembers each decision from now on, so that repeating a check returns the same result for the

@@ -153,7 +153,7 @@ public record ConfigDefinition<T>(
   }
 
   /** Comma-separated addresses, each of which must have a host. */
-  static ConfigDefinition<List<String>> ofAddresses(String name) {
+  public static ConfigDefinition<List<String>> ofAddresses(String name) {
     ConfigDefinition<List<String>> list = ofList(name, List.of());
     return new ConfigDefinition<>(
         name,

@@ -26,7 +26,7 @@ public final class InvalidConfigException extends RuntimeException {
   }
 
   /** Builds the standard message for one invalid value. */
-  static InvalidConfigException of(String key, String value, String expected) {
+  public static InvalidConfigException of(String key, String value, String expected) {
     return new InvalidConfigException(
         "Invalid value '" + value + "' for " + key + ": " + expected + ".");
   }

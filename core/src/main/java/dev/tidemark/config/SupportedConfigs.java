@@ -91,6 +91,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofBoolean("tidemark.http.ssl.enable", false));
   public static final ConfigDefinition<Long> TIDEMARK_SSL_RELOAD_INTERVAL_MS =
       add(ConfigDefinition.ofLong("tidemark.ssl.reload.interval.ms", 5_000L, 0));
+  public static final ConfigDefinition<String> TIDEMARK_LINK_CONFIG_DIR =
+      add(ConfigDefinition.ofText("tidemark.link.config.dir", ""));
 
   // The controller quorum
   public static final ConfigDefinition<List<String>> CONTROLLER_QUORUM_BOOTSTRAP_SERVERS =

@@ -3,11 +3,9 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -20,22 +18,9 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  * send a replica report that counts under the new rule.
  */
 final class CommitSwitch {
-  private static final List<String> KEYS = List.of(CommitConfig.SLACK, CommitConfig.DRAINING);
+  static final List<String> KEYS = List.of(CommitConfig.SLACK, CommitConfig.DRAINING);
 
   private CommitSwitch() {}
-
-  /** The topics whose commit configs these records set or delete. */
-  static Set<String> topicsIn(List<ApiMessageAndVersion> records) {
-    Set<String> topics = new TreeSet<>();
-    for (ApiMessageAndVersion record : records) {
-      if (record.message() instanceof ConfigRecord config
-          && config.resourceType() == ConfigResource.Type.TOPIC.id()
-          && KEYS.contains(config.name())) {
-        topics.add(config.resourceName());
-      }
-    }
-    return topics;
-  }
 
   /**
    * Starts new leader epochs if the topic's rule in {@code draft} differs from that in {@code

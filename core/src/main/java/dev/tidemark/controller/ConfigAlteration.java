@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.Alter
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ final class ConfigAlteration {
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
     CommitConfigRules commit = new CommitConfigRules(image, policy);
+    LinkConfigRules links = new LinkConfigRules(image);
     for (AlterConfigsResource requested : request.resources()) {
       ConfigResource resource = resource(requested.resourceType(), requested.resourceName());
       AlterConfigsResourceResponse result =
@@ -59,7 +61,7 @@ final class ConfigAlteration {
         rejectDuplicate(seen, resource);
         Map<String, String> current = image.configs().configMapForResource(resource);
         Map<String, @Nullable String> proposed = changed(resource, current, requested);
-        records.addAll(decideOne(image, commit, resource, current, proposed));
+        records.addAll(decideOne(image, commit, links, resource, current, proposed));
       } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
@@ -74,6 +76,7 @@ final class ConfigAlteration {
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
     CommitConfigRules commit = new CommitConfigRules(image, policy);
+    LinkConfigRules links = new LinkConfigRules(image);
     for (AlterConfigsRequestData.AlterConfigsResource requested : request.resources()) {
       ConfigResource resource = resource(requested.resourceType(), requested.resourceName());
       AlterConfigsResponseData.AlterConfigsResourceResponse result =
@@ -87,7 +90,8 @@ final class ConfigAlteration {
         for (AlterConfigsRequestData.AlterableConfig config : requested.configs()) {
           proposed.put(config.name(), notNull(config.name(), config.value()));
         }
-        records.addAll(decideOne(image, commit, resource, current, proposed));
+        LinkConfigRules.keepOmitted(current, proposed);
+        records.addAll(decideOne(image, commit, links, resource, current, proposed));
       } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
@@ -120,12 +124,17 @@ final class ConfigAlteration {
   private List<ApiMessageAndVersion> decideOne(
       MetadataImage image,
       CommitConfigRules commit,
+      LinkConfigRules links,
       ConfigResource resource,
       Map<String, String> current,
       Map<String, @Nullable String> proposed) {
     rules.check(image, resource, current, proposed);
     if (resource.type() == ConfigResource.Type.TOPIC) {
-      commit.onAlter(image.topics().getTopic(resource.name()), current, proposed);
+      TopicImage topic = image.topics().getTopic(resource.name());
+      commit.onAlter(topic, current, proposed);
+      links.onAlter(topic, current, proposed);
+    } else if (resource.type() == ConfigResource.Type.BROKER) {
+      links.onAlterBroker(resource.name(), current, proposed);
     }
     List<ApiMessageAndVersion> records = new ArrayList<>();
     for (String key : new TreeMap<>(current).keySet()) {

@@ -1,10 +1,12 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.protocol.TopicLink;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.metadata.ConfigRecord;
@@ -35,13 +37,16 @@ final class ConfigEffects {
       java.util.function.Function<MetadataImage, Decision<T>> redo) {
     Topics minIsrTopics = new Topics(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
     Topics uncleanTopics = new Topics(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+    Set<String> switched = new TreeSet<>();
     for (ApiMessageAndVersion record : decision.records()) {
       if (record.message() instanceof ConfigRecord config) {
         minIsrTopics.addIfAffected(config);
         uncleanTopics.addIfAffected(config);
+        if (mayStartEpochs(config)) {
+          switched.add(config.resourceName());
+        }
       }
     }
-    Set<String> switched = CommitSwitch.topicsIn(decision.records());
     if (minIsrTopics.isEmpty() && uncleanTopics.isEmpty() && switched.isEmpty()) {
       return decision;
     }
@@ -54,10 +59,18 @@ final class ConfigEffects {
       // that the new config allows.
       return Decision.first(draft.records(), redo);
     }
-    switched.forEach(topic -> CommitSwitch.startEpochs(image, draft, topic));
+    for (String topic : switched) {
+      CommitSwitch.startEpochs(image, draft, topic);
+      LinkConfigRules.startEpochs(image, draft, topic);
+    }
     List<ApiMessageAndVersion> records = new ArrayList<>(decision.records());
     records.addAll(draft.records());
     return new Decision<>(records, decision.response(), null);
+  }
+
+  private static boolean mayStartEpochs(ConfigRecord config) {
+    return config.resourceType() == ConfigResource.Type.TOPIC.id()
+        && (CommitSwitch.KEYS.contains(config.name()) || config.name().equals(TopicLink.STATE));
   }
 
   private static boolean review(

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.metadata.RejectedException;
@@ -9,6 +10,7 @@ import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
@@ -161,28 +163,37 @@ final class FeatureUpdate {
   private static void checkUnused(MetadataImage image, FeatureUpdateKey update) {
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
       int shards = RegisteredShards.of(broker).count();
-      if (shards > 1 && update.feature().equals(MetadataBootstrap.TIDEMARK_FEATURE)) {
+      if (shards > 1 && dropsLevel(update, ClusterFeatures.READ_CONTRACTS_LEVEL)) {
         throw rejected(
             update,
             "broker %d has %d data shards; restart it with tidemark.data.shards=1 first"
                 .formatted(broker.id(), shards));
       }
     }
+    SortedMap<String, LinkConfig> links = LinkConfig.all(image);
+    if (!links.isEmpty() && dropsLevel(update, ClusterFeatures.LINKS_LEVEL)) {
+      throw rejected(update, "the link %s exists; delete it first".formatted(links.firstKey()));
+    }
     for (String topic : new TreeSet<>(image.topics().topicsByName().keySet())) {
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
       for (String key : new TreeSet<>(image.configs().configMapForResource(resource).keySet())) {
-        if (needs(key, update.feature())) {
+        if (needs(key, update)) {
           throw rejected(update, "topic %s sets %s; unset it first".formatted(topic, key));
         }
       }
     }
   }
 
-  private static boolean needs(String topicKey, String feature) {
-    return feature.equals(MetadataBootstrap.TIDEMARK_FEATURE)
-        ? TidemarkTopicKeys.hasPrefix(topicKey)
-        : feature.equals(EligibleLeaderReplicasVersion.FEATURE_NAME)
-            && topicKey.equals(CommitConfig.SLACK);
+  private static boolean dropsLevel(FeatureUpdateKey update, short tidemarkLevel) {
+    return update.feature().equals(MetadataBootstrap.TIDEMARK_FEATURE)
+        && update.maxVersionLevel() < tidemarkLevel;
+  }
+
+  private static boolean needs(String topicKey, FeatureUpdateKey update) {
+    return update.feature().equals(EligibleLeaderReplicasVersion.FEATURE_NAME)
+        ? topicKey.equals(CommitConfig.SLACK)
+        : TidemarkTopicKeys.hasPrefix(topicKey)
+            && dropsLevel(update, ClusterFeatures.levelOf(topicKey));
   }
 
   /** Checks the dependencies between Kafka's features. The other features have none. */

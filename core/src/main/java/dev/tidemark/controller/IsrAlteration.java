@@ -1,7 +1,9 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.RenewedLeadership;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -84,6 +86,13 @@ final class IsrAlteration {
     if (RenewedLeadership.isRequested(requested)) {
       return renew(key, state, RenewedLeadership.isIntact(requested));
     }
+    if (PrivateField.MIRROR_EPOCH.isIn(requested)) {
+      return raiseEpoch(
+          key,
+          state,
+          PrivateField.MIRROR_EPOCH.longIn(requested, -1),
+          !requested.newIsrWithEpochs().isEmpty());
+    }
     boolean isStale = requested.partitionEpoch() < state.partitionEpoch;
     // Do not give a leader a newer ISR until it has applied the current min ISR.
     if (isAlreadyApplied(state, isr, recovery) && !(isStale && !isMinIsrApplied(key))) {
@@ -112,9 +121,13 @@ final class IsrAlteration {
       throw new RejectedException(Errors.NEW_LEADER_ELECTED, key + " is getting a new leader.");
     }
     int epochBump = change.record(key).isPresent() ? 1 : 0;
-    int newLeaderEpoch = change.startsEpoch() ? state.leaderEpoch + 1 : state.leaderEpoch;
     return partitionResponse(
-        key, leaderId, newLeaderEpoch, change.isr(), recovery, state.partitionEpoch + epochBump);
+        key,
+        leaderId,
+        change.leaderEpoch(),
+        change.isr(),
+        recovery,
+        state.partitionEpoch + epochBump);
   }
 
   /**
@@ -174,13 +187,33 @@ final class IsrAlteration {
     return outcome(key, state, change);
   }
 
+  /** Lets a mirror's leader continue in a new leader epoch of at least {@code minEpoch}. */
+  private AlterPartitionResponseData.PartitionData raiseEpoch(
+      PartitionKey key, PartitionRegistration state, long minEpoch, boolean shrinksIsr) {
+    String topic = draft.image().topics().getTopic(key.topicId()).name();
+    if (!LinkConfig.ofTopic(draft.image(), topic).isMirror()
+        || minEpoch < 0
+        || minEpoch > LinkConfig.MAX_EPOCH) {
+      throw new RejectedException(
+          Errors.INVALID_REQUEST,
+          "%s cannot have leader epoch %d: only a mirror may request one, up to %d."
+              .formatted(key, minEpoch, LinkConfig.MAX_EPOCH));
+    }
+    PartitionChange change = draft.change(key);
+    if (shrinksIsr) {
+      change.replicas().stream().filter(id -> id != leaderId).forEach(change::stopUncleanly);
+    }
+    change.raiseEpochTo((int) minEpoch);
+    return outcome(key, state, change);
+  }
+
   private static AlterPartitionResponseData.PartitionData outcome(
       PartitionKey key, PartitionRegistration state, PartitionChange change) {
     int epochBump = change.record(key).isPresent() ? 1 : 0;
     return partitionResponse(
         key,
         change.leader(),
-        state.leaderEpoch + (change.startsEpoch() ? 1 : 0),
+        change.leaderEpoch(),
         change.isr(),
         state.leaderRecoveryState,
         state.partitionEpoch + epochBump);

@@ -12,9 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.writer.ImageWriterOptions;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
@@ -161,9 +163,28 @@ final class MetadataDraft {
     changes.forEach(
         (key, change) -> {
           Optional<PartitionChangeRecord> record = change.record(key);
-          record.ifPresent(one -> all.add(new ApiMessageAndVersion(one, version)));
+          int added = change.leaderEpoch() - existing(key).leaderEpoch;
+          record.ifPresent(
+              one ->
+                  all.add(
+                      added == (change.startsEpoch() ? 1 : 0)
+                          ? new ApiMessageAndVersion(one, version)
+                          : withLeaderEpoch(key, one, change.leaderEpoch())));
         });
     return all;
+  }
+
+  /** A change record can only add 1 to the leader epoch, so this replaces the whole partition. */
+  private ApiMessageAndVersion withLeaderEpoch(
+      PartitionKey key, PartitionChangeRecord change, int leaderEpoch) {
+    ImageWriterOptions options =
+        new ImageWriterOptions.Builder(version())
+            .setEligibleLeaderReplicasEnabled(isElrEnabled)
+            .build();
+    ApiMessageAndVersion whole =
+        existing(key).merge(change).toRecord(key.topicId(), key.partition(), options);
+    ((PartitionRecord) whole.message()).setLeaderEpoch(leaderEpoch);
+    return whole;
   }
 
   <T> Decision<T> decision(T response) {

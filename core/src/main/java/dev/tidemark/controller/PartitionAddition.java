@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -92,8 +93,10 @@ final class PartitionAddition {
     }
     List<List<Integer>> replicas = replicas(image, topic, requested, additional);
     List<ApiMessageAndVersion> records = new ArrayList<>();
+    int leaderEpoch = LinkConfig.ofTopic(image, topic.name()).firstEpoch();
     for (int i = 0; i < additional; i++) {
-      records.add(placement.partitionRecord(image, topic.id(), present + i, replicas.get(i)));
+      records.add(
+          placement.partitionRecord(image, topic.id(), present + i, replicas.get(i), leaderEpoch));
     }
     return records;
   }

@@ -74,6 +74,7 @@ final class PartitionChange {
   private List<Integer> lastKnown;
   private int leader;
   private LeaderRecoveryState recovery;
+  private int minLeaderEpoch;
   private boolean newEpoch;
   private boolean newPartitionEpoch;
   private boolean steppedDown;
@@ -146,6 +147,11 @@ final class PartitionChange {
   /** Whether the record will start a new leader epoch. */
   boolean startsEpoch() {
     return leader != base.leader || (newEpoch && hasLeader());
+  }
+
+  /** The leader epoch after this change. */
+  int leaderEpoch() {
+    return Math.max(minLeaderEpoch, base.leaderEpoch + (startsEpoch() ? 1 : 0));
   }
 
   /** Whether this change's election may have lost acknowledged records. */
@@ -270,6 +276,13 @@ final class PartitionChange {
   /** Starts a new leader epoch with the same leader. */
   void renewEpoch() {
     newEpoch = true;
+  }
+
+  /** Like {@link #renewEpoch}, but to at least {@code leaderEpoch}, also without a leader. */
+  void raiseEpochTo(int leaderEpoch) {
+    newEpoch = true;
+    minLeaderEpoch = leaderEpoch;
+    newPartitionEpoch |= leaderEpoch > base.leaderEpoch;
   }
 
   /** Invalidates all AlterPartition requests that name the committed partition epoch. */

@@ -150,6 +150,7 @@ final class TopicCreation {
         topic.assignments().isEmpty() ? automatic(image, topic) : manual(image, topic);
     new CommitConfigRules(image, new PartitionPolicy(configs))
         .onCreate(topic.name(), replicas.get(0).size(), own);
+    new LinkConfigRules(image).onCreate(topic.name(), own);
     Uuid topicId = freeId(image);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(
@@ -157,7 +158,7 @@ final class TopicCreation {
             new TopicRecord().setName(topic.name()).setTopicId(topicId), (short) 0));
     own.forEach((key, value) -> records.add(config(topic.name(), key, value)));
     for (int partition = 0; partition < replicas.size(); partition++) {
-      records.add(placement.partitionRecord(image, topicId, partition, replicas.get(partition)));
+      records.add(placement.partitionRecord(image, topicId, partition, replicas.get(partition), 0));
     }
     return new Created(topicId, replicas.size(), replicas.get(0).size(), own, records);
   }

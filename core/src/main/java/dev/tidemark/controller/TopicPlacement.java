@@ -133,7 +133,7 @@ final class TopicPlacement {
    * down.
    */
   ApiMessageAndVersion partitionRecord(
-      MetadataImage image, Uuid topicId, int partition, List<Integer> replicas) {
+      MetadataImage image, Uuid topicId, int partition, List<Integer> replicas, int leaderEpoch) {
     ClusterImage cluster = image.cluster();
     List<Integer> alive = replicas.stream().filter(id -> isAlive(cluster.broker(id))).toList();
     if (alive.isEmpty()) {
@@ -153,7 +153,7 @@ final class TopicPlacement {
             .setAddingReplicas(List.of())
             .setLeader(alive.get(0))
             .setLeaderRecoveryState(LeaderRecoveryState.RECOVERED.value())
-            .setLeaderEpoch(0)
+            .setLeaderEpoch(leaderEpoch)
             .setPartitionEpoch(0)
             .setDirectories(directories);
     return new ApiMessageAndVersion(

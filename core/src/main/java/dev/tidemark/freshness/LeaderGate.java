@@ -11,7 +11,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
  * A leader's read gate. The leader's own high watermark is a read point as long as it can prove
  * that no other broker has become leader.
  */
-final class LeaderGate extends ReadGate {
+sealed class LeaderGate extends ReadGate permits MirrorGate {
   /**
    * How long consumers are not redirected to a follower that keeps missing the topic's staleness
    * bound.
@@ -72,7 +72,7 @@ final class LeaderGate extends ReadGate {
    * Whether the metadata still has this leader epoch. Having the leader role does not prove that,
    * since the role outlasts its epoch during a planned handover.
    */
-  private boolean leadsInMetadata() {
+  final boolean leadsInMetadata() {
     LogId id = leader.log().id();
     PartitionRegistration state = gates.view.partition(id.topicId(), id.partition());
     return state != null && state.leaderEpoch == leaderEpoch;

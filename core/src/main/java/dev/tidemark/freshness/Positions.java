@@ -23,7 +23,8 @@ public final class Positions {
   /** Verifies a token against the first committed batch at or after its offset. */
   public static TokenVerdict verify(Position token, PartitionReplica replica) throws IOException {
     PartitionLog log = replica.log();
-    if (!token.topicId().equals(log.id().topicId())) {
+    if (!token.topicId().equals(log.id().topicId())
+        && !replica.link().origins().contains(token.topicId())) {
       return TokenVerdict.TOPIC_REPLACED;
     }
     if (token.offset() < 0) {
@@ -37,7 +38,8 @@ public final class Positions {
       // is committed too.
       return TokenVerdict.VERIFIED;
     }
-    if (epoch > replica.leaderEpoch()) {
+    int knownEpoch = replica.recordEpochAt(log.logEndOffset());
+    if (epoch > knownEpoch) {
       return TokenVerdict.PENDING;
     }
     boolean overwritten = batch != null && batch.baseOffset() <= token.offset();
@@ -49,9 +51,7 @@ public final class Positions {
     }
     EpochEnd end = log.trueEndOffsetForEpoch(epoch);
     boolean endedBefore =
-        epoch < replica.leaderEpoch()
-            && !end.isUndefined()
-            && end.endOffsetExclusive() <= token.offset();
+        epoch < knownEpoch && !end.isUndefined() && end.endOffsetExclusive() <= token.offset();
     return endedBefore ? TokenVerdict.LOST_FOR_NOW : TokenVerdict.PENDING;
   }
 
@@ -61,7 +61,9 @@ public final class Positions {
     if (offset < log.logStartOffset()) {
       return null;
     }
-    if (replica instanceof PartitionLeader leader && offset >= leader.epochStartOffset()) {
+    if (replica instanceof PartitionLeader leader
+        && offset >= leader.epochStartOffset()
+        && !leader.link().isMirror()) {
       return position(log, offset, leader.leaderEpoch());
     }
     BatchHeader batch = firstBatch(log, offset, log.logEndOffset());

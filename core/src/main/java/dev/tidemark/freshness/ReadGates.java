@@ -43,6 +43,7 @@ public final class ReadGates {
   private final Map<PartitionReplica, ReadGate> gates = new HashMap<>();
   private final Map<Route, ReadPointFetcher> fetchers = new HashMap<>();
   private long sequence;
+  SourcePoints sources = (mirror, round, done) -> {};
 
   public ReadGates(
       Config config,
@@ -56,6 +57,11 @@ public final class ReadGates {
     this.leadership = leadership;
     this.newChannel = newChannel;
     this.topics = new ReadConfigs(view);
+  }
+
+  /** Until this is called, no read on a mirror is fresh. */
+  public void setSources(SourcePoints points) {
+    sources = points;
   }
 
   public Config config() {
@@ -77,14 +83,32 @@ public final class ReadGates {
       if (gate != null) {
         replica.removeListener(gate);
       }
-      gate =
-          replica instanceof PartitionLeader leader
-              ? new LeaderGate(this, leader)
-              : new FollowerGate(this, (PartitionFollower) replica);
+      gate = newGate(replica);
       gates.put(replica, gate);
       replica.addListener(gate);
     }
     return gate;
+  }
+
+  private ReadGate newGate(PartitionReplica replica) {
+    if (replica instanceof PartitionLeader leader) {
+      return leader.link().isMirror() ? new MirrorGate(this, leader) : new LeaderGate(this, leader);
+    }
+    return new FollowerGate(this, (PartitionFollower) replica);
+  }
+
+  /** Requests a read point from a mirror's source, so that its {@link #lagMs} stays current. */
+  public void measureLag(PartitionLeader mirror) {
+    ReadGate gate = of(mirror);
+    gate.request(gate.needsRound(false));
+  }
+
+  /**
+   * An upper bound of how long ago the mirror last had everything that its source had committed; -1
+   * until it has reached a read point in its leader epoch.
+   */
+  public long lagMs(PartitionLeader mirror) {
+    return of(mirror).stalenessMs(now(), false);
   }
 
   /** Runs {@code attempt} now, and again until it completes. */

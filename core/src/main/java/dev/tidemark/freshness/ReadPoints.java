@@ -33,7 +33,8 @@ final class ReadPoints {
   /** Points must be added in the order of their requests. */
   void add(Moment requested, long highWatermark) {
     newestAhead = new Point(requested, highWatermark);
-    if (oldestAhead == null) {
+    // The high watermark of a mirror's source can fall, and may never be as high again.
+    if (oldestAhead == null || highWatermark < oldestAhead.highWatermark()) {
       oldestAhead = newestAhead;
     }
   }

@@ -5,6 +5,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords;
 import dev.tidemark.protocol.BatchRecords.EndMarker;
+import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -101,6 +102,8 @@ final class LogState {
       if (aborted != null) {
         index(active, aborted);
       }
+    } else if (EpochMarker.isPromotion(batch, buffer)) {
+      producers.onPromotion();
     }
   }
 

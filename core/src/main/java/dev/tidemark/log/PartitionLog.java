@@ -471,6 +471,11 @@ public final class PartitionLog implements AutoCloseable {
     state.epochs.assignAtEnd(epoch, state.logEndOffset);
   }
 
+  /** Undoes {@link #assignEpochStart} if no record has followed. */
+  public void removeEmptyEpoch() {
+    state.epochs.truncateFromEnd(state.logEndOffset);
+  }
+
   // --- syncing ---
 
   /** Everything below this offset survives a power loss, in a segment or in the journal. */

@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,9 @@ final class ProducerReplay {
       if (checksOrder) {
         check(segment, scanner);
       }
+      if (EpochMarker.mayBePromotion(batch)) {
+        replayPromotion(scanner);
+      }
       if (!batch.hasProducerId()
           || (batch.lastOffset() <= evictedOffset && !batch.isTransactional())) {
         continue;
@@ -115,6 +119,14 @@ final class ProducerReplay {
     }
     if (checksOrder && scanner.position() != segment.size()) {
       checkEarlyEnd(segment, scanner, endOffset);
+    }
+  }
+
+  private void replayPromotion(BatchScanner scanner) throws IOException {
+    scanner.loadBatch();
+    // Among a topic's batches, only a promotion marker has this header, so a damaged one counts.
+    if (!scanner.crcMatches() || EpochMarker.isPromotion(scanner.header(), scanner.buffer())) {
+      state.producers.onPromotion();
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -328,6 +329,23 @@ public final class ProducerState {
     if (!ended.isEmpty() && ended.values().removeIf(markerOffset -> markerOffset < offset)) {
       ended = ended.isEmpty() ? NO_TRANSACTIONS : ended;
     }
+  }
+
+  /**
+   * Forgets the producers of the cluster that the log was copied from, whose ids this cluster
+   * assigns too. Their ended transactions still hold back the last stable offset.
+   */
+  void onPromotion() {
+    generation = null;
+    producers = NO_PRODUCERS;
+    open = NO_TRANSACTIONS;
+  }
+
+  /** Whether the last batch of some producer ends at an offset that passes the test. */
+  public boolean hasLastOffset(LongPredicate test) {
+    return producers.values().stream()
+        .mapToLong(ProducerState::lastOffset)
+        .anyMatch(offset -> offset >= 0 && test.test(offset));
   }
 
   void clear() {

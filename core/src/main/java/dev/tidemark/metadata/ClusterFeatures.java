@@ -1,8 +1,10 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.TopicLink;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.GroupVersion;
@@ -12,6 +14,9 @@ import org.apache.kafka.server.common.MetadataVersion;
 public final class ClusterFeatures {
   /** The level of tidemark.version that adds read contracts and quorum commit. */
   public static final short READ_CONTRACTS_LEVEL = 2;
+
+  /** The level of tidemark.version that adds links. */
+  public static final short LINKS_LEVEL = 3;
 
   private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
   private static final short OFF = 0;
@@ -86,10 +91,28 @@ public final class ClusterFeatures {
 
   /** Whether all nodes implement read contracts and quorum commit. */
   public static boolean hasReadContracts(MetadataImage image) {
+    return tidemarkLevel(image) >= READ_CONTRACTS_LEVEL;
+  }
+
+  private static short tidemarkLevel(MetadataImage image) {
     return image
-            .features()
-            .finalizedVersions()
-            .getOrDefault(MetadataBootstrap.TIDEMARK_FEATURE, OFF)
-        >= READ_CONTRACTS_LEVEL;
+        .features()
+        .finalizedVersions()
+        .getOrDefault(MetadataBootstrap.TIDEMARK_FEATURE, OFF);
+  }
+
+  /** The level of tidemark.version that adds one of Tidemark's topic or link configs. */
+  public static short levelOf(String key) {
+    return TopicLink.isLinkKey(key) ? LINKS_LEVEL : READ_CONTRACTS_LEVEL;
+  }
+
+  /** Throws {@link RejectedException} unless the cluster has the {@linkplain #levelOf level}. */
+  public static void requireLevelOf(MetadataImage image, String key) {
+    if (tidemarkLevel(image) < levelOf(key)) {
+      throw new RejectedException(
+          Errors.INVALID_CONFIG,
+          "%s needs level %d of tidemark.version. Upgrade all nodes, then run 'tidemark feature upgrade'."
+              .formatted(key, levelOf(key)));
+    }
   }
 }

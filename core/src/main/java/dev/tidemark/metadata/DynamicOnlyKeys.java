@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.TopicLink;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -21,9 +22,9 @@ public final class DynamicOnlyKeys {
     return KEYS;
   }
 
-  /** Kafka's definition of {@code name}, or null. */
+  /** The definition of {@code name}, which may be a link's config, or null. */
   public static @Nullable ConfigKey find(String name) {
-    return KEYS.get(name);
+    return TopicLink.isLinkKey(name) ? LinkConfig.find(name) : KEYS.get(name);
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.TopicLink;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -7,7 +9,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 
-/** The topic configs that Kafka does not have. All need level 2 of tidemark.version. */
+/** The topic configs that Kafka does not have. Each needs a level of tidemark.version. */
 public final class TidemarkTopicKeys {
   private static final String PREFIX = "tidemark.";
 
@@ -35,7 +37,20 @@ public final class TidemarkTopicKeys {
               ConfigDef.Importance.MEDIUM,
               "How many followers a commit does not wait for. 0 waits for all in-sync replicas. Above 0, min.insync.replicas must be at least 2 and at most the replication factor minus this value.")
           .defineInternal(
-              CommitConfig.DRAINING, ConfigDef.Type.BOOLEAN, false, ConfigDef.Importance.LOW);
+              CommitConfig.DRAINING, ConfigDef.Type.BOOLEAN, false, ConfigDef.Importance.LOW)
+          .defineInternal(TopicLink.NAME, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW)
+          .defineInternal(TopicLink.ORIGIN, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW)
+          .defineInternal(TopicLink.FIRST_EPOCH, ConfigDef.Type.INT, 0, ConfigDef.Importance.LOW)
+          .defineInternal(
+              TopicLink.STATE,
+              ConfigDef.Type.STRING,
+              TopicLink.State.WRITABLE.word(),
+              ConfigDef.ValidString.in(
+                  Arrays.stream(TopicLink.State.values())
+                      .map(TopicLink.State::word)
+                      .toArray(String[]::new)),
+              ConfigDef.Importance.LOW,
+              "Whether the topic is a mirror, takes writes, or is fenced.");
 
   private TidemarkTopicKeys() {}
 
@@ -70,11 +85,6 @@ public final class TidemarkTopicKeys {
           "Unknown topic config name: %s. Tidemark's topic configs are %s."
               .formatted(key, String.join(", ", known)));
     }
-    if (!ClusterFeatures.hasReadContracts(image)) {
-      throw new RejectedException(
-          Errors.INVALID_CONFIG,
-          "%s needs level %d of tidemark.version. Upgrade all nodes, then run 'tidemark feature upgrade'."
-              .formatted(key, ClusterFeatures.READ_CONTRACTS_LEVEL));
-    }
+    ClusterFeatures.requireLevelOf(image, key);
   }
 }

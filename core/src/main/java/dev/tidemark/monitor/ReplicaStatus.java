@@ -1,5 +1,6 @@
 package dev.tidemark.monitor;
 
+import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.replica.LeaderStatus;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param held whether a development cluster's controls have paused this replica's fetching
  * @param leader null on a follower
  * @param leaderless null while the partition has a leader
+ * @param mirror null unless the replica leads a mirror
  */
 public record ReplicaStatus(
     String topic,
@@ -26,7 +28,8 @@ public record ReplicaStatus(
     int recentElections,
     boolean held,
     @Nullable LeaderStatus leader,
-    @Nullable LeaderlessLog leaderless) {
+    @Nullable LeaderlessLog leaderless,
+    @Nullable MirrorStatus mirror) {
   /** This many recent elections show an unstable leader. */
   public static final int FLAPPING_ELECTIONS = 4;
 
@@ -42,6 +45,8 @@ public record ReplicaStatus(
     return leader != null
         && (recentElections >= FLAPPING_ELECTIONS
             || lastStableOffset < highWatermark
+            || (mirror != null
+                && (mirror.problem() != null || mirror.lagMs() >= MirrorStatus.LAGGING_MS))
             || leader.stalledMs() >= BEHIND_MS
             || leader.followers().stream().anyMatch(one -> one.lagMs() >= BEHIND_MS));
   }

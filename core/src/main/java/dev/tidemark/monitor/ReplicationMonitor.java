@@ -4,6 +4,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.group.CommittedOffsets;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.group.GroupStatus;
+import dev.tidemark.link.SyncStatus;
 import dev.tidemark.metrics.Latency;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Takes snapshots of a broker's replicas on request, from all its shards. Owned by shard 0. */
@@ -19,6 +21,7 @@ public final class ReplicationMonitor {
   private final ShardCalls<ShardMonitor> shards;
   private final Shard shard;
   private final GroupCoordination groups;
+  private volatile Supplier<List<SyncStatus>> links = List::of;
 
   public ReplicationMonitor(
       int brokerId, ShardCalls<ShardMonitor> shards, GroupCoordination groups) {
@@ -26,6 +29,14 @@ public final class ReplicationMonitor {
     this.shards = shards;
     this.shard = shards.shard(shards.here());
     this.groups = groups;
+  }
+
+  /**
+   * Adds the state of links to later snapshots. Callable on any thread; the supplier must not
+   * block.
+   */
+  public void reportLinks(Supplier<List<SyncStatus>> current) {
+    links = current;
   }
 
   /** Calls back on the shard with one page, which other threads may then read. */
@@ -85,7 +96,8 @@ public final class ReplicationMonitor {
         listed,
         all(pages, ShardMonitor.Page::damage).toList(),
         all(pages, ShardMonitor.Page::differences).toList(),
-        all(pages, ShardMonitor.Page::failures).toList());
+        all(pages, ShardMonitor.Page::failures).toList(),
+        links.get());
   }
 
   private static <T> Stream<T> all(

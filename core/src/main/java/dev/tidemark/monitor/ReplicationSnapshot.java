@@ -2,6 +2,7 @@ package dev.tidemark.monitor;
 
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.group.GroupStatus;
+import dev.tidemark.link.SyncStatus;
 import dev.tidemark.scrub.DamagedRange;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import java.util.Objects;
  * @param damage the damage that the broker's scrubber has found and not repaired
  * @param differences the differences found between replicas of the partitions that the broker leads
  * @param failures for each shard, the first internal error from which it has not recovered
+ * @param links the links whose topics and offsets this broker copies
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -33,12 +35,14 @@ public record ReplicationSnapshot(
     List<GroupStatus> groups,
     List<DamagedRange> damage,
     List<ReplicaDifference> differences,
-    List<String> failures) {
+    List<String> failures,
+    List<SyncStatus> links) {
 
   public ReplicationSnapshot {
-    // Earlier releases do not send these two fields.
+    // Earlier releases do not send these fields.
     differences = Objects.requireNonNullElse(differences, List.of());
     failures = Objects.requireNonNullElse(failures, List.of());
+    links = Objects.requireNonNullElse(links, List.of());
   }
 
   /** Returns this snapshot with the replicas of all its pages. */
@@ -54,6 +58,7 @@ public record ReplicationSnapshot(
         groups,
         damage,
         differences,
-        failures);
+        failures,
+        links);
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.monitor;
 import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Shard;
+import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.MetadataView;
@@ -39,6 +40,7 @@ public final class ShardMonitor {
   private final EventFailures failures = new EventFailures();
   private @Nullable Scrubber scrubber;
   private @Nullable ReplicaComparer comparer;
+  private @Nullable Mirrors mirrors;
 
   /** The shard's part of a {@link ReplicationSnapshot}. */
   record Page(
@@ -62,7 +64,9 @@ public final class ShardMonitor {
   /**
    * Records elections and ISR changes from now on; call it after old metadata has been replayed.
    */
-  public void watch(MetadataView view, Scrubber newScrubber, ReplicaComparer newComparer) {
+  public void watch(
+      MetadataView view, Scrubber newScrubber, ReplicaComparer newComparer, Mirrors newMirrors) {
+    mirrors = newMirrors;
     comparer = newComparer;
     scrubber = newScrubber;
     view.addListener(history);
@@ -143,6 +147,9 @@ public final class ShardMonitor {
         history.recentElections(log.id()),
         replica instanceof PartitionFollower follower && follower.hold() != FetchHold.NONE,
         replica instanceof PartitionLeader leader ? leader.status() : null,
-        LeaderlessLog.of(replica));
+        LeaderlessLog.of(replica),
+        mirrors != null && replica instanceof PartitionLeader leader
+            ? mirrors.status(leader)
+            : null);
   }
 }

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
@@ -174,6 +175,11 @@ public final class Broker {
   /** Requires SASL authentication on a listener. Call before {@link #start}. */
   public void requireSasl(String listenerName, List<SaslListener> byShard) {
     saslListeners.put(listenerName, List.copyOf(byShard));
+  }
+
+  /** The committed metadata known to this node; callable on any thread. */
+  public MetadataImage committedMetadata() {
+    return controlPlane.committed();
   }
 
   /** The committed SCRAM credentials known to this node; callable on any thread. */

@@ -8,12 +8,16 @@ import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.freshness.ReadGates;
+import dev.tidemark.link.LinkDialers;
+import dev.tidemark.link.LinkQuotas;
+import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ClusterPartitionCalls;
 import dev.tidemark.membership.LedPartitionCalls;
@@ -51,6 +55,7 @@ final class DataShard {
   private final ShardCalls<DataShard> shards;
   private final Shard shard;
   private final Dialer dialer;
+  private final LinkDialers linkDialers;
   private final MetadataView view;
   private final Partitions partitions;
   private final HandlerRegistry registry;
@@ -74,6 +79,7 @@ final class DataShard {
       NodeStorage storage,
       ClientQuotas quotas,
       SharedThrottles throttles,
+      LinkQuotas linkQuotas,
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
 
@@ -84,16 +90,23 @@ final class DataShard {
   private record Wired(
       ShardMembership membership,
       Replication replication,
+      Mirrors mirrors,
       ShardStorage storage,
       ServingLease lease,
       ShardPartitions partitions) {}
 
-  DataShard(Shared node, ShardCalls<DataShard> shards, MetadataView view, Dialer dialer) {
+  DataShard(
+      Shared node,
+      ShardCalls<DataShard> shards,
+      MetadataView view,
+      Dialer dialer,
+      LinkDialers linkDialers) {
     this.node = node;
     this.config = node.config;
     this.shards = shards;
     this.shard = shards.shard(shards.here());
     this.dialer = dialer;
+    this.linkDialers = linkDialers;
     this.view = view;
     this.partitions =
         new Partitions(view, shards.placement().share(shards.here()), config.heap().maxOpenLogs());
@@ -131,6 +144,7 @@ final class DataShard {
             dialer,
             calls,
             (id, offset) -> storage().scrubber().suspect(id, offset));
+    ReplicationConfig replicating = config.replication(config.cluster().interBrokerListener());
     Replication replication =
         new Replication(
             nodeId,
@@ -140,9 +154,21 @@ final class DataShard {
             dialer,
             membership,
             brokerEpoch,
-            config.replication(config.cluster().interBrokerListener()),
+            replicating,
             node.throttles,
             comparer);
+    ReadGates gates = gates(membership, replication);
+    Mirrors mirrors =
+        new Mirrors(
+            new Mirrors.Ports(nodeId, brokerEpoch, membership, linkDialers),
+            shard,
+            view,
+            gates,
+            replicating.fetching(),
+            node.linkQuotas);
+    view.addListener(mirrors);
+    gates.setSources(mirrors);
+    replication.setMirrors(mirrors::onMirroring);
     ShardStorage storage =
         new ShardStorage(
             node.storage,
@@ -160,20 +186,22 @@ final class DataShard {
     ServingLease lease = new ServingLease(node.membership.lease(), nodeId, shards);
     partitions.serveWhile(lease::isHeld);
     view.addListener(lease); // must follow the listener that applies roles
-    wired = new Wired(membership, replication, storage, lease, owned(membership, replication));
+    wired = new Wired(membership, replication, mirrors, storage, lease, owned(gates, replication));
   }
 
-  private ShardPartitions owned(LeadershipProof leadership, Replication replication) {
-    ReadGates gates =
-        new ReadGates(
-            new ReadGates.Config(
-                config.nodeId(),
-                config.get(SupportedConfigs.TIDEMARK_READ_WAIT_MS),
-                config.get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS)),
-            shard,
-            view,
-            leadership,
-            replication::newReadPointChannel);
+  private ReadGates gates(LeadershipProof leadership, Replication replication) {
+    return new ReadGates(
+        new ReadGates.Config(
+            config.nodeId(),
+            config.get(SupportedConfigs.TIDEMARK_READ_WAIT_MS),
+            config.get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS)),
+        shard,
+        view,
+        leadership,
+        replication::newReadPointChannel);
+  }
+
+  private ShardPartitions owned(ReadGates gates, Replication replication) {
     ReplicaSelector selector =
         config.readsFromNearestReplica()
             ? new RackAwareSelector(view, config.nodeId(), gates)
@@ -207,7 +235,7 @@ final class DataShard {
                         .verify(id, producerId, epoch, written, mode, result),
                 done,
                 ShardCalls::rethrow));
-    monitor.watch(view, storage().scrubber(), storage().comparer());
+    monitor.watch(view, storage().scrubber(), storage().comparer(), mirrors());
   }
 
   /**
@@ -224,6 +252,7 @@ final class DataShard {
   }
 
   void stop(Runnable done) {
+    mirrors().stop();
     storage().stop(shards.here() == 0 ? node.services.get()::stop : () -> {}, done);
   }
 
@@ -302,6 +331,10 @@ final class DataShard {
 
   Replication replication() {
     return wired().replication;
+  }
+
+  Mirrors mirrors() {
+    return wired().mirrors;
   }
 
   ServingLease lease() {

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Shard;
+import dev.tidemark.link.LinkQuotas;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.ShardStatus;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replication.SharedThrottles;
 import dev.tidemark.shard.ShardCalls;
 import java.util.List;
@@ -117,6 +119,7 @@ final class DataShards {
    */
   void start(Membership membership, List<LogDirectory> directories, Consumer<Throwable> onFailure) {
     List<Shard> used = available.subList(0, count());
+    QuotaWindow window = config.replication(config.cluster().interBrokerListener()).throttling();
     DataShard.Shared shared =
         new DataShard.Shared(
             config,
@@ -127,8 +130,8 @@ final class DataShards {
                 first().clock(),
                 config.get(SupportedConfigs.QUOTA_WINDOW_SIZE_SECONDS),
                 config.get(SupportedConfigs.QUOTA_WINDOW_NUM)),
-            new SharedThrottles(
-                config.replication(config.cluster().interBrokerListener()).throttling()),
+            new SharedThrottles(window),
+            new LinkQuotas(window),
             this::services,
             fatalErrorHandler);
     all =
@@ -139,7 +142,8 @@ final class DataShards {
                         shared,
                         new ShardCalls<>(used, i, index -> all.get(index)),
                         i == 0 ? view : new MetadataView(view.image()),
-                        dialers.brokers().get(i)))
+                        dialers.brokers().get(i),
+                        dialers.linksOf(i, used.get(i))))
             .toList();
     ShardCalls<DataShard> shards = all.get(0).shards();
     running =

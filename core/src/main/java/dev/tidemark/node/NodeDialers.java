@@ -2,6 +2,7 @@ package dev.tidemark.node;
 
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
+import dev.tidemark.link.LinkDialers;
 import java.util.List;
 
 /**
@@ -11,9 +12,24 @@ import java.util.List;
  * @param brokers one for each data shard, to the inter-broker listener
  * @param controller on shard 0, to the controller listener
  * @param quorum on the control shard, to the controller listener
+ * @param links one for each data shard, to the sources of links
  * @param probe on the control shard; only checks whether a port is open, without a handshake
  */
-public record NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe) {
+public record NodeDialers(
+    List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe, List<LinkDialers> links) {
+  /** Without access to other clusters. */
+  public NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe) {
+    this(brokers, controller, quorum, probe, List.of());
+  }
+
+  public NodeDialers withLinks(List<LinkDialers> toSources) {
+    return new NodeDialers(brokers, controller, quorum, probe, toSources);
+  }
+
+  LinkDialers linksOf(int index, Shard shard) {
+    return links.isEmpty() ? LinkDialers.none(shard) : links.get(index);
+  }
+
   /** For a network without encryption, with one dialer for each shard. */
   public NodeDialers(List<Dialer> data, Dialer control) {
     this(data, data.get(0), control, control);

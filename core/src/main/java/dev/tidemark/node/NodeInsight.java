@@ -1,9 +1,11 @@
 package dev.tidemark.node;
 
 import dev.tidemark.compare.ReplicaDifference;
+import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.log.LogId;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.List;
@@ -48,6 +50,13 @@ public final class NodeInsight {
     return data.all().isEmpty()
         ? null
         : owner(topic, partition).partitions().role(topic, partition);
+  }
+
+  /** Null unless the node leads this partition of a mirror. */
+  public @Nullable MirrorStatus mirror(String topic, int partition) {
+    return replica(topic, partition) instanceof PartitionLeader leader
+        ? owner(topic, partition).mirrors().status(leader)
+        : null;
   }
 
   private DataShard owner(String topic, int partition) {

@@ -83,7 +83,11 @@ public final class NodeMetrics {
       all++;
       if (role instanceof PartitionLeader leader) {
         leaders++;
-        lateTransactions += leader.log().producers().hasTransactionIdleSince(lateBeforeMs) ? 1 : 0;
+        lateTransactions +=
+            !leader.link().isMirror()
+                    && leader.log().producers().hasTransactionIdleSince(lateBeforeMs)
+                ? 1
+                : 0;
         underReplicated += leader.isUnderReplicated() ? 1 : 0;
         underMinIsr += leader.isUnderMinIsr() ? 1 : 0;
         atMinIsr += leader.isAtMinIsr() ? 1 : 0;

@@ -162,8 +162,11 @@ final class FetchAttempt {
     if (preferred != ReplicaSelector.HERE) {
       return redirectTo(preferred, requested, partition);
     }
-    if (partition instanceof PartitionFollower) {
-      Errors offsetError = partition.checkConsumerOffset(requested.fetchOffset());
+    if (partition instanceof PartitionFollower || partition.link().isMirror()) {
+      Errors offsetError =
+          partition.isAheadOfMirror(requested.lastFetchedEpoch())
+              ? Errors.OFFSET_NOT_AVAILABLE
+              : partition.checkConsumerOffset(requested.fetchOffset());
       if (offsetError != Errors.NONE) {
         return errorResponse(requested.key().partition(), offsetError);
       }

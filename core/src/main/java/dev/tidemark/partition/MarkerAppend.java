@@ -37,6 +37,11 @@ final class MarkerAppend {
       return;
     }
     PartitionLeader leader = requireNonNull(partitions.find(marker.partition()));
+    if (leader.link().isMirror()) {
+      // The source's markers end its transactions. An error would make the coordinator retry.
+      done.accept(Errors.NONE);
+      return;
+    }
     AppendResult appended;
     try {
       if (marker.version2()) {

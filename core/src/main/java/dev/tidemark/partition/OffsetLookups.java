@@ -49,6 +49,9 @@ final class OffsetLookups {
     if (epochError != Errors.NONE) {
       return response.setErrorCode(epochError.code());
     }
+    if (partition.isAheadOfMirror(requested.leaderEpoch())) {
+      return response.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
+    }
     EpochEnd end = partition.log().endOffsetForEpoch(requested.leaderEpoch());
     return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
   }
@@ -229,7 +232,7 @@ final class OffsetLookups {
       throws IOException, UnknownTimestampException {
     PartitionLog log = partition.log();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
-      return new TimestampedOffset(NO_TIMESTAMP, limit, partition.leaderEpoch());
+      return new TimestampedOffset(NO_TIMESTAMP, limit, partition.recordEpochAt(limit));
     } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
         || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
       long start = log.logStartOffset();

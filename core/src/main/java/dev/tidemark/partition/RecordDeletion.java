@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -60,7 +61,8 @@ final class RecordDeletion {
     if (Topic.isInternal(topic)) {
       return result.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
-    if (!partition.log().config().delete()) {
+    if (!partition.log().config().delete()
+        || partition.link().state() != TopicLink.State.WRITABLE) {
       return result.setErrorCode(Errors.POLICY_VIOLATION.code());
     }
     long highWatermark = partition.highWatermark();

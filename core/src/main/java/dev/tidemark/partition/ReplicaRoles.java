@@ -5,6 +5,7 @@ import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.PlannedHandovers;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.replica.CommittedPartition;
@@ -110,15 +111,15 @@ public final class ReplicaRoles {
     LogId id = replica.log().id();
     PartitionRegistration state = state(id);
     int minIsr = topicConfigs.of(view.image(), id.topic()).minInsyncReplicas();
-    PartitionReplica unused =
-        replica.apply(state == null ? GONE : committed(state, commitConfig(id)), minIsr);
+    PartitionReplica unused = replica.apply(state == null ? GONE : committed(id, state), minIsr);
   }
 
   CommitConfig commitConfig(LogId id) {
     return CommitConfig.of(view.image(), id.topic());
   }
 
-  private CommittedPartition committed(PartitionRegistration state, CommitConfig commit) {
+  private CommittedPartition committed(LogId id, PartitionRegistration state) {
+    CommitConfig commit = commitConfig(id);
     List<Integer> replicas = list(state.replicas);
     List<Integer> isr =
         Arrays.equals(state.isr, state.replicas) ? replicas : list(state.isr); // the common case
@@ -138,7 +139,8 @@ public final class ReplicaRoles {
         minIsrCap,
         commit.isQuorum()
             ? new CommittedPartition.Quorum(commit.slack(), commit.draining(), list(state.elr))
-            : null);
+            : null,
+        LinkConfig.ofTopic(view.image(), id.topic()));
   }
 
   /** Shares one list among the many partitions that have no other replica. */

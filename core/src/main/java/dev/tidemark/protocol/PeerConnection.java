@@ -36,6 +36,8 @@ public final class PeerConnection implements AutoCloseable {
   private @Nullable Link link;
   private Runnable whenLost = () -> {};
   private @Nullable PeerTraffic traffic;
+  private @Nullable String failureReason;
+  private boolean wasRejected;
   private int correlationId;
   private boolean closed;
 
@@ -88,6 +90,16 @@ public final class PeerConnection implements AutoCloseable {
     traffic = totals;
   }
 
+  /** What the dialer or the authentication said about the last attempt to connect, or null. */
+  public @Nullable String failureReason() {
+    return failureReason;
+  }
+
+  /** Whether the last attempt to connect failed in its authentication. */
+  public boolean wasRejected() {
+    return wasRejected;
+  }
+
   /** The number of requests that await a response. */
   public int inFlight() {
     return inFlight.size();
@@ -117,6 +129,8 @@ public final class PeerConnection implements AutoCloseable {
     inFlight.add(pending);
     Link current = link;
     if (current == null) {
+      failureReason = null;
+      wasRejected = false;
       link = new Link();
       dialer.connect(host, port, timeoutMs, link);
     } else {
@@ -313,6 +327,8 @@ public final class PeerConnection implements AutoCloseable {
     @Override
     public void onRejected(String reason) {
       if (isCurrent()) {
+        failureReason = reason;
+        wasRejected = true;
         ((SaslDialer) dialer).logFailure(host, port, reason);
         failAll(Failure.DISCONNECTED);
       }
@@ -367,6 +383,9 @@ public final class PeerConnection implements AutoCloseable {
 
     @Override
     public void onUnreachable(String reason) {
+      if (isCurrent()) {
+        failureReason = reason;
+      }
       lost(Failure.UNREACHABLE);
     }
 

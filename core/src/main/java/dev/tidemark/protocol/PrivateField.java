@@ -71,6 +71,13 @@ public enum PrivateField {
       "uuid topic id, int32 follower id, three int8 flags; see `ReadPointField`",
       "A follower requests the partition's read point."),
 
+  PROMOTION(
+      10_000,
+      Release.THIRD,
+      "LeaderChangeMessage",
+      "empty",
+      "In a partition's log: the topic was promoted here, so earlier producer ids mean nothing."),
+
   // --- controller ---
   KNOWN_REGISTRATION(
       10_002,
@@ -126,6 +133,12 @@ public enum PrivateField {
       "AlterPartitionRequest.topics.partitions",
       "int32 broker id, repeated",
       "The followers that are isolated together with the withdrawing leader."),
+  MIRROR_EPOCH(
+      10_003,
+      Release.THIRD,
+      "AlterPartitionRequest.topics.partitions",
+      "int64",
+      "A mirror's leader requests to lead on in a new leader epoch of at least this. If the request names an ISR, all other replicas leave ISR and ELR."),
   OWN_REQUEST(
       10_100,
       Release.SECOND,

@@ -1,5 +1,6 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.protocol.TopicLink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isr the in-sync replicas, including the leader
  * @param minIsrCap the upper bound of the effective min ISR
  * @param quorum null under the ISR rule
+ * @param link the topic's part in a link, which changes only with the leader epoch
  */
 public record CommittedPartition(
     int leaderId,
@@ -22,7 +24,8 @@ public record CommittedPartition(
     List<Integer> replicas,
     List<Integer> isr,
     int minIsrCap,
-    @Nullable Quorum quorum) {
+    @Nullable Quorum quorum,
+    TopicLink link) {
 
   /**
    * The state of quorum commit. Only the ELR changes within a leader epoch.
@@ -40,7 +43,7 @@ public record CommittedPartition(
       List<Integer> replicas,
       List<Integer> isr,
       int minIsrCap) {
-    this(leaderId, leaderEpoch, partitionEpoch, replicas, isr, minIsrCap, null);
+    this(leaderId, leaderEpoch, partitionEpoch, replicas, isr, minIsrCap, null, TopicLink.NONE);
   }
 
   /** A partition to which no replica is being added. */

@@ -19,15 +19,16 @@ final class Divergence {
    * @throws LogOffsetOutOfRangeException if the offset is outside this log and no epoch shows where
    *     the logs diverge
    */
-  static @Nullable EpochEnd of(PartitionLog log, long fetchOffset, int lastFetchedEpoch)
+  static @Nullable EpochEnd of(PartitionLeader leader, long fetchOffset, int lastFetchedEpoch)
       throws LogOffsetOutOfRangeException {
+    PartitionLog log = leader.log();
     if (fetchOffset < log.logStartOffset()) {
       throw outOfRange(log, fetchOffset); // even if the log diverges (KAFKA-12996)
     }
-    if (lastFetchedEpoch >= 0 && log.trueEndOffsetForEpoch(lastFetchedEpoch).isUndefined()) {
+    if (lastFetchedEpoch >= 0 && endOf(leader, lastFetchedEpoch).isUndefined()) {
       throw outOfRange(log, fetchOffset);
     }
-    EpochEnd end = ofAnyOffset(log, fetchOffset, lastFetchedEpoch);
+    EpochEnd end = ofAnyOffset(leader, fetchOffset, lastFetchedEpoch);
     if (end == null && fetchOffset > log.logEndOffset()) {
       throw outOfRange(log, fetchOffset);
     }
@@ -38,10 +39,24 @@ final class Divergence {
    * Like {@link #of}, but the fetch offset may be outside this log. Also null if the epoch is
    * unknown.
    */
-  static @Nullable EpochEnd ofAnyOffset(PartitionLog log, long fetchOffset, int lastFetchedEpoch) {
-    EpochEnd end = log.trueEndOffsetForEpoch(lastFetchedEpoch);
+  static @Nullable EpochEnd ofAnyOffset(
+      PartitionLeader leader, long fetchOffset, int lastFetchedEpoch) {
+    EpochEnd end = endOf(leader, lastFetchedEpoch);
     boolean diverges = end.epoch() < lastFetchedEpoch || end.endOffsetExclusive() < fetchOffset;
     return diverges && !end.isUndefined() ? end : null;
+  }
+
+  /**
+   * A mirror's log lacks its leader's own epoch, so a follower may have a later epoch than any in
+   * it. Nothing shows that such records are on the source's current branch, so they are truncated.
+   * A log without epochs is empty, and answers as one whose first epoch is yet to come.
+   */
+  private static EpochEnd endOf(PartitionLeader leader, int epoch) {
+    PartitionLog log = leader.log();
+    if (!leader.link().isMirror() || epoch <= log.latestEpoch()) {
+      return log.trueEndOffsetForEpoch(epoch);
+    }
+    return new EpochEnd(log.latestEpoch() < 0 ? epoch : log.latestEpoch(), log.logEndOffset());
   }
 
   private static LogOffsetOutOfRangeException outOfRange(PartitionLog log, long offset) {

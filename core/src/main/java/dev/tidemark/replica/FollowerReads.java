@@ -29,8 +29,7 @@ final class FollowerReads {
       return ReplicaFetchResponse.rejected(error);
     }
     try {
-      EpochEnd diverging =
-          Divergence.of(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
+      EpochEnd diverging = Divergence.of(leader, fetch.fetchOffset(), fetch.lastFetchedEpoch());
       if (diverging != null) {
         Probe.FETCH_DIVERGES.reached();
         return response(diverging, null, AnnouncedRange.NONE, null);
@@ -84,7 +83,7 @@ final class FollowerReads {
   }
 
   @Nullable EpochEnd divergingOutside(FollowerFetch fetch) {
-    return Divergence.ofAnyOffset(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
+    return Divergence.ofAnyOffset(leader, fetch.fetchOffset(), fetch.lastFetchedEpoch());
   }
 
   Errors validate(FollowerFetch fetch) {

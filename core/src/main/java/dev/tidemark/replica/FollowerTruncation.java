@@ -92,7 +92,7 @@ final class FollowerTruncation {
 
   /** Keeps the records from {@code offset} on as a lost tail, and then removes them. */
   void truncateTo(long offset) throws IOException {
-    truncateTo(offset, offset);
+    truncateTo(offset, offset, true);
   }
 
   /**
@@ -106,10 +106,18 @@ final class FollowerTruncation {
     boolean mayLackRecords =
         (offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1)
             || offset < log.compaction().horizon();
-    truncateTo(offset, mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset);
+    // Copied records that no consumer has seen here are not lost: the source sends them again.
+    boolean isUncommittedCopy =
+        follower.link().isMirror()
+            && offset >= follower.highWatermark()
+            && log.epochForOffset(offset) >= follower.link().firstEpoch();
+    truncateTo(
+        offset,
+        mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset,
+        !isUncommittedCopy);
   }
 
-  private void truncateTo(long offset, long endOffset) throws IOException {
+  private void truncateTo(long offset, long endOffset, boolean keepsTail) throws IOException {
     PartitionLog log = follower.log();
     Probe.FOLLOWER_TRUNCATES.reached();
     if (offset < follower.highWatermark()) {
@@ -132,7 +140,7 @@ final class FollowerTruncation {
         new TailRemoval(log, offset, follower, failure -> onTailKept(endOffset, failure));
     transitionTo(State.KEEPING_TAIL);
     removal = started;
-    started.proceed();
+    started.start(keepsTail);
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Purge;
 import dev.tidemark.log.PurgeMark;
@@ -120,8 +122,24 @@ public final class HostedReplica {
     PartitionReplica after = transition(committed, minInSyncReplicas);
     if (after instanceof PartitionFollower follower) {
       listener.onFollowing(follower);
+    } else if (after.link().isMirror()) {
+      listener.onMirroring(this);
     }
     return after;
+  }
+
+  /**
+   * Ends the leader role of a mirror that must truncate, which only a follower can. The replica
+   * follows nobody until the metadata has a new leader epoch.
+   */
+  public PartitionFollower resignForTruncation() {
+    PartitionLeader resigned = requireNonNull(leader);
+    endRole();
+    PartitionFollower follower =
+        new PartitionFollower(marks, -1, resigned.leaderEpoch(), highWatermark, context);
+    follower.setLink(resigned.link());
+    startRole(follower);
+    return follower;
   }
 
   private PartitionReplica transition(CommittedPartition committed, int minInSyncReplicas) {
@@ -137,16 +155,18 @@ public final class HostedReplica {
     }
     if (!leads && current instanceof PartitionFollower follower) {
       boolean unused = follower.defersUntilTruncated(null);
+      follower.setLink(committed.link());
       follower.onLeader(committed.leaderId(), committed.leaderEpoch());
       return follower;
     }
     if (leads && current != null && committed.leaderEpoch() == current.leaderEpoch()) {
-      // Another broker led in this epoch. Two leaders of one epoch could write different records at
-      // one offset.
-      LOG.error(
-          "[Partition {}] Cannot become leader without a new leader epoch: {}",
-          log.id(),
-          committed);
+      // Unless this mirror has resigned, another broker led in this epoch. Two leaders of one epoch
+      // could write different records at one offset.
+      LOG.atLevel(current.link().isMirror() ? Level.DEBUG : Level.ERROR)
+          .log(
+              "[Partition {}] Cannot become leader without a new leader epoch: {}",
+              log.id(),
+              committed);
       return current;
     }
     if (current instanceof PartitionFollower follower
@@ -199,6 +219,7 @@ public final class HostedReplica {
     PartitionFollower follower =
         new PartitionFollower(
             marks, committed.leaderId(), committed.leaderEpoch(), highWatermark, context);
+    follower.setLink(committed.link());
     startRole(follower);
     LOG.info(
         "[Partition {}] {} in leader epoch {} at offset {} with high watermark {}",

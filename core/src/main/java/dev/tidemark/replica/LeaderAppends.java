@@ -7,6 +7,7 @@ import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.protocol.EpochMarker;
+import dev.tidemark.protocol.TopicLink;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -18,7 +19,27 @@ final class LeaderAppends {
 
   private LeaderAppends() {}
 
-  static void requireNotDraining(PartitionLeader leader) throws AppendRejectedException {
+  static void requireLinkAllows(PartitionLeader leader, AppendOrigin origin)
+      throws AppendRejectedException {
+    TopicLink link = leader.link();
+    String topic = leader.log().id().topic();
+    if (link.isMirror() && origin != AppendOrigin.REPLICATION) {
+      throw new AppendRejectedException(
+          Errors.POLICY_VIOLATION,
+          "%s is a mirror. Write to the source of the link %s, or run 'tidemark link promote'."
+              .formatted(topic, link.name()));
+    }
+    if (link.state() == TopicLink.State.FENCED && origin != AppendOrigin.TRANSACTION_MARKER) {
+      throw new AppendRejectedException(
+          Errors.POLICY_VIOLATION,
+          "%s is fenced. Write to the cluster that has taken it over, or run 'tidemark link unfence'."
+              .formatted(topic));
+    }
+  }
+
+  static void requireWritable(PartitionLeader leader, AppendOrigin origin)
+      throws AppendRejectedException {
+    requireLinkAllows(leader, origin);
     if (leader.isDraining()) {
       throw new AppendRejectedException(
           Errors.NOT_LEADER_OR_FOLLOWER,

@@ -170,13 +170,21 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   /**
-   * Removes the records from {@code offset} on, which a majority of the replicas has shown to be
-   * wrong, and keeps them as a lost tail. The replica must be outside ISR and ELR.
+   * Removes the records from {@code offset} on and keeps them as a lost tail. Either a mirror's
+   * source has lost them, or a majority of the replicas has shown them to be wrong and this one is
+   * outside ISR and ELR.
    */
   public void discardFrom(long offset) throws IOException {
     if (!isStopped() && !isTruncating() && log().failure() == null) {
       truncation.truncateTo(offset);
       stepListener.run();
+    }
+  }
+
+  /** Empties the log of a mirror whose source has deleted everything up to {@code offset}. */
+  public void restartAt(long offset) {
+    if (!isStopped() && !isTruncating() && log().failure() == null) {
+      truncation.truncateFullyAndStartAt(offset);
     }
   }
 

@@ -63,7 +63,10 @@ public final class PartitionLeader extends PartitionReplica {
     this.isrState = new IsrState(log.id(), context, new IsrOwner());
     this.logStart = new LeaderLogStart(log, isrState, context);
     startEpoch(committed);
-    if (previousLeader != null && previousLeader.leaderEpoch() < committed.leaderEpoch()) {
+    // A mirror's election loses nothing, since the source still has the records.
+    if (previousLeader != null
+        && previousLeader.leaderEpoch() < committed.leaderEpoch()
+        && !link().isMirror()) {
       loss =
           new ElectionLoss(
               previousLeader, committed.leaderEpoch(), epochStartOffset, context.clock());
@@ -93,12 +96,18 @@ public final class PartitionLeader extends PartitionReplica {
 
   private void startEpoch(CommittedPartition committed) {
     setLeaderEpoch(committed.leaderEpoch());
-    log().assignEpochStart(committed.leaderEpoch());
+    setLink(committed.link());
+    if (link().isMirror()) {
+      log().removeEmptyEpoch();
+    } else {
+      log().assignEpochStart(committed.leaderEpoch());
+    }
     epochStartOffset = log().logEndOffset();
     epochStartMs = context().clock().monotonicMs();
     meters = new LeaderMeters(this, epochStartMs);
     isrState.transitionToEpoch(committed, epochStartMs);
     logStart.requireOfFollowers();
+    Promotion.completeIfNeeded(this);
     if (committed.quorum() != null) {
       LeaderAppends.appendEpochMarker(this);
     }
@@ -256,14 +265,14 @@ public final class PartitionLeader extends PartitionReplica {
     if (origin == AppendOrigin.COORDINATOR || origin == AppendOrigin.TRANSACTION_MARKER) {
       LeaderAppends.requireMinIsr(log().id(), isrState, minInSyncReplicas);
     }
-    LeaderAppends.requireNotDraining(this);
+    LeaderAppends.requireWritable(this, origin);
     long endBefore = log().logEndOffset();
     return onAppended(endBefore, log().append(records, leaderEpoch(), origin), records.remaining());
   }
 
   /** Appends a client's validated batch, like {@link #append(ByteBuffer, AppendOrigin)}. */
   public AppendResult append(ClientBatch checked) throws AppendRejectedException, IOException {
-    LeaderAppends.requireNotDraining(this);
+    LeaderAppends.requireWritable(this, AppendOrigin.CLIENT);
     long endBefore = log().logEndOffset();
     return onAppended(endBefore, log().append(checked, leaderEpoch()), checked.sizeInBytes());
   }
@@ -276,8 +285,21 @@ public final class PartitionLeader extends PartitionReplica {
    */
   public AppendResult appendWithAcksAll(ClientBatch checked)
       throws AppendRejectedException, IOException {
+    LeaderAppends.requireLinkAllows(this, AppendOrigin.CLIENT); // before the retriable error
     LeaderAppends.requireMinIsr(log().id(), isrState, minInSyncReplicas);
     return append(checked);
+  }
+
+  /**
+   * Appends batches from a mirror's source unchanged. The first one must be complete.
+   *
+   * @throws AppendRejectedException also while the log rolls; nothing was written then
+   */
+  public void appendMirrored(ByteBuffer records) throws AppendRejectedException, IOException {
+    LeaderAppends.requireWritable(this, AppendOrigin.REPLICATION);
+    long endBefore = log().logEndOffset();
+    AppendResult unused =
+        onAppended(endBefore, log().appendReplicated(records, true), records.remaining());
   }
 
   private AppendResult onAppended(long endBefore, AppendResult result, int bytes) {
@@ -435,7 +457,7 @@ public final class PartitionLeader extends PartitionReplica {
       return;
     }
     try {
-      EpochEnd diverging = Divergence.of(log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
+      EpochEnd diverging = Divergence.of(this, fetch.fetchOffset(), fetch.lastFetchedEpoch());
       if (loss != null) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
       }
@@ -479,9 +501,10 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
+  /** A consumer that has come from the source may be ahead of a mirror, and must not reset. */
   @Override
   Errors errorBeyondLogEnd() {
-    return Errors.OFFSET_OUT_OF_RANGE;
+    return link().isMirror() ? Errors.OFFSET_NOT_AVAILABLE : Errors.OFFSET_OUT_OF_RANGE;
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.protocol.TopicLink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   private final ReplicaContext context;
   private List<HighWatermarkListener> listeners = List.of();
   private @Nullable TopicStats stats;
+  private TopicLink link = TopicLink.NONE;
   private int leaderEpoch;
   private long highWatermark;
   private boolean flushing;
@@ -88,6 +90,28 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   final void setLeaderEpoch(int newer) {
     leaderEpoch = newer;
+  }
+
+  /** The topic's part in a link, as of the {@link #leaderEpoch}. */
+  public final TopicLink link() {
+    return link;
+  }
+
+  final void setLink(TopicLink current) {
+    link = current;
+  }
+
+  /**
+   * The leader epoch of a record that would follow {@code endOffset}, as far as this replica knows.
+   * A mirror's records have the source's epochs, which are all below its own.
+   */
+  public final int recordEpochAt(long endOffset) {
+    return link.isMirror() ? log.epochForOffset(endOffset - 1) : leaderEpoch;
+  }
+
+  /** Whether a client has seen a leader epoch at the source that this mirror has not reached. */
+  public final boolean isAheadOfMirror(int epoch) {
+    return link.isMirror() && epoch > log.latestEpoch();
   }
 
   /** Sets the stats that count this replica's reads and writes. */

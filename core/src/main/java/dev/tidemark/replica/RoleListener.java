@@ -31,6 +31,9 @@ public interface RoleListener {
   /** The follower role is ending. */
   void onFollowingEnded(PartitionFollower follower);
 
+  /** The replica leads a mirror, possibly in the same leader epoch as before. */
+  default void onMirroring(HostedReplica replica) {}
+
   /** The replica has taken over the leadership from another broker. */
   default void onElected(LogId partition, ElectionLoss loss) {}
 }

@@ -40,7 +40,7 @@ final class TailRemoval {
     void onDone(@Nullable Throwable failure);
   }
 
-  /** Prepares to save the records from {@code offset} on; {@link #proceed} starts the copy. */
+  /** Prepares to save the records from {@code offset} on; {@link #start} starts the copy. */
   TailRemoval(PartitionLog log, long offset, PartitionReplica role, Callback callback) {
     ReplicaContext context = role.context();
     this.log = log;
@@ -58,8 +58,26 @@ final class TailRemoval {
     return truncation;
   }
 
-  /** Starts the copy, or continues with the next part. */
-  void proceed() {
+  /** Without {@code keepsTail}, only prepares the truncation. */
+  void start(boolean keepsTail) {
+    if (keepsTail) {
+      proceed();
+    } else {
+      finish(() -> new Listed(null));
+    }
+  }
+
+  private void finish(Background.Work<Listed> listing) {
+    background.run(
+        LostTails.QUEUE,
+        () -> {
+          truncation.run();
+          return listing.run();
+        },
+        Reply.of(this::onListed, this::onListingFailed));
+  }
+
+  private void proceed() {
     copy.whenNextPartIsCached(background, this::copyNextPart);
   }
 
@@ -76,13 +94,7 @@ final class TailRemoval {
       return;
     }
     if (part == null) {
-      background.run(
-          LostTails.QUEUE,
-          () -> {
-            truncation.run();
-            return new Listed(tails.keep(copy, leaderEpoch, atMs));
-          },
-          Reply.of(this::onListed, this::onListingFailed));
+      finish(() -> new Listed(tails.keep(copy, leaderEpoch, atMs)));
       return;
     }
     background.runOrRelease(

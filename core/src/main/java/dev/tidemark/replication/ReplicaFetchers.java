@@ -3,6 +3,7 @@ package dev.tidemark.replication;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.ElectionLoss;
+import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.fetch.ReplicaFetcher;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ final class ReplicaFetchers implements RoleListener {
   private final Map<Source, ReplicaFetcher> byLeader = new TreeMap<>(ORDER);
   private final Map<PartitionFollower, Source> leaders = new LinkedHashMap<>();
   private Set<PartitionFollower> moving = new LinkedHashSet<>();
+  private Consumer<HostedReplica> mirrors = replica -> {};
   private boolean stopped;
 
   /** {@code elections} is notified when a follower becomes the leader. */
@@ -75,6 +78,15 @@ final class ReplicaFetchers implements RoleListener {
     moving.remove(follower);
     unassign(follower);
     stopIdleFetchers();
+  }
+
+  void setMirrors(Consumer<HostedReplica> onMirroring) {
+    mirrors = onMirroring;
+  }
+
+  @Override
+  public void onMirroring(HostedReplica replica) {
+    mirrors.accept(replica);
   }
 
   @Override

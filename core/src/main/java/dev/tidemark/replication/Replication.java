@@ -14,6 +14,7 @@ import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.BrokerRegistry;
 import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.FollowerContacts;
+import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.IsrProposals;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.ReplicaRepairs;
@@ -25,6 +26,7 @@ import dev.tidemark.replica.fetch.ReplicaFetcher;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -141,6 +143,11 @@ public final class Replication {
   /** The listener that assigns followers to fetchers. */
   public RoleListener followers() {
     return fetchers;
+  }
+
+  /** Sets who fetches for the leaders of mirrors; see {@link RoleListener#onMirroring}. */
+  public void setMirrors(Consumer<HostedReplica> onMirroring) {
+    fetchers.setMirrors(onMirroring);
   }
 
   /** The unconfirmed losses of the elections that this broker won. */

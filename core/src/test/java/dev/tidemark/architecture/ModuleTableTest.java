@@ -48,11 +48,12 @@ class ModuleTableTest {
       freshness:      log replica metadata
       membership:     BASE controller config network freshness
       replication:    BASE config membership freshness
+      link:           BASE config membership freshness
       partition:      BASE logdir membership replication freshness
       maintenance:    BASE config logdir replication partition
       scrub:          BASE config logdir metrics network partition
       compare:        BASE config membership metrics network partition
-      monitor:        BASE compare controller group metrics network partition scrub
+      monitor:        BASE compare controller group link metrics network partition scrub
       api:            acl metadata controller config network logdir membership partition
       api.access:     acl api compare network scrub
       api.produce:    log metadata api network partition transaction

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.LeaderChangeMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
@@ -49,6 +50,8 @@ class PrivateFieldTest {
             RENEW_LEADERSHIP 10000 FIRST
             LOG_INTACT 10001 THIRD
             ISOLATED_PEERS 10002 THIRD
+            MIRROR_EPOCH 10003 THIRD
+            PROMOTION 10000 THIRD
             OWN_REQUEST 10100 SECOND
             SOLE_VOTER 10042 SECOND
             MARKER_BROKER_ID 10090 SECOND
@@ -110,6 +113,7 @@ class PrivateFieldTest {
       collectTags(api.name + "Response", api.responseSchemas(), kafka);
     }
     collectTags("TransactionLogValue", TransactionLogValue.SCHEMAS, kafka);
+    collectTags("LeaderChangeMessage", LeaderChangeMessage.SCHEMAS, kafka);
 
     assertThat(kafka.get("FetchResponse.responses.partitions")).contains(0, 1, 2);
     for (PrivateField field : PrivateField.values()) {

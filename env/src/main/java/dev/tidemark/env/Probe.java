@@ -38,6 +38,12 @@ public enum Probe {
    * markers.
    */
   FOLLOWER_MISSED_PURGE,
+  /** A mirror requests a leader epoch above its source's. */
+  MIRROR_RAISES_EPOCH,
+  /** A mirror removes records that its source has lost. */
+  MIRROR_TRUNCATES,
+  /** A mirror starts again at its source's log start offset. */
+  MIRROR_RESTARTS,
   /** Compaction has made two logs differ, so their live records are compared. */
   LIVE_RECORDS_COMPARED,
   /** A comparison finds that two replicas differ. */

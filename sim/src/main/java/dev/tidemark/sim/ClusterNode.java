@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
+import dev.tidemark.config.HostPort;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
+import dev.tidemark.link.LinkDialers;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.node.Broker;
@@ -52,6 +54,8 @@ public final class ClusterNode {
       Map.of("broker.session.timeout.ms", UNSET, "broker.heartbeat.interval.ms", UNSET);
 
   private final int id;
+  private final ClusterName cluster;
+  private final Map<String, List<HostPort>> linkFiles = new TreeMap<>();
   private final String roles;
   private final SimNode machine;
   private final VirtualNetwork network;
@@ -81,11 +85,11 @@ public final class ClusterNode {
    * Creates the node and formats its disk.
    *
    * @param roles the value of {@code process.roles}
-   * @param controllers the ids of the initial voters, whose hosts are n1, n2 and so on; empty for a
-   *     standalone node
+   * @param controllers the ids of the initial voters; empty for a standalone node
    */
   ClusterNode(
       int id,
+      ClusterName cluster,
       SimNode machine,
       VirtualNetwork network,
       String roles,
@@ -94,6 +98,7 @@ public final class ClusterNode {
       Map<String, String> overrides)
       throws IOException {
     this.id = id;
+    this.cluster = cluster;
     this.roles = roles;
     this.machine = machine;
     this.network = network;
@@ -114,7 +119,10 @@ public final class ClusterNode {
       properties.put(
           "controller.quorum.bootstrap.servers",
           String.join(
-              ",", controllers.stream().map(one -> "n" + one + ":" + CONTROLLER_PORT).toList()));
+              ",",
+              controllers.stream()
+                  .map(one -> cluster.hostOf(one) + ":" + CONTROLLER_PORT)
+                  .toList()));
     }
     // The scenario files depend on these values, which differ from the defaults.
     properties.put("broker.session.timeout.ms", "9000");
@@ -135,7 +143,7 @@ public final class ClusterNode {
   private void format() throws IOException {
     LogDirectories.format(
         logDirectories(),
-        CLUSTER,
+        cluster.clusterId(),
         id,
         voters,
         new SeededRandomness(id).fork(powerLosses == 0 ? host() : host() + " disk " + powerLosses),
@@ -249,8 +257,9 @@ public final class ClusterNode {
             "boot " + powerLosses,
             NodeControls.none(),
             new NodeDialers(
-                data.stream().<Dialer>map(VirtualDialer::new).toList(),
-                new VirtualDialer(control)));
+                    data.stream().<Dialer>map(VirtualDialer::new).toList(),
+                    new VirtualDialer(control))
+                .withLinks(data.stream().map(this::linkDialers).toList()));
     broker = started;
     attachObserver(started.insight(), data, control);
     if (config.cluster().isBroker()) {
@@ -279,6 +288,25 @@ public final class ClusterNode {
               ready = true;
             },
             cause -> onFatalError(String.valueOf(cause))));
+  }
+
+  /** The bootstrap servers in each link's file on this node, by link. */
+  public Map<String, List<HostPort>> linkFiles() {
+    return linkFiles;
+  }
+
+  private LinkDialers linkDialers(SimShard shard) {
+    Dialer dialer = new VirtualDialer(shard);
+    return (link, reply) ->
+        shard.execute(
+            () -> {
+              List<HostPort> addresses = linkFiles.get(link);
+              if (addresses == null) {
+                reply.fail(new IOException("There is no file " + link + ".properties."));
+              } else {
+                reply.succeed(new LinkDialers.Access(addresses, dialer));
+              }
+            });
   }
 
   private void attachObserver(NodeInsight nodeInsight, List<SimShard> data, SimShard control) {

@@ -59,7 +59,9 @@ public enum Feature {
   SMALL_HEAP,
 
   /** A peer sends the controllers invalid requests. */
-  MISCONFIGURED_BROKER;
+  MISCONFIGURED_BROKER,
+  /** A second cluster mirrors the topics, and takes one of them over in turns. */
+  LINK;
 
   /** The name used in reports: lower case, with dashes. */
   public String word() {

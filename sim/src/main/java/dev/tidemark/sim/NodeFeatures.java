@@ -100,7 +100,7 @@ final class NodeFeatures {
       // A controller serves only super users until it has loaded the ACLs.
       configs.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
       configs.put("super.users", "User:node");
-      cluster.network.certify("n" + id, "node");
+      cluster.network.certify(cluster.hostOf(id), "node");
     }
     coverage.addNodeConfigs(configs.keySet());
     return configs;

@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.config.HostPort;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
@@ -8,6 +9,7 @@ import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SeededRandomness;
+import dev.tidemark.virtual.SentFrame;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.Trace;
@@ -16,12 +18,15 @@ import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
@@ -42,8 +47,11 @@ public final class SimulatedCluster {
   public final Scheduler scheduler;
   public final VirtualNetwork network;
   private final long seed;
+  private final ClusterName name;
   private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
+  private final Set<String> hosts = new HashSet<>();
   private final SimShard client;
+  private @Nullable SimulatedCluster other;
   private Function<String, Map<String, String>> addedTopicConfigs = topic -> Map.of();
   private final Map<String, PeerConnection> connections = new TreeMap<>();
 
@@ -53,10 +61,63 @@ public final class SimulatedCluster {
    * @param lines receives a trace line for each event; null for no trace
    */
   public SimulatedCluster(long seed, @Nullable Consumer<String> lines) {
+    this(seed, new VirtualNetwork(new Scheduler(new Trace(lines)), seed), ClusterName.FIRST);
+  }
+
+  private SimulatedCluster(long seed, VirtualNetwork network, ClusterName name) {
     this.seed = seed;
-    this.scheduler = new Scheduler(new Trace(lines));
-    this.network = new VirtualNetwork(scheduler, seed);
-    this.client = new SimNode("client", network, seed, WALL_MS, 0).newShard("client");
+    this.name = name;
+    this.scheduler = network.scheduler();
+    this.network = network;
+    this.client = newMachine("client").newShard("client");
+  }
+
+  /** Creates a second cluster without nodes, in the same time and network. */
+  public SimulatedCluster second() {
+    SimulatedCluster second = new SimulatedCluster(seed, network, ClusterName.SECOND);
+    second.other = this;
+    other = second;
+    return second;
+  }
+
+  /** The nodes of the simulation's other cluster; empty if there is none. */
+  public List<ClusterNode> otherNodes() {
+    return other == null ? List.of() : other.all();
+  }
+
+  /** Shows {@code tap} the frames between this cluster's nodes, and between them and clients. */
+  public void tap(Consumer<SentFrame> tap) {
+    network.tap(
+        frame -> {
+          if (isOwn(frame)) {
+            tap.accept(frame);
+          }
+        });
+  }
+
+  /** Closes a connection instead of sending a frame that {@link #tap} shows and that matches. */
+  void closeInsteadOfSending(Predicate<SentFrame> frames) {
+    network.closeInsteadOfSending(frame -> isOwn(frame) && frames.test(frame));
+  }
+
+  private boolean isOwn(SentFrame frame) {
+    return other == null
+        || !(other.hosts.contains(frame.from()) || other.hosts.contains(frame.to()));
+  }
+
+  public String clusterId() {
+    return name.clusterId();
+  }
+
+  public String hostOf(int nodeId) {
+    return name.hostOf(nodeId);
+  }
+
+  /** Gives every broker the file of a link, with the addresses of these brokers. */
+  public void addLinkFile(String link, SimulatedCluster source) {
+    List<HostPort> addresses =
+        source.brokers().stream().map(one -> new HostPort(one.host(), ClusterNode.PORT)).toList();
+    brokers().forEach(node -> node.linkFiles().put(link, addresses));
   }
 
   /** Formats nodes 1 to {@code roles.size()}; those with the controller role are the voters. */
@@ -75,15 +136,17 @@ public final class SimulatedCluster {
         controllers.add(id);
         voters.add(
             new QuorumVoter(
-                id, new Uuid(77, id), new QuorumAddress("n" + id, ClusterNode.CONTROLLER_PORT)));
+                id, new Uuid(77, id), new QuorumAddress(hostOf(id), ClusterNode.CONTROLLER_PORT)));
       }
     }
     for (int id = 1; id <= roles.size(); id++) {
-      SimNode machine = new SimNode("n" + id, network, seed, WALL_MS, 0);
+      SimNode machine = new SimNode(hostOf(id), network, seed, WALL_MS, 0);
+      hosts.add(hostOf(id));
       nodes.put(
           id,
           new ClusterNode(
               id,
+              name,
               machine,
               network,
               roles.get(id - 1),
@@ -100,7 +163,8 @@ public final class SimulatedCluster {
         1,
         new ClusterNode(
             1,
-            newMachine("n1"),
+            name,
+            new SimNode(hostOf(1), network, seed, WALL_MS, 0),
             network,
             "broker,controller",
             List.of(),
@@ -111,12 +175,12 @@ public final class SimulatedCluster {
 
   /** Returns the seed's randomness for one purpose. */
   public SeededRandomness randomness(String purpose) {
-    return new SeededRandomness(seed).fork(purpose);
+    return new SeededRandomness(seed).fork(name.prefix() + purpose);
   }
 
   /** Creates a machine for a client. */
   public SimNode newMachine(String host) {
-    return new SimNode(host, network, seed, WALL_MS, 0);
+    return new SimNode(name.prefix() + host, network, seed, WALL_MS, 0);
   }
 
   public ClusterNode node(int id) {

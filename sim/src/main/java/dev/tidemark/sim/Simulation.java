@@ -55,6 +55,7 @@ public final class Simulation {
   private static final int PERCENT_BOUNDED = 20;
   private static final int PERCENT_SHARDED = 50;
   private static final int PERCENT_OPERATOR = 40;
+  private static final int PERCENT_LINKED = 17;
   private static final int PERCENT_UNIFORM = 25;
   private static final long REPEAT_LIMIT_MS = 60_000;
   private static final int MAX_SHARDS = 4;
@@ -82,6 +83,7 @@ public final class Simulation {
   private final TransactionHistory transactions;
   private final Coverage coverage = new Coverage();
   private @Nullable FaultMix mix;
+  private @Nullable LinkSetup link;
   private int comparisons;
   private boolean comparesReplicas = true;
 
@@ -177,6 +179,11 @@ public final class Simulation {
     return transactionSetup != null;
   }
 
+  /** Whether the seed has drawn a second cluster. */
+  public boolean hasLink() {
+    return cluster.randomness("link").chance(PERCENT_LINKED);
+  }
+
   /** Disables the brokers' replica comparison, so that only the checkers can find a difference. */
   public Simulation withoutComparison() {
     comparesReplicas = false;
@@ -192,14 +199,21 @@ public final class Simulation {
       violations.add("an event failed: " + text);
     }
 
-    requireNoFatalErrors();
-    cluster.failures().forEach(failure -> violations.add("a node failed: " + failure));
+    requireNoFailures(cluster, mix);
+    List<String> faultLog = new ArrayList<>(mix == null ? List.of() : mix.faultLog());
+    if (link != null) {
+      FaultMix second = link.faults();
+      requireNoFailures(link.cluster(), second);
+      if (second != null) {
+        second.faultLog().forEach(line -> faultLog.add("second cluster, " + line));
+      }
+    }
     Scheduler scheduler = cluster.scheduler;
     return new Outcome(
         seed,
         List.copyOf(violations.all()),
         mix == null ? Map.of() : mix.counts(),
-        mix == null ? List.of() : mix.faultLog(),
+        faultLog,
         mix == null ? List.of() : mix.numbers(),
         histories.stream().mapToInt(PartitionHistory::acknowledged).sum(),
         histories.stream().mapToInt(PartitionHistory::leaderResponseCount).sum(),
@@ -212,16 +226,17 @@ public final class Simulation {
         coverage);
   }
 
-  private void requireNoFatalErrors() {
-    Map<FaultKind, Integer> counts = mix == null ? Map.of() : mix.counts();
+  private void requireNoFailures(SimulatedCluster nodes, @Nullable FaultMix faults) {
+    Map<FaultKind, Integer> counts = faults == null ? Map.of() : faults.counts();
     boolean disksFailed =
         counts.containsKey(FaultKind.DISK_ERRORS) || counts.containsKey(FaultKind.FULL_DISK);
-    for (ClusterNode node : cluster.all()) {
+    for (ClusterNode node : nodes.all()) {
       if (node.fatalErrorCount() > 0 && !disksFailed) {
         violations.add(
             "node %d had a fatal error, although no disk had failed".formatted(node.id()));
       }
     }
+    nodes.failures().forEach(failure -> violations.add("a node failed: " + failure));
   }
 
   private Map<Anomaly, Integer> anomalies() {
@@ -272,12 +287,12 @@ public final class Simulation {
             .toList());
     features.limitHeaps();
     cluster.addTopicConfigs(features::ofTopic);
-    cluster.network.tap(coverage);
+    cluster.tap(coverage);
     if (plan.faults.containsKey(FaultKind.THROW)) {
-      cluster.network.closeInsteadOfSending(new FailedRequests(cluster));
+      cluster.closeInsteadOfSending(new FailedRequests(cluster));
     }
     parameters.applyTo(cluster);
-    cluster.network.tap(new HighWatermarkPropagation(cluster.brokers(), violations));
+    cluster.tap(new HighWatermarkPropagation(cluster.brokers(), violations));
     SeededRandomness shards = cluster.randomness("shards");
     int maxShards = coverage.addIf(Feature.SHARDS, shards.chance(PERCENT_SHARDED)) ? MAX_SHARDS : 1;
     for (ClusterNode node : cluster.all()) {
@@ -291,6 +306,9 @@ public final class Simulation {
     cluster.startAll();
     features.setRates();
     features.denyOneTopic(violations);
+    if (coverage.addIf(Feature.LINK, hasLink())) {
+      link = new LinkSetup(cluster, checks, violations, parameters, nodeConfigs);
+    }
     drawn.createOffsetsTopic();
     RunParameters.delayNewTopics(cluster);
     createMainTopic();
@@ -349,6 +367,12 @@ public final class Simulation {
                 DrawnTopics.NAMES,
                 violations)
             : null;
+    if (link != null) {
+      List<String> mirrored = new ArrayList<>(DrawnTopics.NAMES);
+      mirrored.addAll(List.of(TOPIC, TransactionHistory.TOPIC, ClusterChecks.UNSAFE_TOPIC));
+      link.mirror(mirrored);
+      link.startFaults(plan, TOPIC, parameters.syncs());
+    }
     FaultMix faults = runFaults(load);
     if (operator != null) {
       operator.stop();
@@ -375,6 +399,9 @@ public final class Simulation {
     }
     comparison.verify(end);
     checks.checkWholeLogs(true);
+    if (link != null) {
+      link.verify(end);
+    }
     end.verifyFramesAreReleased();
   }
 
@@ -414,6 +441,9 @@ public final class Simulation {
     load.abandonOnePartition();
     unused = cluster.scheduler.runUntil(this::hasViolations, remainingMs);
     faults.stop();
+    if (link != null) {
+      link.quiesce();
+    }
     unused =
         cluster.scheduler.runUntil(
             () -> hasViolations() || !faults.repeatsExceptions(), REPEAT_LIMIT_MS);
@@ -453,9 +483,12 @@ public final class Simulation {
   }
 
   private void compareLogsPeriodically() {
-    checks.compareLogs();
-    if (++comparisons % WHOLE_LOGS_EVERY == 0) {
-      checks.checkWholeLogs(false);
+    comparisons++;
+    for (ClusterChecks one : link == null ? List.of(checks) : List.of(checks, link.checks())) {
+      one.compareLogs();
+      if (comparisons % WHOLE_LOGS_EVERY == 0) {
+        one.checkWholeLogs(false);
+      }
     }
     Scheduler.Event unused =
         cluster.scheduler.after(

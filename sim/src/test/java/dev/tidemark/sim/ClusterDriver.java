@@ -85,6 +85,11 @@ final class ClusterDriver {
   }
 
   ClusterDriver(long seed, int count, Map<String, String> settings) throws IOException {
+    this(new SimulatedCluster(seed, null), count, settings);
+  }
+
+  private ClusterDriver(SimulatedCluster empty, int count, Map<String, String> settings)
+      throws IOException {
     List<String> roles = new ArrayList<>(Collections.nCopies(count, "broker"));
     roles.add("controller");
     List<Map<String, String>> configs = new ArrayList<>();
@@ -94,9 +99,18 @@ final class ClusterDriver {
       config.put("broker.rack", "rack-" + id);
       configs.add(config);
     }
-    cluster = new SimulatedCluster(seed, null).formatted(roles, configs).startAll();
+    cluster = empty.formatted(roles, configs).startAll();
     controller = cluster.node(roles.size());
     client = cluster.newMachine("driver").newShard("client");
+  }
+
+  /** Starts a second cluster in the same network. */
+  ClusterDriver second(int count, Map<String, String> settings) throws IOException {
+    return new ClusterDriver(cluster.second(), count, settings);
+  }
+
+  SimulatedCluster cluster() {
+    return cluster;
   }
 
   List<String> heldFrames() {
@@ -309,7 +323,7 @@ final class ClusterDriver {
     return Errors.forCode(((UpdateFeaturesResponseData) callController(request)).errorCode());
   }
 
-  private ApiMessage callController(ApiMessage request) {
+  ApiMessage callController(ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     SimulatedCluster.Sent sent =
         cluster.send(
@@ -437,7 +451,7 @@ final class ClusterDriver {
         topic, acks, timeoutMs, MemoryRecords.withRecords(Compression.NONE, records));
   }
 
-  private static ProduceRequestData produceRequest(
+  static ProduceRequestData produceRequest(
       String topic, int acks, int timeoutMs, MemoryRecords records) {
     ProduceRequestData data =
         new ProduceRequestData().setAcks((short) acks).setTimeoutMs(timeoutMs);

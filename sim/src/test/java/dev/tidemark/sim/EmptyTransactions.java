@@ -15,9 +15,7 @@ final class EmptyTransactions {
 
   /** Returns once the decision is committed; the marker for partition 0 may follow later. */
   static void commit(ClusterDriver cluster, String topic) {
-    var init =
-        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(60_000);
-    var producer = (InitProducerIdResponseData) call(cluster, init, 4);
+    var producer = initProducer(cluster);
     addPartition(cluster, producer, topic);
     var end =
         new EndTxnRequestData()
@@ -26,6 +24,12 @@ final class EmptyTransactions {
             .setProducerEpoch(producer.producerEpoch())
             .setCommitted(true);
     call(cluster, end, 3);
+  }
+
+  static InitProducerIdResponseData initProducer(ClusterDriver cluster) {
+    var init =
+        new InitProducerIdRequestData().setTransactionalId("id").setTransactionTimeoutMs(60_000);
+    return (InitProducerIdResponseData) call(cluster, init, 4);
   }
 
   /** Adds partition 0 to the transaction of the transactional id "id". */

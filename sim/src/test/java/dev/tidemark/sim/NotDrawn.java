@@ -29,6 +29,9 @@ final class NotDrawn {
               "The only group uses the consumer protocol, and its model assumes that offsets stay"),
           Map.entry("UpdateRaftVoter", "The checkers assume fixed nodes and addresses"),
           Map.entry("tidemark.leader.lease", "Off, it gives up a promise that is checked"),
+          Map.entry(
+              "tidemark.link.config.dir",
+              "The simulator gives each process its links' addresses itself"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(
               "segment.bytes",

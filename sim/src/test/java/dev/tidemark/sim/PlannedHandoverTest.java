@@ -74,7 +74,7 @@ class PlannedHandoverTest {
   @ParameterizedTest
   @EnumSource(Move.class)
   void losesNoAcksOneRecordWithASlowSuccessor(Move move) throws IOException {
-    stage.cluster.network.slow(ReplicaStage.host(1), ReplicaStage.host(2), 200);
+    stage.cluster.network.slow(stage.host(1), stage.host(2), 200);
     List<Write> writes = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       if (i == 20) {

@@ -39,10 +39,11 @@ class ModulesTest {
       call:      sasl tls
       http:      call sasl tls
       survey:    call contract
+      link:      . call config net sasl survey tls
       diagnosis: call contract http metrics survey
       records:   call http
       dashboard: call contract http records survey
-      node:      . call config dashboard diagnosis fs http metrics net records sasl tls
+      node:      . call config dashboard diagnosis fs http link metrics net records sasl tls
       """;
 
   private static final String CLI =
@@ -54,6 +55,7 @@ class ModulesTest {
       config:      common cluster
       feature:     common
       group:       common cluster
+      link:        common
       losttail:    common cluster
       node:        common
       quota:       common
@@ -67,8 +69,8 @@ class ModulesTest {
       failover:    common losttail
       health:      common cluster losttail
       verify:      common cluster health
-      .:           common acl backup broker config dev failover feature group health losttail node \
-                   quorum quota records topic transaction user verify
+      .:           common acl backup broker config dev failover feature group health link losttail \
+                   node quorum quota records topic transaction user verify
       """;
 
   private static final String SIM =

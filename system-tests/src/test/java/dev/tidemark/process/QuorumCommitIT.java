@@ -54,8 +54,8 @@ class QuorumCommitIT {
 
   @Test
   void aNewClusterHasTheFeatureLevel() {
-    assertThat(run("feature list").out()).containsPattern("tidemark.version +2 +2");
-    assertThat(run("feature upgrade").requireSuccess().out()).contains("level 2");
+    assertThat(run("feature list").out()).containsPattern("tidemark.version +3 +3");
+    assertThat(run("feature upgrade").requireSuccess().out()).contains("level 3");
   }
 
   @Test

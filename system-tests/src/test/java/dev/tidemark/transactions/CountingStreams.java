@@ -2,6 +2,7 @@ package dev.tidemark.transactions;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -15,11 +16,11 @@ import org.apache.kafka.streams.kstream.Produced;
  * A Kafka Streams application with {@code exactly_once_v2}. It counts records by key through a
  * repartition topic and a state store, and writes {@code KEY=COUNT} for every update.
  */
-final class CountingStreams implements AutoCloseable {
+public final class CountingStreams implements AutoCloseable {
   private final KafkaStreams streams;
   private volatile Throwable failure;
 
-  CountingStreams(String bootstrap, String source, String target, Path stateDirectory) {
+  public CountingStreams(Map<String, ?> client, String source, String target, Path stateDirectory) {
     StreamsBuilder topology = new StreamsBuilder();
     topology.stream(source, Consumed.with(Serdes.String(), Serdes.String()))
         .groupBy((key, value) -> key, Grouped.with(Serdes.String(), Serdes.String()))
@@ -28,7 +29,7 @@ final class CountingStreams implements AutoCloseable {
         .mapValues((key, count) -> key + "=" + count)
         .to(target, Produced.with(Serdes.String(), Serdes.String()));
     Properties config = new Properties();
-    config.put("bootstrap.servers", bootstrap);
+    config.putAll(client);
     config.put("application.id", target);
     config.put("processing.guarantee", "exactly_once_v2");
     config.put("statestore.cache.max.bytes", 0);
@@ -42,7 +43,7 @@ final class CountingStreams implements AutoCloseable {
     streams.start();
   }
 
-  void requireRunning() {
+  public void requireRunning() {
     if (failure != null) {
       throw new AssertionError("The Streams application has failed", failure);
     }

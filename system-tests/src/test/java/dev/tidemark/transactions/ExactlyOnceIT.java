@@ -101,7 +101,8 @@ class ExactlyOnceIT {
                   new StringSerializer(),
                   new StringSerializer());
           var output = committedReader(servers);
-          var counting = new CountingStreams(servers, "input", "streams", work);
+          var counting =
+              new CountingStreams(Map.of("bootstrap.servers", servers), "input", "streams", work);
           var spring = new SpringCopier(servers, "input", "spring")) {
         writer = input;
         reader = output;

@@ -67,6 +67,10 @@ final class ClusterLayout {
     return plan;
   }
 
+  String clusterId() {
+    return clusterId;
+  }
+
   Path root() {
     return root;
   }

@@ -297,6 +297,35 @@ public final class TidemarkCluster implements AutoCloseable {
     return history;
   }
 
+  // ---- links
+
+  String clusterId() {
+    return nodes.layout().clusterId();
+  }
+
+  /**
+   * Makes a mirror writable, as {@code link promote --force} does: what it lacks is lost. Returns
+   * when its partitions take writes.
+   *
+   * @throws IllegalArgumentException if the topic is not a mirror
+   */
+  public void promote(String topic) {
+    List<Integer> epochs =
+        IntStream.range(0, partitionCount(topic))
+            .mapToObj(index -> state(topic, index).leaderEpoch())
+            .toList();
+    run(() -> nodes.any().promote(topic));
+    for (int index = 0; index < epochs.size(); index++) {
+      int before = epochs.get(index);
+      PartitionState unused =
+          await(
+              topic,
+              index,
+              state ->
+                  state.leaderEpoch() > before && call(() -> view.areRunningReplicasInSync(state)));
+    }
+  }
+
   // ---- faults
 
   /**

@@ -49,6 +49,7 @@ public final class TidemarkClusterBuilder {
   private int port;
   private boolean inMemory;
   private @Nullable Path dataDir;
+  private @Nullable SourceLink link;
   private @Nullable List<String> users;
   private List<String> racks = List.of();
   private List<String> listeners = List.of();
@@ -184,6 +185,15 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
+  /**
+   * Mirrors all topics and group offsets of a running cluster, also those created later. Mirrors
+   * appear shortly after {@link #start}; {@link TidemarkCluster#await} waits for one.
+   */
+  public TidemarkClusterBuilder following(TidemarkCluster source) {
+    link = new SourceLink(source);
+    return this;
+  }
+
   /** Creates a topic with one replica per broker, up to three replicas. */
   public TidemarkClusterBuilder topic(String name, int partitions) {
     return topic(name, partitions, 0, Map.of());
@@ -225,9 +235,13 @@ public final class TidemarkClusterBuilder {
       Path dir = dataDir;
       Path root = dir == null ? createTempDir() : dir;
       requireUnused(root);
+      Map<String, String> configs = new LinkedHashMap<>(nodeConfigs);
+      if (link != null) {
+        configs.putAll(link.prepare(root));
+      }
       var plan =
           new ClusterLayout.Plan(
-              brokers, voters, combined, port, racks, listeners, Map.copyOf(nodeConfigs), users);
+              brokers, voters, combined, port, racks, listeners, Map.copyOf(configs), users);
       ClusterNodes nodes =
           new ClusterNodes(engine, new ClusterLayout(plan, root, engine), dir == null);
       TidemarkCluster cluster = new TidemarkCluster(nodes, initialTopics());
@@ -245,6 +259,9 @@ public final class TidemarkClusterBuilder {
           nodes.any().alterClusterConfig("min.insync.replicas", minIsr);
         }
         cluster.createInitialTopics();
+        if (link != null) {
+          link.create(nodes.any());
+        }
         return cluster;
       } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
         try {

@@ -344,7 +344,7 @@ public final class VirtualNetwork {
 
   /** Makes the sender of a matching frame close its connection instead of sending it. */
   public void closeInsteadOfSending(Predicate<SentFrame> frames) {
-    withheld = frames;
+    withheld = withheld.or(frames);
   }
 
   boolean withholds(SentFrame frame) {

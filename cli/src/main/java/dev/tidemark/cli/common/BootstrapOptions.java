@@ -1,11 +1,9 @@
 package dev.tidemark.cli.common;
 
 import dev.tidemark.config.InvalidConfigException;
-import dev.tidemark.config.Placeholders;
 import dev.tidemark.protocol.PrincipalField;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.config.ConfigFile;
-import dev.tidemark.server.config.ConfigProviders;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.tls.CheckedEngineFactory;
 import java.io.IOException;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -41,6 +38,23 @@ public final class BootstrapOptions {
   private @Nullable Caller caller;
   private @Nullable ServerAddress responding;
 
+  /**
+   * The options for a second cluster. The environment's defaults do not apply, since they would
+   * send the first cluster's credentials there.
+   */
+  public static BootstrapOptions ofOtherCluster(
+      @Nullable String servers, @Nullable String file, String option) throws CommandException {
+    BootstrapOptions other = new BootstrapOptions();
+    other.servers = servers;
+    other.commandConfig = file == null ? "" : file;
+    if (servers == null && !other.configs().containsKey("bootstrap.servers")) {
+      throw CommandException.usage(
+          "give --%sbootstrap-server, or --%scommand-config with a file that has bootstrap.servers"
+              .formatted(option, option));
+    }
+    return other;
+  }
+
   private static String variable(String name, String defaultValue) {
     String value = System.getenv(name);
     return value == null || value.isBlank() ? defaultValue : value;
@@ -56,23 +70,11 @@ public final class BootstrapOptions {
     return variable("TIDEMARK_BOOTSTRAP_SERVER", "localhost:9092");
   }
 
-  /**
-   * Loads {@code --command-config}. Producer and consumer configs are dropped, because they would
-   * override a command's own options.
-   */
   private Map<String, String> configs() throws CommandException {
     if (configs == null) {
       String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
       try {
-        Map<String, String> read =
-            file.isEmpty() ? new HashMap<>() : ConfigFile.read(Path.of(file), Map.of());
-        read.keySet()
-            .removeIf(
-                key ->
-                    !key.matches("(ssl|sasl)\\..*")
-                        && !Placeholders.isProviderKey(key)
-                        && !AdminClientConfig.configNames().contains(key));
-        configs = ConfigProviders.resolveAll(read);
+        configs = file.isEmpty() ? Map.of() : ConfigFile.readClient(Path.of(file));
       } catch (IOException e) {
         throw CommandException.failed("--command-config: " + FailureText.of(e));
       } catch (InvalidConfigException e) {

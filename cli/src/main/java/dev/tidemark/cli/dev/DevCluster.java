@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -59,6 +58,7 @@ public final class DevCluster {
       int httpPort,
       Path dir,
       DevSecurity security,
+      Map<String, String> further,
       @Nullable EphemeralDirectory tempDir)
       throws CommandException {
     requireAll(brokers, dir);
@@ -71,6 +71,7 @@ public final class DevCluster {
     } catch (IOException e) {
       throw BrokerRun.failed(e, true);
     }
+    nodes.forEach(node -> node.configs().putAll(further));
     BrokerRun run = BrokerRun.start(nodes, voting.count(), tempDir);
     if (isNew && brokers == 2) {
       lowerMinIsr(run.ports().get(0), security);
@@ -153,15 +154,11 @@ public final class DevCluster {
 
   /** Sets min ISR to 1. With two replicas and min ISR 2, every write would need both brokers. */
   private static void lowerMinIsr(int port, DevSecurity security) {
-    Properties client = new Properties();
-    client.putAll(security.adminConfigs());
-    client.setProperty("bootstrap.servers", DevRun.HOST + ":" + port);
-    client.setProperty("enable.metrics.push", "false");
     AlterConfigOp one =
         new AlterConfigOp(
             new ConfigEntry(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "1"),
             AlterConfigOp.OpType.SET);
-    try (Admin admin = Admin.create(client)) {
+    try (Admin admin = Admin.create(security.adminProperties(port))) {
       admin
           .incrementalAlterConfigs(
               Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(one)))

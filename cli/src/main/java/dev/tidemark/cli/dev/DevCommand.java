@@ -61,8 +61,16 @@ public final class DevCommand implements Callable<Integer> {
           "Require TLS, SCRAM authentication and ACLs. Creates a certificate, users and their client configs in the data directory, by default tidemark/dev-secure.")
   boolean secure;
 
+  @Option(
+      names = "--follow",
+      paramLabel = "SOURCE",
+      description =
+          "Mirror all topics and group offsets of another cluster: HOST:PORT, or a client's properties file with bootstrap.servers.")
+  @Nullable String follow;
+
   @Override
   public Integer call() throws CommandException {
-    return DevRun.run(new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure));
+    return DevRun.run(
+        new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure, follow));
   }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokers the number of brokers, on consecutive ports from {@code port}
  * @param voters how many of them are voters; null for the stored number, or one
  * @param secure whether to enable TLS, SCRAM users and ACLs
+ * @param follow the source to mirror, as addresses or a properties file; null for none
  */
 public record DevOptions(
     int port,
@@ -21,7 +22,8 @@ public record DevOptions(
     boolean ephemeral,
     int brokers,
     @Nullable Integer voters,
-    boolean secure) {
+    boolean secure,
+    @Nullable String follow) {
   static final int DEFAULT_PORT = 9092;
 
   /** Parses the common options without picocli. Returns null for any other option or syntax. */
@@ -48,6 +50,6 @@ public record DevOptions(
         return null;
       }
     }
-    return new DevOptions(port, null, dataDir, ephemeral, brokers, null, false);
+    return new DevOptions(port, null, dataDir, ephemeral, brokers, null, false, null);
   }
 }

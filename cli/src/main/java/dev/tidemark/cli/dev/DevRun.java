@@ -61,14 +61,19 @@ public final class DevRun {
     Path dir;
     DevSecurity security;
     BrokerRun run;
+    DevLink link;
     try {
       dir = tempDir == null ? persistentDir(options) : tempDir.path();
       security = DevSecurity.of(options.secure(), dir);
+      link = options.follow() == null ? null : DevLink.to(options.follow(), dir);
       run = start(options, dir, security, tempDir);
     } finally {
       if (tempDir != null) {
         tempDir.onStartupEnded();
       }
+    }
+    if (link != null) {
+      link.create(security.adminProperties(run.ports().get(0)));
     }
     printReady(run.ports(), dir, security);
     DevHttp.announce(run.nodes(), security);
@@ -92,8 +97,9 @@ public final class DevRun {
       DevOptions options, Path dir, DevSecurity security, @Nullable EphemeralDirectory tempDir)
       throws CommandException {
     if (options.brokers() == 1 && !options.secure() && !DevCluster.existsIn(dir)) {
-      return BrokerRun.start(
-          configs(options.port(), DevHttp.firstPort(options), dir), true, tempDir);
+      Map<String, String> configs = configs(options.port(), DevHttp.firstPort(options), dir);
+      configs.putAll(DevLink.brokerConfigs(options, dir));
+      return BrokerRun.start(configs, true, tempDir);
     }
     if (Files.exists(dir.resolve(LogDirIdentity.FILE))) {
       throw CommandException.failed(
@@ -107,6 +113,7 @@ public final class DevRun {
         DevHttp.firstPort(options),
         dir,
         security,
+        DevLink.brokerConfigs(options, dir),
         tempDir);
   }
 

@@ -73,9 +73,18 @@ final class DevSecurity {
     return new NodeStart(nodeConfigs, isController ? files.withUsers(format) : format);
   }
 
-  /** Returns the super user's client configs; empty without security. */
+  /** The security configs of a client that has all rights. */
   Map<String, String> adminConfigs() {
     return files == null ? Map.of() : files.clientConfigs(LocalSecurity.ADMIN);
+  }
+
+  /** With the address of a broker. */
+  Properties adminProperties(int port) {
+    Properties client = new Properties();
+    client.putAll(adminConfigs());
+    client.setProperty("bootstrap.servers", DevRun.HOST + ":" + port);
+    client.setProperty("enable.metrics.push", "false");
+    return client;
   }
 
   /**

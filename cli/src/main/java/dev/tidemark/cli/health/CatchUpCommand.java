@@ -8,6 +8,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.SizeConverter;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.server.contract.PartitionFacts;

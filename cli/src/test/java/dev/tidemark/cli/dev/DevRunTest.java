@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,8 @@ class DevRunTest {
     for (int id = 1; id <= 3; id++) {
       write(folder.resolve("broker-" + id).resolve("meta.properties"), "version=1\n");
     }
-    assertThatThrownBy(() -> DevCluster.start(brokers, null, 0, 0, folder, DevSecurity.NONE, null))
+    assertThatThrownBy(
+            () -> DevCluster.start(brokers, null, 0, 0, folder, DevSecurity.NONE, Map.of(), null))
         .isInstanceOf(CommandException.class)
         .hasMessage(
             "%s holds a cluster of 3 brokers and cannot be started with %d; use --brokers 3, or choose another directory with --data-dir",

@@ -48,7 +48,8 @@ class SurveyDecisionsTest {
             0,
             false,
             null,
-            log);
+            log,
+            null);
     var summary =
         new LeaderSummary(
             0, Throughput.ZERO, new CommitLatency(1, p99Ms, p99Ms, 1, 1), List.of(), List.of());
@@ -69,6 +70,7 @@ class SurveyDecisionsTest {
                 summary,
                 List.of(replica),
                 false,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(),

@@ -5,6 +5,8 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.TopicLink;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -48,7 +50,12 @@ final class ConfigAccessRules {
     return new Filter<>(request, AlterConfigsResponseData.class)
         .remove(
             resources,
-            one -> check(caller, ALTER_CONFIGS, one.resourceType(), one.resourceName()),
+            one ->
+                checkAlteration(
+                    caller,
+                    one.resourceType(),
+                    one.resourceName(),
+                    one.configs().stream().map(config -> config.name())),
             (response, one, error) ->
                 response.setResponses(
                     Filter.plus(
@@ -66,7 +73,12 @@ final class ConfigAccessRules {
     return new Filter<>(request, IncrementalAlterConfigsResponseData.class)
         .remove(
             resources,
-            one -> check(caller, ALTER_CONFIGS, one.resourceType(), one.resourceName()),
+            one ->
+                checkAlteration(
+                    caller,
+                    one.resourceType(),
+                    one.resourceName(),
+                    one.configs().stream().map(config -> config.name())),
             (response, one, error) ->
                 response.setResponses(
                     Filter.plus(
@@ -77,6 +89,22 @@ final class ConfigAccessRules {
                             .setErrorCode(error.code())
                             .setErrorMessage(error.message()))))
         .admitIfAny(resources);
+  }
+
+  private static Errors checkAlteration(
+      Permissions caller, byte type, String name, Stream<String> keys) {
+    Errors error = check(caller, ALTER_CONFIGS, type, name);
+    return error == Errors.NONE ? checkLink(caller, keys.anyMatch(TopicLink::isLinkKey)) : error;
+  }
+
+  /**
+   * A link reads with its own credentials, so a right on one topic name must not be enough to
+   * direct it.
+   */
+  static Errors checkLink(Permissions caller, boolean affectsLink) {
+    return affectsLink
+        ? caller.check(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+        : Errors.NONE;
   }
 
   private static Errors check(Permissions caller, AclOperation operation, byte type, String name) {

@@ -10,6 +10,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.RequestedKeys;
+import dev.tidemark.protocol.TopicLink;
 import java.util.ArrayList;
 import java.util.Collection;
 import org.apache.kafka.common.Uuid;
@@ -38,7 +39,7 @@ final class TopicRules {
         .amend(response -> response.topics().forEach(topic -> hideConfigs(topic, caller)))
         .remove(
             topics,
-            topic -> mayCreateAll ? Errors.NONE : caller.check(CREATE, TOPIC, topic.name()),
+            topic -> checkCreation(topic, caller, mayCreateAll),
             (response, topic, error) ->
                 response
                     .topics()
@@ -48,6 +49,22 @@ final class TopicRules {
                             .setErrorCode(error.code())
                             .setErrorMessage("Authorization failed.")))
         .admitIfAny(topics);
+  }
+
+  private static Errors checkCreation(
+      CreateTopicsRequestData.CreatableTopic topic, Permissions caller, boolean mayCreateAll) {
+    Errors error = mayCreateAll ? Errors.NONE : caller.check(CREATE, TOPIC, topic.name());
+    return error == Errors.NONE
+        ? ConfigAccessRules.checkLink(
+            caller, topic.configs().stream().anyMatch(one -> TopicLink.isLinkKey(one.name())))
+        : error;
+  }
+
+  private static Errors checkAddition(String topic, Permissions caller) {
+    Errors error = caller.check(ALTER, TOPIC, topic);
+    return error == Errors.NONE
+        ? ConfigAccessRules.checkLink(caller, TopicLink.of(caller.topicConfigs(topic)).isMirror())
+        : error;
   }
 
   private static void hideConfigs(CreatableTopicResult topic, Permissions caller) {
@@ -128,7 +145,7 @@ final class TopicRules {
     return new Filter<>(request, CreatePartitionsResponseData.class)
         .remove(
             topics,
-            topic -> caller.check(ALTER, TOPIC, topic.name()),
+            topic -> checkAddition(topic.name(), caller),
             (response, topic, error) ->
                 response.setResults(
                     Filter.plus(

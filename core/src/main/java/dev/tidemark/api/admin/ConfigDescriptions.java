@@ -158,7 +158,15 @@ public final class ConfigDescriptions {
         all.add(new ConfigDescription(key, levels, false).describe(detail));
       }
     }
-    all.add(lease().describe(detail));
+    all.add(
+        ownKey(
+                SupportedConfigs.TIDEMARK_LEADER_LEASE,
+                "Whether leaders serve only under a lease from the controller.")
+            .describe(detail));
+    ConfigDefinition<String> linkDir = SupportedConfigs.TIDEMARK_LINK_CONFIG_DIR;
+    if (!effective.ofBroker(view.image(), linkDir.name()).isEmpty()) {
+      all.add(ownKey(linkDir, "The directory with the files of links.").describe(detail));
+    }
     Set<String> unknown = new TreeSet<>(dynamic(ConfigResource.Type.BROKER, "").keySet());
     unknown.addAll(dynamic(ConfigResource.Type.BROKER, Integer.toString(nodeId)).keySet());
     all.forEach(known -> unknown.remove(known.name()));
@@ -202,20 +210,15 @@ public final class ConfigDescriptions {
   }
 
   /**
-   * Describes the leader lease config, which Kafka does not have. {@code tidemark contract} reads
-   * it to decide whether it can promise a single writer.
+   * Describes a config that Kafka does not have, and that {@code contract} or {@code link} reads.
    */
-  private ConfigDescription lease() {
-    String name = SupportedConfigs.TIDEMARK_LEADER_LEASE.name();
-    String byDefault = String.valueOf(SupportedConfigs.TIDEMARK_LEADER_LEASE.defaultValue());
+  private ConfigDescription ownKey(ConfigDefinition<?> config, String documentation) {
+    String name = config.name();
+    String byDefault = String.valueOf(config.defaultValue());
     ConfigKey key =
         new ConfigDef()
             .define(
-                name,
-                ConfigDef.Type.STRING,
-                byDefault,
-                ConfigDef.Importance.MEDIUM,
-                "Whether leaders serve only under a lease from the controller.")
+                name, ConfigDef.Type.STRING, byDefault, ConfigDef.Importance.MEDIUM, documentation)
             .configKeys()
             .values()
             .iterator()

@@ -1,6 +1,5 @@
 package dev.tidemark.api.group;
 
-import dev.tidemark.api.RegexLimit;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
@@ -8,6 +7,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.RegexLimit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 

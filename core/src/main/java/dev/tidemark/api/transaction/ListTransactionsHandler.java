@@ -2,12 +2,12 @@ package dev.tidemark.api.transaction;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import dev.tidemark.api.RegexLimit;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.network.Steps;
+import dev.tidemark.protocol.RegexLimit;
 import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.Iterator;

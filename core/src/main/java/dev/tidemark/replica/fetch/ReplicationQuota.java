@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
  * are counted after the transfer, so the rate can exceed the limit temporarily, but not on average.
  * Shared by the data shards; callers pass the time.
  */
-final class ReplicationQuota {
+public final class ReplicationQuota {
   /** No limit. */
   static final long UNBOUNDED = Long.MAX_VALUE;
 
@@ -26,17 +26,17 @@ final class ReplicationQuota {
   private volatile long bytesPerSecond = UNBOUNDED;
   private long totalBytes;
 
-  ReplicationQuota(QuotaWindow window) {
+  public ReplicationQuota(QuotaWindow window) {
     this.window = window;
   }
 
   /** Sets the limit, 0 or more. Bytes that were already recorded still count. */
-  synchronized void bytesPerSecond(long limit) {
+  public synchronized void bytesPerSecond(long limit) {
     bytesPerSecond = limit;
   }
 
   /** Counts transferred bytes. */
-  synchronized void record(long nowMs, long bytes) {
+  public synchronized void record(long nowMs, long bytes) {
     expire(nowMs);
     Span newest = spans.peekLast();
     if (newest == null || nowMs - newest.startMs >= window.spanMs()) {
@@ -62,7 +62,7 @@ final class ReplicationQuota {
   }
 
   /** How long the quota stays exceeded if no more bytes are recorded; 0 if it is not exceeded. */
-  synchronized long throttleTimeMs(long nowMs) {
+  public synchronized long throttleTimeMs(long nowMs) {
     if (bytesPerSecond == UNBOUNDED) {
       return 0;
     }

@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Callers that connect to other nodes with this node's own credentials. Thread-safe. */
 public final class NodeCallers implements AutoCloseable {
+  private static final String BROKER_MECHANISM = "sasl.mechanism.inter.broker.protocol";
+
   private final BrokerConfig config;
   private final Map<String, Caller> byListener = new ConcurrentHashMap<>();
 
@@ -17,7 +19,17 @@ public final class NodeCallers implements AutoCloseable {
 
   /** The caller for the inter-broker listener. */
   public Caller brokers() {
-    return of(config.cluster().interBrokerListener(), "sasl.mechanism.inter.broker.protocol");
+    return brokers(config.cluster().interBrokerListener());
+  }
+
+  /** The caller for a listener of brokers. A standalone node may have no inter-broker listener. */
+  public Caller brokers(String listener) {
+    return of(listener, BROKER_MECHANISM);
+  }
+
+  /** The security configs of a Kafka client that connects like {@link #brokers(String)}. */
+  public Map<String, String> brokerClientConfigs(String listener) {
+    return clientConfigs(listener, BROKER_MECHANISM);
   }
 
   /** The caller for the controller listener. */

@@ -1,6 +1,7 @@
 package dev.tidemark.server.config;
 
 import dev.tidemark.config.EditedText;
+import dev.tidemark.config.Placeholders;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /** Reads a server.properties file. */
 public final class ConfigFile {
@@ -23,6 +25,23 @@ public final class ConfigFile {
     Map<String, String> configs = values(entries(path, warning -> {}));
     configs.putAll(overrides);
     return configs;
+  }
+
+  /**
+   * Returns a client's connection configs, with placeholders resolved. Producer and consumer
+   * configs are dropped, because they would override the caller's own.
+   *
+   * @throws dev.tidemark.config.InvalidConfigException if a placeholder cannot be resolved
+   */
+  public static Map<String, String> readClient(Path path) throws IOException {
+    Map<String, String> read = read(path, Map.of());
+    read.keySet()
+        .removeIf(
+            key ->
+                !key.matches("(ssl|sasl)\\..*")
+                    && !Placeholders.isProviderKey(key)
+                    && !AdminClientConfig.configNames().contains(key));
+    return ConfigProviders.resolveAll(read);
   }
 
   public static Map<String, String> values(Map<String, ConfigEntry> entries) {

@@ -64,6 +64,9 @@ public record Contract(
                 "acks=1",
                 "A record is acknowledged while only the leader has it."),
             acksAll(rules, smallest, warnings));
+    if (rules.link().isMirror()) {
+      return MirrorContract.of(topic, rules, durability, partitions, warnings);
+    }
     return new Contract(
         topic,
         durability,

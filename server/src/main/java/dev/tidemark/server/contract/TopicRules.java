@@ -1,6 +1,7 @@
 package dev.tidemark.server.contract;
 
 import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.protocol.TopicLink;
 import java.util.List;
 import java.util.Map;
 
@@ -16,7 +17,8 @@ public record TopicRules(
     boolean uncleanElection,
     boolean syncs,
     long maxStalenessMs,
-    boolean confirmByRound) {
+    boolean confirmByRound,
+    TopicLink link) {
   static final String MIN_ISR = "min.insync.replicas";
   static final String SLACK = "tidemark.commit.slack";
   static final String UNCLEAN = "unclean.leader.election.enable";
@@ -24,7 +26,15 @@ public record TopicRules(
 
   /** The keys that {@link #of} reads. */
   public static final List<String> KEYS =
-      List.of(MIN_ISR, SLACK, UNCLEAN, FLUSH, ReadConfig.MAX_STALENESS_MS, ReadConfig.CONFIRM);
+      List.of(
+          MIN_ISR,
+          SLACK,
+          UNCLEAN,
+          FLUSH,
+          ReadConfig.MAX_STALENESS_MS,
+          ReadConfig.CONFIRM,
+          TopicLink.NAME,
+          TopicLink.STATE);
 
   /** Parses a topic's effective configs, which include the defaults of cluster and broker. */
   public static TopicRules of(Map<String, String> configs) {
@@ -34,7 +44,8 @@ public record TopicRules(
         Boolean.parseBoolean(configs.getOrDefault(UNCLEAN, "false").strip()),
         configs.getOrDefault(FLUSH, "").strip().equals("1"),
         Long.parseLong(configs.getOrDefault(ReadConfig.MAX_STALENESS_MS, "-1").strip()),
-        configs.getOrDefault(ReadConfig.CONFIRM, "").strip().equals("round"));
+        configs.getOrDefault(ReadConfig.CONFIRM, "").strip().equals("round"),
+        TopicLink.of(configs));
   }
 
   /**

@@ -77,6 +77,7 @@ public final class Doctor {
     LostTailChecks.run(lostTails, found);
     hanging.forEach(one -> found.add(Observation.of(hanging(one)).in(one.topic()).grouped()));
     TopicChecks.checkIsrs(survey, found);
+    LinkChecks.run(survey, found);
     found.addAll(risks);
     survey.snapshots().forEach(snapshot -> ReplicationChecks.checkProgress(snapshot, found));
 

@@ -1,6 +1,8 @@
 package dev.tidemark.server.metrics;
 
 import dev.tidemark.group.GroupStatus;
+import dev.tidemark.link.MirrorStatus;
+import dev.tidemark.link.SyncStatus;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.quorum.QuorumMetrics;
@@ -44,9 +46,35 @@ public final class ReplicationMetrics {
             replica.highWatermark() - replica.lastStableOffset());
         addLeader(scrape, labels, replica.leader());
       }
+      if (replica.mirror() != null) {
+        addMirror(scrape, labels, replica.highWatermark(), replica.mirror());
+      }
+    }
+    for (SyncStatus sync : snapshot.links()) {
+      Labels labels = Labels.of("link", sync.link());
+      scrape.gauge("tidemark_link_sync_problems", labels, sync.problems().size());
+      if (sync.offsetsAgeMs() >= 0) {
+        scrape.gauge(
+            "tidemark_link_offsets_age_seconds", labels, sync.offsetsAgeMs() / MS_PER_SECOND);
+      }
     }
     if (!snapshot.groups().isEmpty()) {
       addGroups(scrape, snapshot);
+    }
+  }
+
+  private static void addMirror(
+      Scrape scrape, Labels partition, long highWatermark, MirrorStatus mirror) {
+    Labels labels = partition.add("link", mirror.link());
+    scrape.gauge("tidemark_link_copying", labels, mirror.problem() == null ? 1 : 0);
+    if (mirror.sourceHighWatermark() >= 0) {
+      scrape.gauge(
+          "tidemark_link_lag_offsets",
+          labels,
+          Math.max(0, mirror.sourceHighWatermark() - highWatermark));
+    }
+    if (mirror.lagMs() >= 0) {
+      scrape.gauge("tidemark_link_lag_seconds", labels, mirror.lagMs() / MS_PER_SECOND);
     }
   }
 

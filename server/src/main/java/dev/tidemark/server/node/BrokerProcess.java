@@ -96,6 +96,7 @@ public final class BrokerProcess {
   private final ProcessProbe probe;
   private final NodeMonitoring monitoring;
   private final NodeSasl sasl;
+  private final NodeLinks links;
   private @Nullable NodeHttp http;
   private volatile @Nullable Broker broker;
   private boolean controlledShutdownStarted;
@@ -108,6 +109,7 @@ public final class BrokerProcess {
     this.embedding = embedding;
     this.tls = new NodeTls(config); // first, because it may reject the configs
     this.callers = new NodeCallers(config);
+    this.links = new NodeLinks(config);
     this.files = new OpenFiles(embedding);
     // The testkit's network and clock hooks support only one data shard.
     int shards =
@@ -259,7 +261,8 @@ public final class BrokerProcess {
             this::onDiskFailure,
             BootId.withMounts(embedding.bootId(), logDirs.stream().map(Directory::path).toList()),
             new NodeControls(new JdkLogLevels(), sockets.bounds()),
-            sasl.authenticating(sockets.dialers(), dataShards, controlShard));
+            sasl.authenticating(sockets.dialers(), dataShards, controlShard)
+                .withLinks(links.dialers(sockets, sasl, dataShards)));
     sasl.protect(started, dataShards, controlShard);
     sockets.bind(started);
     broker = started;
@@ -291,6 +294,7 @@ public final class BrokerProcess {
                 isBroker
                     ? started.metrics(0).notServingReason()
                     : started.controllerMetrics().notReadyReason()));
+    links.start(started, sockets, callers, control);
     monitoring.refreshJmx();
   }
 
@@ -425,6 +429,7 @@ public final class BrokerProcess {
    */
   public void stop() throws IOException, InterruptedException {
     List<StopStep> steps = new ArrayList<>();
+    steps.add(links::close);
     steps.add(this::controlledShutdown);
     if (http != null) {
       steps.add(http::closeClients);
@@ -496,6 +501,7 @@ public final class BrokerProcess {
   public void kill() throws IOException, InterruptedException {
     crash();
     List<StopStep> steps = new ArrayList<>();
+    steps.add(links::close);
     NodeNetwork sockets = network;
     if (sockets != null) {
       steps.add(sockets::closeClients);

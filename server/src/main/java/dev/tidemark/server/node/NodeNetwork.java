@@ -124,6 +124,16 @@ final class NodeNetwork {
     return created;
   }
 
+  /**
+   * One dialer per data shard for the sources of links, whose failures say nothing of this cluster.
+   */
+  List<NettyDialer> linkDialers() {
+    List<NettyDialer> created =
+        networks(data, limits.forResponses()).stream().map(NettyDialer::new).toList();
+    dialers.addAll(created);
+    return created;
+  }
+
   private List<ShardNetwork> networks(List<NettyShard> shards, NetworkConfig networkLimits) {
     List<ShardNetwork> networks = ShardNetwork.across(shards, networkLimits);
     others.addAll(networks);

@@ -108,7 +108,7 @@ final class NodeSasl {
         plain.probe());
   }
 
-  private Dialer authenticating(Dialer plain, @Nullable SaslLogin login, Shard shard) {
+  Dialer authenticating(Dialer plain, @Nullable SaslLogin login, Shard shard) {
     return login == null
         ? plain
         : new SaslDialer(plain, login, new ShardBackground(shard, pool), shard.clock());

@@ -8,6 +8,7 @@ import dev.tidemark.protocol.SaslLogin;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -15,6 +16,8 @@ import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.internals.SecurityManagerCompatibility;
 import org.apache.kafka.common.security.JaasContext;
@@ -60,6 +63,38 @@ public final class SaslLogins {
       requireEnabled(listener, key, mechanism);
     }
     return ofNode(listener, mechanism);
+  }
+
+  /** The login that a Kafka client with these configs would use. */
+  public static SaslLogin ofClient(Map<String, String> configs) {
+    return prepareClient(configs).get();
+  }
+
+  /** Validates a client's configs, with errors that quote no secret, and returns what logs in. */
+  public static Supplier<SaslLogin> prepareClient(Map<String, String> configs) {
+    String mechanism = configs.getOrDefault(SaslConfigs.SASL_MECHANISM, "");
+    if (!mechanism.equals(PLAIN)
+        && !mechanism.equals(OAUTHBEARER)
+        && !ScramMechanism.isScram(mechanism)) {
+      throw InvalidConfigException.of(
+          SaslConfigs.SASL_MECHANISM,
+          mechanism,
+          "must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+    }
+    Map<String, Object> values;
+    try {
+      values = new ConfigDef().withClientSaslSupport().parse(configs);
+    } catch (ConfigException e) {
+      throw new InvalidConfigException(String.valueOf(e.getMessage()));
+    }
+    JaasContext jaas =
+        JaasConfigs.load(
+            SaslConfigs.SASL_JAAS_CONFIG,
+            configs.get(SaslConfigs.SASL_JAAS_CONFIG),
+            List.of("KafkaClient"),
+            ListenerSaslConfig.loginModule(mechanism),
+            () -> JaasContext.loadClientContext(values));
+    return () -> login(mechanism, jaas, values);
   }
 
   private static void requireEnabled(ListenerSaslConfig listener, String key, String mechanism) {

@@ -149,7 +149,8 @@ public final class ClusterCalls {
             .formatted(ApiKeys.forId(request.apiKey()).name, String.join(", ", failures)));
   }
 
-  ApiMessage call(Node broker, ApiMessage request, int timeoutMs) throws IOException {
+  /** Sends a request to one broker, in the highest version that it supports. */
+  public ApiMessage call(Node broker, ApiMessage request, int timeoutMs) throws IOException {
     short version = versions(broker).latestUsableVersion(ApiKeys.forId(request.apiKey()));
     return caller.call(broker.host(), broker.port(), request, version, timeoutMs);
   }
@@ -166,12 +167,21 @@ public final class ClusterCalls {
     return response.errorCode() != Errors.SECURITY_DISABLED.code();
   }
 
-  boolean isTidemark() throws IOException {
+  public boolean isTidemark() throws IOException {
     return versions(preferred).supportedFeatures().containsKey("tidemark.version");
   }
 
   /** Returns the registered brokers by id; Kafka before 4.0 omits the fenced ones. */
   public List<Node> brokers() throws IOException {
+    if (versions(preferred).apiVersion(ApiKeys.DESCRIBE_CLUSTER) == null) { // before Kafka 2.8
+      brokers =
+          ((MetadataResponseData) any(metadataRequest(List.of()), TIMEOUT_MS))
+              .brokers().stream()
+                  .map(one -> new Node(one.nodeId(), one.host(), one.port(), one.rack()))
+                  .sorted(Comparator.comparingInt(Node::id))
+                  .toList();
+      return brokers;
+    }
     boolean listsFenced = versions(preferred).latestUsableVersion(ApiKeys.DESCRIBE_CLUSTER) >= 2;
     var response =
         (DescribeClusterResponseData)
@@ -226,7 +236,7 @@ public final class ClusterCalls {
   }
 
   /** Returns the effective configs by resource name, without topics that were deleted meanwhile. */
-  Map<String, Map<String, String>> configs(
+  public Map<String, Map<String, String>> configs(
       Node broker, ConfigResource.Type type, Collection<String> names, List<String> keys)
       throws IOException {
     var request = new DescribeConfigsRequestData();

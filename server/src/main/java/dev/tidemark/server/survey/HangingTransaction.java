@@ -115,7 +115,10 @@ public record HangingTransaction(
     for (ReplicationSnapshot snapshot : survey.snapshots()) {
       Map<String, TopicRequest> topics = new TreeMap<>();
       for (ReplicaStatus replica : snapshot.replicas()) {
-        if (replica.leader() != null && replica.lastStableOffset() < replica.highWatermark()) {
+        // The source's coordinators end the transactions in a mirror.
+        if (replica.leader() != null
+            && replica.mirror() == null
+            && replica.lastStableOffset() < replica.highWatermark()) {
           topics
               .computeIfAbsent(replica.topic(), name -> new TopicRequest().setName(name))
               .partitionIndexes()

@@ -89,7 +89,8 @@ public record Survey(
         List.of(
             "leader.replication.throttled.replicas",
             "follower.replication.throttled.replicas",
-            "cleanup.policy"));
+            "cleanup.policy",
+            "delete.retention.ms"));
     var configs =
         calls.configs(
             calls.preferred(),

@@ -103,6 +103,11 @@ public final class ListenerTls {
     }
   }
 
+  /** TLS for connections to another cluster. Throws {@link InvalidConfigException}. */
+  public static ListenerTls ofClient(String name, Map<String, String> configs) {
+    return new ListenerTls(name, "", configs, TlsCredentials.Use.CALL);
+  }
+
   /**
    * Secures a channel that this listener accepted.
    *
@@ -182,7 +187,7 @@ public final class ListenerTls {
   }
 
   /** Rereads the files and config providers; blocks. Changes apply to new connections. */
-  synchronized void reloadIfChanged() {
+  public synchronized void reloadIfChanged() {
     Map<String, Object> configs;
     try {
       configs = TlsCredentials.parse(texts);

@@ -116,7 +116,7 @@ public final class TlsErrors {
     return text + ". " + remedy;
   }
 
-  static String rootMessage(Throwable failure) {
+  public static String rootMessage(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -47,6 +48,11 @@ public final class ClientResponses implements Consumer<SentFrame> {
 
     /** The topic's {@code tidemark.read.max.staleness.ms}; negative without one. */
     long maxStalenessMs(LogId id);
+
+    /** Whether the models are those of a source, which the cluster follows with a delay. */
+    boolean areMirrors();
+
+    boolean isPredictable(TopicPartition partition);
   }
 
   private record Key(int connection, int correlationId) {}
@@ -260,7 +266,11 @@ public final class ClientResponses implements Consumer<SentFrame> {
     if (model != null) {
       Request request = exchange.request;
       // Records that were committed at the time of the request may have been lost since.
-      long endOffset = model.hasLostRecords() ? 0 : request.endOffsets.getOrDefault(model, 0L);
+      // A mirror lists its own offsets, which may be behind its source's.
+      boolean mayLack =
+          model.hasLostRecords()
+              || (models.areMirrors() && request.data instanceof ListOffsetsRequestData);
+      long endOffset = mayLack ? 0 : request.endOffsets.getOrDefault(model, 0L);
       check.accept(
           new ResponseRules(
               model,

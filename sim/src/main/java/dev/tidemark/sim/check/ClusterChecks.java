@@ -4,8 +4,10 @@ import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PurgeMark;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.sim.ClusterNode;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -43,6 +46,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
    */
   public static final String UNSAFE_TOPIC = "froth";
 
+  /** A topic that two clusters take over in turns. Its own workload checks it. */
+  public static final String SWAPPED_TOPIC = "wrack";
+
   private static final String METADATA = "__cluster_metadata-0";
 
   private final Violations violations;
@@ -56,7 +62,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private final RecoveredLogs recovered;
   private final Map<String, NodeTracker> byHost = new HashMap<>();
   private final Models models = new Models();
-  private final ClockSpread clocks = new ClockSpread();
+  private final ClockSpread clocks;
+  private final @Nullable ClusterChecks source;
   private final ClientResponses responses;
   private final MatchingLogs metadataLogs;
   private final VoterDisks voters;
@@ -66,7 +73,22 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private final Set<LogId> electedByOperator = new HashSet<>();
   private final List<LostTailEntry> deletedTails = new ArrayList<>();
 
+  /** The mirrors that are being promoted, and from then on have no model. */
+  private final Set<String> promoted = new HashSet<>();
+
   public ClusterChecks(Violations violations, TransactionHistory transactions) {
+    this(violations, transactions, null);
+  }
+
+  /** The checks of a second cluster, which judge its mirrors by this cluster's committed logs. */
+  public ClusterChecks forMirrors() {
+    return new ClusterChecks(violations, new TransactionHistory(violations), this);
+  }
+
+  private ClusterChecks(
+      Violations violations, TransactionHistory transactions, @Nullable ClusterChecks source) {
+    this.source = source;
+    this.clocks = source == null ? new ClockSpread() : source.clocks;
     this.transactions = transactions;
     this.violations = violations;
     this.metadata = new CommittedMetadata(violations, this::onPartition);
@@ -118,6 +140,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     }
 
     private void check(HostedReplica replica) {
+      if (!hasModel(replica.log().id().topic())) {
+        return;
+      }
       if (next == replicas.size() || replicas.get(next).replica != replica) {
         ReplicaTracker found = find(replica.log().id());
         if (found == null || found.replica != replica) {
@@ -190,10 +215,22 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
         LogId id = one.model.id;
         if (id.partition() == partition
             && (id.topicId().equals(topicId) || id.topic().equals(topic))) {
-          return one.model.committed;
+          return one.model.isUnpredictable() ? null : one.model.committed;
         }
       }
       return null;
+    }
+
+    @Override
+    public boolean areMirrors() {
+      return source != null;
+    }
+
+    @Override
+    public boolean isPredictable(TopicPartition partition) {
+      TopicImage topic = image().topics().getTopic(partition.topic());
+      return hasModel(topic.name())
+          && !modelOf(new LogId(topic.name(), partition.partition(), topic.id())).isUnpredictable();
     }
 
     @Override
@@ -208,7 +245,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
       byHost.put(node.host(), trackerOf(node));
       node.setObserver(this);
     }
-    cluster.network.tap(responses);
+    cluster.tap(responses);
   }
 
   public ReadChecks reads() {
@@ -218,11 +255,44 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private PartitionModel modelOf(LogId id) {
     PartitionModel partitionModel = partitionModels.get(id);
     if (partitionModel == null) {
-      partitionModel = new PartitionModel(id, violations, clocks);
+      TopicLink link = linkOf(id.topic());
+      if (source != null && link.isMirror()) {
+        LogId original = new LogId(id.topic(), id.partition(), link.origins().get(0));
+        partitionModel = new PartitionModel(id, source.modelOf(original), violations);
+      } else {
+        partitionModel = new PartitionModel(id, violations, clocks);
+        transactions.onNewLog(partitionModel.committed);
+      }
       partitionModels.put(id, partitionModel);
-      transactions.onNewLog(partitionModel.committed);
     }
     return partitionModel;
+  }
+
+  private boolean hasModel(String topic) {
+    return !topic.equals(SWAPPED_TOPIC) && !promoted.contains(topic);
+  }
+
+  /** Declares that a mirror is about to be promoted. */
+  public void expectPromotion(String topic) {
+    promoted.add(topic);
+    nodes
+        .values()
+        .forEach(node -> node.replicas.removeIf(one -> one.log.id().topic().equals(topic)));
+  }
+
+  public TopicLink linkOf(String topic) {
+    return LinkConfig.ofTopic(image(), topic);
+  }
+
+  /** Whether a fault has forged a record of the topic, here or at its source. */
+  public boolean isForged(String topic) {
+    return forgedTopics.contains(topic) || (source != null && source.isForged(topic));
+  }
+
+  private boolean mayDiffer(String topic) {
+    return isForged(topic)
+        || partitionModels.values().stream()
+            .anyMatch(one -> one.id.topic().equals(topic) && one.isUnpredictable());
   }
 
   /** Reports the start offset of each leader epoch of the partition to {@code history}. */
@@ -404,6 +474,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
         PartitionRegistration state = metadata.partition(one.log.id());
         CommittedLog model = one.model.committed;
         if (one.serves()
+            && !one.model.isUnpredictable()
+            && !(one.model.mirror != null && one.model.mayLoseRecords() && !ofAll)
             && state != null
             && Replicas.contains(state.isr, node.node.id())
             && (ofAll || model.isCompacted() || !model.spans().isEmpty())) {
@@ -421,8 +493,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
 
   private void compareLogs(NodeTracker node, NodeInsight insight) throws IOException {
     for (ReplicaDifference one : insight.differences()) {
-      if (one.state() != ReplicaDifference.State.UNREADABLE
-          && !forgedTopics.contains(one.topic())) {
+      if (one.state() != ReplicaDifference.State.UNREADABLE && !mayDiffer(one.topic())) {
         violations.add(
             Invariant.NO_DIFFERENCE, one.topic() + "-" + one.partition() + ": " + one.describe());
       }
@@ -436,7 +507,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     }
   }
 
-  MetadataImage image() {
+  /** The newest committed metadata on any node. */
+  public MetadataImage image() {
     return metadata.newest();
   }
 
@@ -538,6 +610,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   }
 
   private void onPartition(LogId id, PartitionRegistration registration) {
+    if (!hasModel(id.topic())) {
+      return;
+    }
     if (registration.hasLeader()
         && registration.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
       modelOf(id).onUncleanElection(registration.leaderEpoch);

@@ -293,7 +293,7 @@ final class CommittedLog {
     if (!isCompacted) {
       return false;
     }
-    boolean hasExpired = violations.nowMs() - one.committedAtMs + clocks.ms() >= deleteRetentionMs;
+    boolean hasExpired = hasExpired(one);
     if (one.batch.isControlBatch()) {
       return one.span == null || hasExpired;
     }
@@ -304,6 +304,11 @@ final class CommittedLog {
     return newest != null
         && (newest.offset() > record.offset()
             || (newest.offset() == record.offset() && record.value() == null && hasExpired));
+  }
+
+  /** Whether some broker may see the batch as older than {@code delete.retention.ms}. */
+  boolean hasExpired(CommittedBatch one) {
+    return violations.nowMs() - one.committedAtMs + clocks.ms() >= deleteRetentionMs;
   }
 
   /** The highest allowed log start offset. */

@@ -116,7 +116,17 @@ public enum Invariant {
   /** A replica's index has exactly the aborted transactions, and a response lists them in order. */
   ABORTED_LIST,
   /** Consume-transform-produce commits one output for each input that its group has consumed. */
-  EXACTLY_ONCE;
+  EXACTLY_ONCE,
+  /** A mirror commits only what its source has committed. */
+  MIRROR_PREFIX,
+  /** A mirror's leader epoch is above that of every batch in its log. */
+  EPOCH_ABOVE,
+  /** A planned promotion loses no acknowledged record. */
+  ONE_WRITER,
+  /** A forced promotion loses nothing older than the lag, and the old source lists what it lost. */
+  LOSS_ACCOUNTED,
+  /** A promoted log has no open transaction and no producer of its source. */
+  CLEAN_PRODUCERS;
 
   /** The name used in reports: lower case, with dashes. */
   public String word() {

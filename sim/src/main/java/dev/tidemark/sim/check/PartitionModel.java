@@ -27,9 +27,33 @@ final class PartitionModel {
   private int servingNode;
   private int servingEpoch = -1;
 
+  /** Null unless the partition is a mirror, whose {@link #committed} log is its source's. */
+  final @Nullable MirrorProgress mirror;
+
   PartitionModel(LogId id, Violations violations, ClockSpread clocks) {
     this.id = id;
     this.committed = new CommittedLog(id, violations, clocks);
+    this.mirror = null;
+  }
+
+  /** The model of a mirror of {@code source}. */
+  PartitionModel(LogId id, PartitionModel source, Violations violations) {
+    this.id = id;
+    this.committed = source.committed;
+    this.mirror = new MirrorProgress(committed, violations);
+  }
+
+  /** Whether a mirror is past a stated limit, so that its contents cannot be predicted. */
+  boolean isUnpredictable() {
+    return mirror != null && mirror.hasMissedPurge();
+  }
+
+  /** The offset below which every eligible replica must have the records. */
+  private long endOffset() {
+    if (mirror == null) {
+      return committed.endOffset();
+    }
+    return mayLoseRecords() ? 0 : mirror.endOffset();
   }
 
   /** Whether the injected faults can make this topic lose committed records. */
@@ -42,6 +66,9 @@ final class PartitionModel {
    * replica starts leading.
    */
   void onUncleanElection(int leaderEpoch) {
+    if (mirror != null) {
+      return;
+    }
     awaitsUncleanLeader |= mayLoseRecords() && leaderEpoch > uncleanEpoch;
     uncleanEpoch = mayLoseRecords() ? leaderEpoch : uncleanEpoch;
   }
@@ -59,6 +86,11 @@ final class PartitionModel {
 
   /** Applies a leader's high watermark; returns true if it extends the committed log. */
   boolean advance(int nodeId, ReplicaTracker leader, long highWatermark) {
+    if (mirror != null) {
+      committerId = nodeId;
+      committerEpoch = leader.leaderEpoch();
+      return mirror.advance(leader, highWatermark);
+    }
     if (leader.leaderEpoch() < uncleanEpoch && !awaitsUncleanLeader) {
       // A deposed leader that was the only member of its old ISR still advances its high watermark.
       leader.commits.read(leader.log.logStartOffset(), highWatermark, committed::addAsLost);
@@ -87,7 +119,7 @@ final class PartitionModel {
 
   /** Describes the committed records that a log lacks; null if it has all. */
   @Nullable String missingIn(PartitionLog log) {
-    long endOffset = committed.endOffset();
+    long endOffset = endOffset();
     if (awaitsUncleanLeader || endOffset <= log.logStartOffset()) {
       return null;
     }
@@ -108,7 +140,7 @@ final class PartitionModel {
    * offset is unknown.
    */
   @Nullable String missingOn(int nodeId) {
-    long endOffset = committed.endOffset();
+    long endOffset = endOffset();
     long end = closedEndOffsets.getOrDefault(nodeId, endOffset);
     return end < endOffset && !awaitsUncleanLeader
         ? "went down at %d, but %s has committed up to %d"

@@ -68,6 +68,9 @@ public final class ReadChecks {
    * staleness, and the tokens in the request and the response.
    */
   public void onServed(String host, Arrival arrival, ContractRead read, Served served) {
+    if (!models.isPredictable(arrival.partition())) {
+      return;
+    }
     requireFresh(host, arrival, read.maxStalenessMs(), served.highWatermark());
     requireFresh(host, arrival, served.stalenessMs(), served.highWatermark());
     CommittedLog model = of(arrival.partition());
@@ -108,6 +111,9 @@ public final class ReadChecks {
 
   /** Checks that the verdict with which a token was rejected is correct. */
   public void onRejected(String host, Arrival arrival, Position token, TokenRejected rejected) {
+    if (!models.isPredictable(arrival.partition())) {
+      return;
+    }
     CommittedLog model = of(arrival.partition());
     boolean holds =
         switch (rejected.verdict()) {

@@ -91,9 +91,19 @@ final class ReplicaTracker {
           "%s on node %d has the LEO %d, below its high watermark %d"
               .formatted(log.id(), nodeId, end, replica.highWatermark()));
     }
+    // What a mirror truncates above its high watermark, it gets from its source again.
+    boolean isRefilled = model.mirror != null && end >= checkedHighWatermark;
     if (serves() && (end != endOffset || replica.highWatermark() != checkedHighWatermark)) {
       checkedHighWatermark = replica.highWatermark();
-      contents.checkStableOffset(checkedHighWatermark);
+      if (!model.isUnpredictable()) {
+        contents.checkStableOffset(checkedHighWatermark);
+      }
+    }
+    if (model.mirror != null && currentLeader != null && log.latestEpoch() >= leaderEpoch) {
+      checks.violation(
+          Invariant.EPOCH_ABOVE,
+          "%s on node %d leads in epoch %d with records of epoch %d"
+              .formatted(log.id(), nodeId, leaderEpoch, log.latestEpoch()));
     }
     contents.checkLogStart();
     if (end != endOffset) {
@@ -107,7 +117,10 @@ final class ReplicaTracker {
     // replicas have its records.
     boolean isCopiedAgain =
         end < endOffset && log.sizeInBytes() == 0 && endOffset < checks.purgedEndOffset(log.id());
-    if (end < endOffset && (end == 0 || end > log.logStartOffset()) && !isCopiedAgain) {
+    if (end < endOffset
+        && (end == 0 || end > log.logStartOffset())
+        && !isCopiedAgain
+        && !isRefilled) {
       requireListed(checks, nodeId, end);
     }
     if (end != endOffset && log.latestEpoch() != latestEpoch) {

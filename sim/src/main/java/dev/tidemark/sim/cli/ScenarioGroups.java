@@ -115,6 +115,13 @@ final class ScenarioGroups {
               restored-backup restored-hot-backup
               eligible-cannot-open eligible-without-files last-copy-is-damaged
               last-leader-had-nothing last-leader-is-empty unclean-leader-without-files
+              """),
+          new Group(
+              "Links between clusters",
+              """
+              link-same-bytes link-epoch-overtaken link-follower-ahead link-source-unclean
+              link-source-recreated link-start-passes link-stale-mirror link-offsets-wait
+              link-planned link-same-producer-id link-open-transaction link-fail-back
               """));
 
   private ScenarioGroups() {}

@@ -70,7 +70,7 @@ final class FaultContext {
 
   /** Starts following the heartbeats, for {@link #isController}. */
   void watchController() {
-    cluster.network.tap(
+    cluster.tap(
         frame -> {
           if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
             controllerHost = frame.to();

@@ -80,6 +80,8 @@ public enum FaultKind {
   LATE_FRAMES(Lane.LINKS),
   /** Links are blocked one after another, each in one direction, and unblocked in another order. */
   CLOG(Lane.LINKS),
+  /** Some or all links between two clusters are cut or reset. */
+  CUT_CLUSTERS(Lane.LINKS),
   /** A node receives no metadata updates, while its partitions and heartbeats continue. */
   STALE_METADATA(Lane.METADATA),
   /** A node's metadata updates reach its partitions seconds late. */

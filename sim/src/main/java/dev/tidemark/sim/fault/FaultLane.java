@@ -103,6 +103,9 @@ final class FaultLane {
     if (context.cluster.all().stream().allMatch(node -> node.logDirectories().size() == 1)) {
       kinds.removeIf(kind -> kind == FaultKind.MOVE_LOG_DIR);
     }
+    if (context.cluster.otherNodes().isEmpty()) {
+      kinds.removeIf(kind -> kind == FaultKind.CUT_CLUSTERS);
+    }
     if (!kinds.isEmpty()) {
       pause();
     }
@@ -204,6 +207,7 @@ final class FaultLane {
       case CUT_TWO -> links.cutTwo(one, other, durationMs);
       case CUT_ONE_WAY -> links.cutOneWay(one, other, durationMs);
       case ISOLATE, ISOLATE_LEADER -> links.isolate(one, durationMs);
+      case CUT_CLUSTERS -> links.cutClusters(one, durationMs);
       case CLOG -> links.clog(durationMs);
       case RESET_CONNECTIONS -> links.reset(one, other);
       case HALF_OPEN -> links.halfOpen(one, other);

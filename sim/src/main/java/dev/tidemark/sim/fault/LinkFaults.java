@@ -57,6 +57,25 @@ final class LinkFaults {
     cut(links, durationMs);
   }
 
+  /**
+   * Separates the other cluster from this one, or from just one node, or resets what joins them.
+   */
+  void cutClusters(ClusterNode one, int durationMs) {
+    boolean resets = context.randomness.chance(25);
+    List<Link> links = new ArrayList<>();
+    for (ClusterNode own : context.randomness.chance(70) ? context.cluster.all() : List.of(one)) {
+      for (ClusterNode other : context.cluster.otherNodes()) {
+        if (resets) {
+          network.resetBetween(own.host(), other.host());
+        } else {
+          links.add(link(own, other));
+          links.add(link(other, own));
+        }
+      }
+    }
+    cut(links, durationMs);
+  }
+
   private void cut(List<Link> links, int durationMs) {
     links.forEach(link -> network.cutOneWay(link.from, link.to));
     context.after(
@@ -99,7 +118,7 @@ final class LinkFaults {
    */
   void recordFirstFetches() {
     if (context.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
-      network.tap(
+      context.cluster.tap(
           frame -> {
             if (frame.isRequest(ApiKeys.FETCH)
                 && frame.listenerName().equals("PLAINTEXT")

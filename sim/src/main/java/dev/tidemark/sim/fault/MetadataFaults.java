@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.log.LogId;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.sim.ClusterNode;
@@ -100,6 +101,7 @@ final class MetadataFaults {
             .toList();
     if (!past.isEmpty()) {
       PartitionRegistration old = recentOf(past);
+      TopicLink link = requireNonNull(replica.role()).link();
       var unused =
           replica.apply(
               new CommittedPartition(
@@ -107,14 +109,17 @@ final class MetadataFaults {
                   old.leaderEpoch,
                   old.partitionEpoch,
                   Replicas.toList(old.replicas),
-                  Replicas.toList(old.isr)),
+                  Replicas.toList(old.isr),
+                  old.replicas.length,
+                  null,
+                  link),
               MIN_ISR);
     }
   }
 
   /** Starts recording the requests that brokers send to controllers on other nodes. */
   void recordRequests() {
-    context.cluster.network.tap(
+    context.cluster.tap(
         frame -> {
           if (frame.isRequest(ApiKeys.ALTER_PARTITION)) {
             onProposal(ReceivedRequest.parse(frame.payload()));

@@ -44,6 +44,7 @@ final class ClusterClient {
   private static final short METADATA_VERSION = 12;
   private static final int PORT = ClusterNode.PORT;
 
+  private final SimulatedCluster cluster;
   private final SimNode machine;
   private final SimShard shard;
   private final VirtualNetwork network;
@@ -59,6 +60,7 @@ final class ClusterClient {
   private record Leader(int nodeId, int epoch) {}
 
   ClusterClient(SimulatedCluster cluster, String name, String topic) {
+    this.cluster = cluster;
     this.machine = cluster.newMachine(name);
     this.shard = machine.newShard("client");
     this.name = name;
@@ -257,7 +259,8 @@ final class ClusterClient {
   }
 
   private PeerConnection connect(int nodeId, int port) {
-    return new PeerConnection(new VirtualDialer(shard), shard.timers(), name, "n" + nodeId, port);
+    return new PeerConnection(
+        new VirtualDialer(shard), shard.timers(), name, cluster.hostOf(nodeId), port);
   }
 
   /** Refreshes the leaders from a random node, unless a recent request is still in flight. */

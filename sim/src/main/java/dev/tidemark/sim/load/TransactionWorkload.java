@@ -31,7 +31,7 @@ public final class TransactionWorkload {
       readers.add(new CommittedReader(cluster, partition, history));
     }
     this.repeater = new RepeatedBrokerRequests(cluster);
-    cluster.network.tap(repeater);
+    cluster.tap(repeater);
   }
 
   /** Starts deleting the older records of one partition, even inside open transactions. */

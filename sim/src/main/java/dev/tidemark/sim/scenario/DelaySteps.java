@@ -5,7 +5,6 @@ import static dev.tidemark.sim.scenario.Slot.BROKERS;
 import static dev.tidemark.sim.scenario.Slot.NUMBER;
 
 import dev.tidemark.sim.stage.BackgroundWrites;
-import dev.tidemark.sim.stage.ReplicaStage;
 import java.util.List;
 
 /**
@@ -55,9 +54,9 @@ final class DelaySteps {
   }
 
   private static void slow(ScenarioContext context, Phrase.Args args) {
-    String host = ReplicaStage.host(context.broker(args.number(BROKER)));
+    String host = context.stage().host(context.broker(args.number(BROKER)));
     for (int from = 1; from <= context.stage().brokers(); from++) {
-      context.stage().cluster.network.slow(ReplicaStage.host(from), host, args.number(NUMBER));
+      context.stage().cluster.network.slow(context.stage().host(from), host, args.number(NUMBER));
     }
   }
 }

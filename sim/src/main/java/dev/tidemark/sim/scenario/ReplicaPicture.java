@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +49,24 @@ final class ReplicaPicture {
 
   private ReplicaPicture() {}
 
-  static List<String> of(ReplicaStage stage) throws IOException {
+  /**
+   * Draws the replicas of all clusters. A row starts with its cluster's name, unless that is empty.
+   */
+  static List<String> of(Map<String, ReplicaStage> stages) throws IOException {
     ReplicaPicture picture = new ReplicaPicture();
-    PartitionRegistration partition = stage.partition();
-    for (int id : Arrays.stream(partition.replicas).sorted().toArray()) {
-      picture.add(row(stage, partition, id));
+    boolean showsStable = stages.values().stream().anyMatch(ReplicaStage::hasTransactions);
+    for (Map.Entry<String, ReplicaStage> stage : stages.entrySet()) {
+      PartitionRegistration partition = stage.getValue().partition();
+      for (int id : Arrays.stream(partition.replicas).sorted().toArray()) {
+        picture.add(
+            row((stage.getKey() + " " + id).strip(), stage.getValue(), partition, id, showsStable));
+      }
     }
     return picture.lines();
   }
 
-  private static Row row(ReplicaStage stage, PartitionRegistration partition, int id)
+  private static Row row(
+      String name, ReplicaStage stage, PartitionRegistration partition, int id, boolean showsStable)
       throws IOException {
     TreeMap<Long, String> cells = new TreeMap<>();
     PartitionReplica replica = stage.replica(id);
@@ -69,8 +78,8 @@ final class ReplicaPicture {
     }
     long end = cells.isEmpty() ? start : cells.lastKey() + 1;
     return new Row(
-        id + " " + role(stage, id, replica, partition),
-        stage.hasTransactions(),
+        name + " " + role(stage, id, replica, partition),
+        showsStable,
         replica == null ? -1 : replica.lastStableOffset(),
         replica == null ? -1 : replica.highWatermark(),
         replica == null && !cells.isEmpty() ? cells.firstKey() : start,

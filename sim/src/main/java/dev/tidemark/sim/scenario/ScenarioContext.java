@@ -1,6 +1,8 @@
 package dev.tidemark.sim.scenario;
 
+import dev.tidemark.link.OffsetSync;
 import dev.tidemark.sim.stage.BackgroundWrites;
+import dev.tidemark.sim.stage.LinkedStages;
 import dev.tidemark.sim.stage.LostTail;
 import dev.tidemark.sim.stage.PendingCall;
 import dev.tidemark.sim.stage.ReplicaStage;
@@ -30,9 +32,11 @@ final class ScenarioContext {
   private final Map<String, String> controller = new TreeMap<>();
   private final Map<String, Write> writes = new LinkedHashMap<>();
   private final List<String> reportedWrites = new ArrayList<>();
-  private final Map<Integer, Integer> reportedTails = new TreeMap<>();
+  private final Map<String, Integer> reportedTails = new TreeMap<>();
   private long seed = 1;
   private @Nullable ReplicaStage stage;
+  private @Nullable LinkedStages linked;
+  private final OffsetSync offsetSync = new OffsetSync();
   private final Map<Integer, Integer> sequences = new TreeMap<>();
   private @Nullable PendingCall lastCall;
   private @Nullable BackgroundWrites backgroundWrites;
@@ -86,6 +90,47 @@ final class ScenarioContext {
     return current;
   }
 
+  void createMirror(List<Integer> replicas, Map<String, String> linkConfigs) throws IOException {
+    if (linked != null) {
+      throw new InvalidScenarioException("a scenario has only one mirror");
+    }
+    if (replicas.stream().anyMatch(id -> id < 1 || id > replicas.size())) {
+      throw new InvalidScenarioException(
+          "the brokers in the west are numbered consecutively from 1");
+    }
+    try {
+      linked = new LinkedStages(stage(), replicas, linkConfigs);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidScenarioException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  LinkedStages linked() {
+    LinkedStages current = linked;
+    if (current == null) {
+      throw new InvalidScenarioException(
+          "there is no second cluster yet; add 'mirror the topic to 1, 2 in the west' first");
+    }
+    return current;
+  }
+
+  /** Makes the next steps act on this cluster. */
+  void switchTo(ReplicaStage next) {
+    stage = next;
+  }
+
+  OffsetSync offsetSync() {
+    return offsetSync;
+  }
+
+  /** The clusters by name; without a second one, the only name is empty. */
+  Map<String, ReplicaStage> stages() {
+    if (linked == null) {
+      return stage == null ? Map.of() : Map.of("", stage);
+    }
+    return new TreeMap<>(Map.of("east", linked.east, "west", linked.west));
+  }
+
   boolean hasStage() {
     return stage != null;
   }
@@ -101,10 +146,11 @@ final class ScenarioContext {
   }
 
   private void checkBrokers(List<Integer> ids) {
+    int count = stage == null ? brokers.size() : stage.brokers();
     for (int id : ids) {
-      if (id < 1 || id > brokers.size()) {
+      if (id < 1 || id > count) {
         throw new InvalidScenarioException(
-            "there is no broker " + id + "; the brokers are 1 to " + brokers.size());
+            "there is no broker " + id + "; the brokers are 1 to " + count);
       }
     }
   }
@@ -212,12 +258,16 @@ final class ScenarioContext {
         events.add("the answer is " + lastOutcome());
       }
     }
-    for (int id = 1; hasStage() && id <= brokers.size(); id++) {
-      List<LostTail> tails = stage().lostTails(id);
-      for (LostTail tail : tails.subList(reportedTails.getOrDefault(id, 0), tails.size())) {
-        events.add("broker " + id + " cuts off " + lost(tail));
+    for (Map.Entry<String, ReplicaStage> one : stages().entrySet()) {
+      for (int id = 1; id <= one.getValue().brokers(); id++) {
+        String broker = "broker " + id + (one.getKey().isEmpty() ? "" : " in the " + one.getKey());
+        String key = one.getValue().host(id);
+        List<LostTail> tails = one.getValue().lostTails(id);
+        for (LostTail tail : tails.subList(reportedTails.getOrDefault(key, 0), tails.size())) {
+          events.add(broker + " cuts off " + lost(tail));
+        }
+        reportedTails.put(key, tails.size());
       }
-      reportedTails.put(id, tails.size());
     }
     return events;
   }

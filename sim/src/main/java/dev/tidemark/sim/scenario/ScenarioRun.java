@@ -86,7 +86,7 @@ public final class ScenarioRun {
       return List.of();
     }
     List<String> drawn = new ArrayList<>(context.takeEvents());
-    List<String> picture = ReplicaPicture.of(context.stage());
+    List<String> picture = ReplicaPicture.of(context.stages());
     if (!picture.equals(lastPicture)) {
       drawn.addAll(picture);
       lastPicture = picture;

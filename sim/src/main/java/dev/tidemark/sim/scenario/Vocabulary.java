@@ -11,7 +11,8 @@ final class Vocabulary {
               StateConditions.ALL,
               ResponseConditions.ALL,
               ReadSteps.CONDITIONS,
-              TransactionSteps.CONDITIONS)
+              TransactionSteps.CONDITIONS,
+              LinkSteps.CONDITIONS)
           .flatMap(List::stream)
           .toList();
 
@@ -25,6 +26,7 @@ final class Vocabulary {
               ReadSteps.ALL,
               ClockSteps.ALL,
               TransactionSteps.ALL,
+              LinkSteps.ALL,
               FaultSteps.ALL,
               CONDITIONS.stream().map(Condition::expect).toList(),
               CONDITIONS.stream().map(Condition::waitUntil).toList())
@@ -49,6 +51,7 @@ final class Vocabulary {
             ReadSteps.ALL,
             ClockSteps.ALL,
             TransactionSteps.ALL,
+            LinkSteps.ALL,
             FaultSteps.ALL)) {
       steps.forEach(step -> patterns.add(step.phrase().toString()));
     }

@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
@@ -66,16 +68,35 @@ public final class ReplicaStage {
 
   /** Starts the cluster and creates the topic, and waits until all replicas are in sync. */
   public ReplicaStage(StagePlan plan) throws IOException {
+    this(plan, new SimulatedCluster(plan.seed(), null), started -> {});
+  }
+
+  /** Uses a cluster without nodes, and shows it to {@code beforeTopic} once they serve. */
+  ReplicaStage(StagePlan plan, SimulatedCluster empty, Consumer<SimulatedCluster> beforeTopic)
+      throws IOException {
     this.plan = plan;
     List<String> roles = new ArrayList<>(Collections.nCopies(plan.brokers().size(), "broker"));
     roles.add("controller");
-    this.cluster =
-        new SimulatedCluster(plan.seed(), null).formatted(roles, plan.nodes()).startAll();
+    this.cluster = empty.formatted(roles, plan.nodes()).startAll();
+    beforeTopic.accept(cluster);
     this.client = new TopicClient(cluster, plan.topic());
     this.operator = new TopicOperator(cluster, plan.topic());
     client.create(1, plan.replicas(), plan.topicConfigs());
     awaitIsr(plan.replicas().stream().sorted().toList());
     settle();
+  }
+
+  StagePlan plan() {
+    return plan;
+  }
+
+  /** The metadata of the running controller. */
+  MetadataImage image() {
+    NodeInsight insight = node(controller()).insight();
+    if (insight == null) {
+      throw new AssertionError("the controller is down");
+    }
+    return insight.applied();
   }
 
   public String topic() {
@@ -125,8 +146,8 @@ public final class ReplicaStage {
 
   // --- nodes ---
 
-  public static String host(int id) {
-    return "n" + id;
+  public String host(int id) {
+    return cluster.hostOf(id);
   }
 
   /** The number of brokers, whose ids start at 1. */

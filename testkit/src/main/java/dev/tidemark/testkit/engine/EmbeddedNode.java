@@ -2,6 +2,7 @@ package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -397,6 +398,14 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void dropLostTails() throws IOException {
     calls().dropLostTails();
+  }
+
+  @Override
+  public void promote(String topic) throws IOException, InterruptedException {
+    if (!process.query(node -> LinkConfig.ofTopic(node.applied(), topic).isMirror())) {
+      throw new IllegalArgumentException(topic + " is not a mirror; see builder().following(...)");
+    }
+    calls().promote(topic);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.RequestEncoder;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.testkit.LostTail;
@@ -58,6 +59,13 @@ final class NodeCalls {
   void deleteTopics(Set<String> names) throws IOException {
     var request = AdminRequests.deleteTopics(names, 6).setTimeoutMs(TIMEOUT_MS);
     alter(request, 6, topic -> "topic " + topic + " cannot be deleted");
+  }
+
+  void promote(String topic) throws IOException {
+    var request =
+        AdminRequests.alterConfig(
+            ConfigResource.Type.TOPIC, topic, TopicLink.STATE, TopicLink.State.WRITABLE.word());
+    alter(request, 1, name -> "topic " + name + " cannot be promoted");
   }
 
   void alterClusterConfig(String key, String value) throws IOException {

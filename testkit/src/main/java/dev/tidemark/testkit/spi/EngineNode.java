@@ -156,6 +156,9 @@ public interface EngineNode {
   /** Deletes topics. */
   void deleteTopics(Set<String> names) throws IOException;
 
+  /** Makes a mirror writable; throws IllegalArgumentException for another topic. */
+  void promote(String topic) throws IOException, InterruptedException;
+
   /** Sets a config for all brokers. */
   void alterClusterConfig(String key, String value) throws IOException;
 

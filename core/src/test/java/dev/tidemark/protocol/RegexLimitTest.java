@@ -1,4 +1,4 @@
-package dev.tidemark.api;
+package dev.tidemark.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.health;
+package dev.tidemark.cli.common;
 
 import java.util.Objects;
 import java.util.regex.Matcher;

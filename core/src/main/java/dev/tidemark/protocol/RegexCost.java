@@ -1,4 +1,4 @@
-package dev.tidemark.api;
+package dev.tidemark.protocol;
 
 import java.util.ArrayDeque;
 import java.util.regex.Matcher;

@@ -1,0 +1,70 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.TextTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The changes that a command makes or, with {@code --dry-run}, would make. */
+final class Changes {
+  private final boolean isDryRun;
+  private final boolean printsText;
+  private final List<String> made = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+
+  /** What makes one change. */
+  interface Step {
+    void run() throws CommandException, IOException, InterruptedException;
+  }
+
+  Changes(boolean isDryRun, boolean printsText) {
+    this.isDryRun = isDryRun;
+    this.printsText = printsText;
+  }
+
+  boolean isDryRun() {
+    return isDryRun;
+  }
+
+  /**
+   * Makes a change and prints it at once, so that the output of a failed command shows how far it
+   * got.
+   *
+   * @param change an imperative, such as "fence orders"
+   */
+  void make(String change, Step step) throws CommandException, IOException, InterruptedException {
+    if (!isDryRun) {
+      step.run();
+    }
+    made.add(change);
+    print((isDryRun ? "Would " : "Done: ") + change + ".");
+  }
+
+  /** Adds a sentence that is not a change. */
+  void note(String sentence) {
+    notes.add(sentence);
+    print(sentence);
+  }
+
+  private void print(String line) {
+    if (printsText) {
+      System.out.println(TextTable.escape(line));
+    }
+  }
+
+  boolean isEmpty() {
+    return made.isEmpty();
+  }
+
+  /** The fields that the JSON output of all these commands has. */
+  Map<String, Object> document() {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("dryRun", isDryRun);
+    document.put("changes", made);
+    document.put("notes", notes);
+    return document;
+  }
+}

@@ -1,0 +1,127 @@
+package dev.tidemark.cli.link;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.link.LeaderReports;
+import dev.tidemark.server.link.TopicFacts;
+import dev.tidemark.server.survey.ClusterCalls;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToIntBiFunction;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+
+/**
+ * Asks leaders where epochs end. Unlike ListOffsets, that includes records above the high
+ * watermark.
+ */
+final class EpochEnds {
+  private EpochEnds() {}
+
+  /** The log end offsets of all partitions that these topics have now. */
+  static Map<TopicPartition, Long> ofLogs(Site site, Collection<TopicFacts> topics)
+      throws IOException {
+    return fetch(site, topics, (key, partition) -> partition.leaderEpoch());
+  }
+
+  /**
+   * Those results of {@link #ofCopies} that are only upper bounds, because the log starts there
+   * now.
+   */
+  static List<TopicPartition> inexact(Site site, Map<TopicPartition, Long> copies)
+      throws IOException {
+    var leaders = LeaderReports.fetch(site.calls(), List.copyOf(copies.keySet())).leaders();
+    if (!leaders.keySet().containsAll(copies.keySet())) {
+      throw new IOException("a partition has no leader in " + site.side());
+    }
+    return copies.entrySet().stream()
+        .filter(
+            end ->
+                end.getValue() > 0
+                    && end.getValue() <= requireNonNull(leaders.get(end.getKey())).logStartOffset())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /**
+   * For promoted topics: the offsets below which the records are the source's. See {@link
+   * #inexact}.
+   */
+  static Map<TopicPartition, Long> ofCopies(Site site, Collection<TopicFacts> promoted)
+      throws IOException {
+    Map<String, Integer> firstEpochs = new HashMap<>();
+    promoted.forEach(topic -> firstEpochs.put(topic.name(), topic.link().firstEpoch()));
+    return fetch(site, promoted, (key, partition) -> firstEpochs.getOrDefault(key.topic(), 0) - 1);
+  }
+
+  private static Map<TopicPartition, Long> fetch(
+      Site site,
+      Collection<TopicFacts> topics,
+      ToIntBiFunction<TopicPartition, PartitionFacts> epochOf)
+      throws IOException {
+    Map<TopicPartition, Long> ends = new LinkedHashMap<>();
+    Map<Integer, OffsetForLeaderEpochRequestData> requests = new TreeMap<>();
+    SortedMap<TopicPartition, PartitionFacts> partitions =
+        site.calls().partitions(Site.namesOf(topics));
+    for (TopicFacts topic : topics) {
+      if (!partitions.containsKey(new TopicPartition(topic.name(), 0))) {
+        throw new IOException("%s does not show the topic %s".formatted(site.side(), topic.name()));
+      }
+    }
+    partitions.forEach(
+        (key, partition) -> {
+          var asked =
+              requests
+                  .computeIfAbsent(
+                      partition.leader(),
+                      id -> new OffsetForLeaderEpochRequestData().setReplicaId(-1))
+                  .topics();
+          if (asked.find(key.topic()) == null) {
+            asked.add(new OffsetForLeaderTopic().setTopic(key.topic()));
+          }
+          asked
+              .find(key.topic())
+              .partitions()
+              .add(
+                  new OffsetForLeaderPartition()
+                      .setPartition(key.partition())
+                      .setCurrentLeaderEpoch(partition.leaderEpoch())
+                      .setLeaderEpoch(epochOf.applyAsInt(key, partition)));
+        });
+    for (Node broker : site.calls().brokers()) {
+      OffsetForLeaderEpochRequestData request = requests.get(broker.id());
+      if (request != null) {
+        var response =
+            (OffsetForLeaderEpochResponseData)
+                site.calls().call(broker, request, ClusterCalls.TIMEOUT_MS);
+        for (var topic : response.topics()) {
+          for (var one : topic.partitions()) {
+            TopicPartition key = new TopicPartition(topic.topic(), one.partition());
+            ClusterCalls.check(
+                "OffsetForLeaderEpoch for %s in %s".formatted(key, site.side()),
+                one.errorCode(),
+                null);
+            ends.put(key, one.endOffset());
+          }
+        }
+      }
+    }
+    for (TopicPartition key : partitions.keySet()) {
+      if (ends.getOrDefault(key, -1L) < 0) {
+        throw new IOException("%s has no leader in %s".formatted(key, site.side()));
+      }
+    }
+    return ends;
+  }
+}

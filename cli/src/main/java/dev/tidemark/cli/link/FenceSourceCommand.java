@@ -1,0 +1,76 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.server.link.TopicFacts;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code tidemark link fence} and {@code unfence}. */
+abstract class FenceSourceCommand extends TopicsCommand {
+  @Override
+  protected boolean needsController() {
+    return false;
+  }
+
+  @Override
+  final void change(Site local, Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    LinkConfig link = local.link(name);
+    List<TopicFacts> topics = selected(local);
+    source.connect(
+        link,
+        other ->
+            change(new SourceFence(other), topics, SourceFence.originals(other, topics), changes));
+  }
+
+  abstract void change(
+      SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
+      throws CommandException, IOException, InterruptedException;
+
+  @Command(
+      name = "fence",
+      description =
+          "Stops the writers of the source's topics, as when it returns after a forced promotion.")
+  static final class Fence extends FenceSourceCommand {
+    @Override
+    void change(
+        SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
+        throws CommandException, IOException, InterruptedException {
+      if (!originals.isEmpty()) {
+        fence.requirePossible(originals);
+        changes.make(
+            "fence %s at the source".formatted(list(originals)),
+            () -> fence.raise(originals, new Polling(timeout)));
+      }
+    }
+  }
+
+  @Command(
+      name = "unfence",
+      description =
+          "Lets the source's topics take writes again, unless their mirrors were promoted.")
+  static final class Unfence extends FenceSourceCommand {
+    @Override
+    void change(
+        SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
+        throws CommandException, IOException, InterruptedException {
+      List<TopicFacts> fenced = fence.fenced(originals);
+      for (TopicFacts topic : topics) {
+        if (topic.link().state() == TopicLink.State.WRITABLE
+            && Site.namesOf(fenced).contains(topic.name())) {
+          throw CommandException.failed(
+              "%s was promoted, so both clusters would take writes; name only mirrors, or see 'tidemark link copy-back --help'"
+                  .formatted(topic.name()));
+        }
+      }
+      if (!fenced.isEmpty()) {
+        changes.make(
+            "lift the fence of %s at the source".formatted(list(fenced)),
+            () -> fence.lift(fenced, new Polling(timeout)));
+      }
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.server.link.Calls;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import picocli.CommandLine.Command;
+
+/** {@code tidemark link delete}. */
+@Command(
+    name = "delete",
+    description =
+        "Deletes a link that has no mirrors. Promoted topics stay, and so does a fence at the source.")
+final class LinkDeleteCommand extends ChangeCommand {
+  @Override
+  void change(Site local, Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    String prefix = LinkConfig.key(local.link(name).name(), "");
+    Map<ConfigResource, Collection<AlterConfigOp>> request =
+        Map.of(
+            Site.DEFAULTS,
+            local.defaults().keySet().stream()
+                .filter(key -> key.startsWith(prefix))
+                .map(
+                    key -> new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))
+                .toList());
+    String change = "delete the link " + name;
+    Calls.await(
+        change,
+        local
+            .admin()
+            .incrementalAlterConfigs(request, new AlterConfigsOptions().validateOnly(true))
+            .all());
+    changes.make(change, () -> local.alter(request, change));
+  }
+}

@@ -1,0 +1,157 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.link.MirrorProblem;
+import dev.tidemark.link.MirrorStatus;
+import dev.tidemark.link.SyncStatus;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.server.link.LeaderReports;
+import dev.tidemark.server.link.TopicFacts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A link's state at one moment. The component names are JSON fields.
+ *
+ * @param problems those of the sync; a mirror's own is in its partitions
+ * @param offsetsAgeMs how old the copied group offsets are; null if none were copied
+ * @param percentCopied of the offsets that the mirrors should have; null without mirrors that know
+ * @param catchUpSeconds predicted; null if the lag is not shrinking
+ */
+record LinkState(
+    LinkConfig link,
+    List<Partition> partitions,
+    List<String> problems,
+    @Nullable Long offsetsAgeMs,
+    long lagOffsets,
+    @Nullable Double percentCopied,
+    @Nullable Long catchUpSeconds,
+    boolean caughtUp) {
+
+  /** Lag is measured once a second, so an idle mirror's stays below this. */
+  private static final long CAUGHT_UP_MS = 3_000;
+
+  /**
+   * One partition. A number is null if it is unknown.
+   *
+   * @param state copying, paused, no-leader, writable, fenced, or the kind of the problem
+   */
+  record Partition(
+      String topic,
+      int partition,
+      String state,
+      @Nullable Long highWatermark,
+      @Nullable Long sourceHighWatermark,
+      @Nullable Long lagOffsets,
+      @Nullable Long lagMs,
+      @Nullable String problem) {}
+
+  static LinkState of(LinkConfig link, List<TopicFacts> topics, LeaderReports reports) {
+    List<Partition> partitions = new ArrayList<>();
+    long held = 0;
+    long lag = 0;
+    boolean isCaughtUp = true;
+    for (TopicFacts topic : topics) {
+      for (TopicPartition key : topic.topicPartitions()) {
+        ReplicaStatus leader = reports.leaders().get(key);
+        Partition partition = partition(link, topic, key, leader);
+        partitions.add(partition);
+        if (leader != null && partition.lagOffsets != null) {
+          held += leader.highWatermark() - leader.logStartOffset();
+          lag += partition.lagOffsets;
+        }
+        isCaughtUp &=
+            !topic.link().isMirror()
+                || (partition.problem == null
+                    && partition.lagMs != null
+                    && partition.lagMs < CAUGHT_UP_MS);
+      }
+    }
+    SyncStatus sync = reports.sync(link.name());
+    return new LinkState(
+        link,
+        partitions,
+        sync == null
+            ? List.of(
+                "No broker copies the link's topics and offsets yet. If that lasts, check tidemark.link.config.dir on the broker with the lowest id.")
+            : sync.problems(),
+        sync == null ? null : known(sync.offsetsAgeMs()),
+        lag,
+        held + lag == 0 ? null : Double.valueOf(Math.floor(1000.0 * held / (held + lag)) / 10),
+        null,
+        isCaughtUp && !partitions.isEmpty() && sync != null && sync.problems().isEmpty());
+  }
+
+  private static Partition partition(
+      LinkConfig link, TopicFacts topic, TopicPartition key, @Nullable ReplicaStatus leader) {
+    MirrorStatus mirror = leader == null ? null : leader.mirror();
+    if (leader == null || mirror == null) {
+      String state = topic.link().isMirror() ? "no-leader" : topic.link().state().word();
+      return new Partition(
+          key.topic(),
+          key.partition(),
+          state,
+          leader == null ? null : Long.valueOf(leader.highWatermark()),
+          null,
+          null,
+          null,
+          null);
+    }
+    MirrorProblem problem = mirror.problem();
+    String healthy = link.bytesPerSecond() == 0 ? "paused" : "copying";
+    long sourceEnd = mirror.sourceHighWatermark();
+    return new Partition(
+        key.topic(),
+        key.partition(),
+        problem == null ? healthy : problem.kind().word(),
+        leader.highWatermark(),
+        known(sourceEnd),
+        sourceEnd < 0 ? null : Long.valueOf(Math.max(0, sourceEnd - leader.highWatermark())),
+        known(mirror.lagMs()),
+        problem == null ? null : problem.message());
+  }
+
+  private static @Nullable Long known(long value) {
+    return value < 0 ? null : Long.valueOf(value);
+  }
+
+  /** Adds the time in which the lag ends, if it keeps shrinking as it has since {@code earlier}. */
+  LinkState predictedFrom(LinkState earlier, long elapsedMs) {
+    long gained = earlier.lagOffsets - lagOffsets;
+    Long seconds =
+        gained <= 0
+            ? null
+            : Long.valueOf((long) Math.ceil(elapsedMs / 1000.0 * lagOffsets / gained));
+    return new LinkState(
+        link, partitions, problems, offsetsAgeMs, lagOffsets, percentCopied, seconds, caughtUp);
+  }
+
+  /** One sentence without its period. */
+  String progress() {
+    if (!problems.isEmpty()) {
+      return "topics or offsets do not follow: " + problems.get(0).replaceFirst("\\.$", "");
+    }
+    if (partitions.isEmpty()) {
+      return "the link has no mirrors; check its pattern, and that its user may read the source's topics";
+    }
+    if (caughtUp) {
+      return "the link has caught up";
+    }
+    Optional<String> problem =
+        partitions.stream().map(Partition::problem).filter(Objects::nonNull).findFirst();
+    if (problem.isPresent() || lagOffsets == 0) {
+      return problem.isPresent() ? "a mirror is not copying" : "a mirror's lag is not known yet";
+    }
+    return "%s %% copied, %d offsets behind; %s"
+        .formatted(
+            percentCopied,
+            lagOffsets,
+            catchUpSeconds == null
+                ? "the lag is not shrinking"
+                : "it catches up in about " + catchUpSeconds + " s");
+  }
+}

@@ -1,0 +1,61 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.link.LeaderReports;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
+
+/** Repeats checks until one deadline. */
+final class Polling {
+  private static final long INTERVAL_MS = 100;
+  private static final long NOTICE_INTERVAL_MS = 5_000;
+
+  private final Duration timeout;
+  private final long deadlineMs;
+
+  /** A condition. */
+  interface Check {
+    /** Returns what is still missing, or null if the condition holds. */
+    @Nullable String missing() throws CommandException, IOException, InterruptedException;
+  }
+
+  Polling(Duration timeout) {
+    this.timeout = timeout;
+    this.deadlineMs = LeaderReports.nowMs() + timeout.toMillis();
+  }
+
+  /** Brokers may restart meanwhile, so only a denial ends the wait early. */
+  void until(Check check) throws CommandException, IOException, InterruptedException {
+    long nextNoticeMs = LeaderReports.nowMs() + NOTICE_INTERVAL_MS;
+    while (true) {
+      String missing;
+      try {
+        missing = check.missing();
+      } catch (IOException e) {
+        if (e.getCause() instanceof AuthorizationException) {
+          throw e;
+        }
+        missing = FailureText.clause(e);
+      }
+      long nowMs = LeaderReports.nowMs();
+      if (missing == null) {
+        return;
+      }
+      if (nowMs >= deadlineMs) {
+        throw CommandException.failed(
+            "timed out after %s s: %s"
+                .formatted(Phrases.number(timeout.toMillis() / 1000.0), missing));
+      }
+      if (nowMs >= nextNoticeMs) {
+        System.err.println("Waiting: " + TextTable.escape(missing) + ".");
+        nextNoticeMs = nowMs + NOTICE_INTERVAL_MS;
+      }
+      Thread.sleep(INTERVAL_MS);
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package dev.tidemark.cli.link;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.link.OffsetSync;
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.TopicFacts;
+import dev.tidemark.server.link.TopicSync;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code tidemark link reverse}. */
+@Command(
+    name = "reverse",
+    description =
+        "Run against the old source, after 'link create' there: turns its topics into mirrors of the promoted ones. Records that those lack are kept as lost tails.")
+final class ReverseCommand extends TopicsCommand {
+  @Option(
+      names = "--allow-active-groups",
+      description = "Reverse although a group that reads the topics has members here.")
+  boolean allowActiveGroups;
+
+  @Option(
+      names = "--accept-unknown-loss",
+      description =
+          "Reverse although the promoted topic has deleted the records from before its promotion. Records here below its log start are then deleted, not kept.")
+  boolean acceptUnknownLoss;
+
+  /**
+   * What one partition gives up. The component names are JSON fields.
+   *
+   * @param keptEndOffset below it, both clusters have the same records
+   */
+  record Truncation(String topic, int partition, long keptEndOffset, long lostOffsets) {}
+
+  @Override
+  void change(Site local, Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    LinkConfig link = local.link(name);
+    source.connect(link, other -> reverse(local, other, changes));
+  }
+
+  private void reverse(Site local, Site other, Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    Set<String> names =
+        named.isEmpty() ? TopicFacts.names(local.admin(), local.side()) : new TreeSet<>(named);
+    SortedMap<String, TopicFacts> own = local.topics(names);
+    SortedMap<String, TopicFacts> promoted =
+        other.topics(named.isEmpty() ? common(names, other) : names);
+    List<TopicFacts> topics = new ArrayList<>();
+    for (String one : names) {
+      TopicFacts topic = own.get(one);
+      String obstacle = obstacle(topic, promoted.get(one));
+      if (obstacle == null && !requireNonNull(topic).link().isMirror()) {
+        topics.add(topic);
+      } else if (obstacle != null && !named.isEmpty()) {
+        throw CommandException.failed(
+            "%s cannot be reversed: %s".formatted(TextTable.escape(one), obstacle));
+      }
+    }
+    if (!topics.isEmpty()) {
+      promoted.keySet().retainAll(Site.namesOf(topics));
+      reverse(local, other, topics, promoted, changes);
+    }
+  }
+
+  private static Set<String> common(Set<String> names, Site other)
+      throws IOException, InterruptedException {
+    Set<String> common = TopicFacts.names(other.admin(), other.side());
+    common.retainAll(names);
+    return common;
+  }
+
+  private static @Nullable String obstacle(
+      @Nullable TopicFacts topic, @Nullable TopicFacts promoted) {
+    if (topic == null || promoted == null) {
+      return "it must exist in both clusters";
+    }
+    if (!promoted.link().origins().contains(topic.id())) {
+      return "the other cluster's topic was never a mirror of this one";
+    }
+    if (promoted.link().state() != TopicLink.State.WRITABLE) {
+      return "it is not writable in the other cluster; promote it there first";
+    }
+    return topic.partitions() > promoted.partitions()
+        ? "it has fewer partitions in the other cluster; add them there first"
+        : null;
+  }
+
+  private void reverse(
+      Site local,
+      Site other,
+      List<TopicFacts> topics,
+      Map<String, TopicFacts> promoted,
+      Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    Set<String> groups = requireIdleGroups(local, ".*", topics, allowActiveGroups);
+    Polling polling = new Polling(timeout);
+    List<TopicPartition> unknown = new ArrayList<>();
+    polling.until(
+        () -> {
+          unknown.addAll(EpochEnds.inexact(other, EpochEnds.ofCopies(other, promoted.values())));
+          return null;
+        });
+    if (!unknown.isEmpty() && !acceptUnknownLoss) {
+      throw CommandException.failed(
+          "the other cluster has deleted the start of %s, so it is unknown which records only this one has; save them with 'tidemark consume', then give --accept-unknown-loss"
+              .formatted(Phrases.firstAndCount(unknown)));
+    }
+    changes.make(
+        "fence " + list(topics), () -> local.setState(topics, TopicLink.State.FENCED, polling));
+    leaveQuorumCommit(local, topics, changes, polling);
+    Map<TopicPartition, Long> kept = new HashMap<>();
+    List<Truncation> truncations = new ArrayList<>();
+    polling.until(
+        () -> {
+          kept.putAll(EpochEnds.ofCopies(other, promoted.values()));
+          Map<TopicPartition, Long> ends = EpochEnds.ofLogs(local, topics);
+          for (TopicPartition key : TopicFacts.partitionsOf(topics)) {
+            long end = ends.getOrDefault(key, 0L);
+            long keptEnd = Math.min(end, kept.getOrDefault(key, 0L));
+            truncations.add(new Truncation(key.topic(), key.partition(), keptEnd, end - keptEnd));
+          }
+          return null;
+        });
+    lowerOffsets(local, groups, topics, kept, changes);
+    changes.make(
+        "make %s follow the link %s".formatted(list(topics), name),
+        () ->
+            local.setState(
+                topics,
+                TopicLink.State.MIRROR,
+                topic -> requireNonNull(promoted.get(topic.name())).mirrorConfigs(name),
+                polling));
+    results.put("partitions", truncations);
+    List<Truncation> lossy = truncations.stream().filter(one -> one.lostOffsets > 0).toList();
+    if (printsText() && !lossy.isEmpty()) {
+      TextTable table = new TextTable("TOPIC", "PARTITION", "TRUNCATED TO", "LOST OFFSETS");
+      lossy.forEach(one -> table.add(one.topic, one.partition, one.keptEndOffset, one.lostOffsets));
+      table.print();
+    }
+    if (!lossy.isEmpty()) {
+      changes.note("The truncated records are kept; see 'tidemark lost-tail list'.");
+    } else if (unknown.isEmpty()) {
+      changes.note("No record is lost.");
+    }
+  }
+
+  private static void leaveQuorumCommit(
+      Site local, List<TopicFacts> topics, Changes changes, Polling polling)
+      throws CommandException, IOException, InterruptedException {
+    List<TopicFacts> quorum =
+        topics.stream().filter(topic -> CommitConfig.of(topic.configs()).isQuorum()).toList();
+    if (quorum.isEmpty()) {
+      return;
+    }
+    Map<ConfigResource, Collection<AlterConfigOp>> request = new HashMap<>();
+    quorum.forEach(
+        topic ->
+            request.put(
+                TopicFacts.resource(topic.name()),
+                TopicSync.setting(Map.of(CommitConfig.SLACK, "0"))));
+    changes.make(
+        "end quorum commit for " + list(quorum),
+        () -> {
+          local.alter(request, "end quorum commit");
+          polling.until(
+              () ->
+                  local.topics(Site.namesOf(quorum)).values().stream()
+                      .filter(topic -> CommitConfig.of(topic.configs()).isQuorum())
+                      .map(topic -> topic.name() + " still uses quorum commit")
+                      .findFirst()
+                      .orElse(null));
+        });
+  }
+
+  /** A librdkafka consumer would skip the new records below an offset from the lost tail. */
+  private static void lowerOffsets(
+      Site local,
+      Set<String> groups,
+      List<TopicFacts> topics,
+      Map<TopicPartition, Long> kept,
+      Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    Map<OffsetSync.Key, OffsetAndMetadata> lowered = new HashMap<>();
+    local
+        .offsets()
+        .read(groups, Set.copyOf(Site.namesOf(topics)), false)
+        .forEach(
+            (key, offset) -> {
+              long end = kept.getOrDefault(key.partition(), 0L);
+              if (offset.offset() > end) {
+                lowered.put(key, new OffsetAndMetadata(end, offset.metadata()));
+              }
+            });
+    if (!lowered.isEmpty()) {
+      changes.make(
+          "lower the offsets of " + String.join(", ", GroupOffsets.groupsOf(lowered)),
+          () -> requireCommitted(local.offsets().commit(lowered), changes));
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code link} commands. */
+@NullMarked
+package dev.tidemark.cli.link;
+
+import org.jspecify.annotations.NullMarked;

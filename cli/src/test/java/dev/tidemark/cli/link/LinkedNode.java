@@ -1,0 +1,116 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.server.node.FormatOptions;
+import dev.tidemark.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** A standalone node in this JVM that can follow another, and the commands against it. */
+final class LinkedNode {
+  private final Path dir;
+  private final Map<String, String> configs = new HashMap<>();
+  private BrokerProcess process;
+  final String servers;
+  final Admin admin;
+
+  LinkedNode(Path dir) throws Exception {
+    this.dir = Files.createDirectories(dir);
+    this.servers = "127.0.0.1:" + FreePorts.take(1).get(0);
+    configs.put("listeners", "PLAINTEXT://" + servers);
+    configs.put("log.dirs", dir.resolve("data").toString());
+    configs.put("tidemark.link.config.dir", dir.toString());
+    configs.put("tidemark.data.shards", "2");
+    configs.put("offsets.topic.num.partitions", "1");
+    configs.put("transaction.state.log.num.partitions", "1");
+    configs.put("group.initial.rebalance.delay.ms", "0");
+    start();
+    this.admin = Admin.create(Map.of("bootstrap.servers", servers));
+  }
+
+  void start() throws Exception {
+    process = BrokerProcess.start(configs, FormatOptions.DEFAULTS);
+  }
+
+  void kill() throws Exception {
+    process.kill();
+    process = null;
+  }
+
+  CommandUnderTest run(String command) {
+    return CommandUnderTest.against(servers, "", command);
+  }
+
+  CommandUnderTest run(String command, LinkedNode source) {
+    return run(command + " --source-bootstrap-server " + source.servers);
+  }
+
+  void writeLinkFile(String content) throws IOException {
+    Files.writeString(dir.resolve("l.properties"), content);
+  }
+
+  /** Creates the link l for all topics and groups. */
+  void link(LinkedNode source) throws IOException {
+    writeLinkFile("bootstrap.servers=" + source.servers);
+    run("link create l --topics .* --groups .* --sync-interval 200ms", source).requireSuccess();
+  }
+
+  void awaitCaughtUp() {
+    run("link describe l --wait 60s").requireSuccess();
+  }
+
+  void create(String topic, Map<String, String> topicConfigs) throws Exception {
+    admin
+        .createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(topicConfigs)))
+        .all()
+        .get();
+  }
+
+  CommandUnderTest produce(String topic, String... values) {
+    return CommandUnderTest.against(servers, String.join("\n", values) + "\n", "produce " + topic);
+  }
+
+  List<String> values(String topic) {
+    return run("consume " + topic + " --from-beginning --exit-at-end")
+        .requireSuccess()
+        .out()
+        .lines()
+        .toList();
+  }
+
+  void commit(String group, String topic, long offset) throws Exception {
+    admin
+        .alterConsumerGroupOffsets(
+            group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
+        .all()
+        .get();
+  }
+
+  /** -1 if there is none. */
+  long committed(String group, String topic) throws Exception {
+    var offset =
+        admin
+            .listConsumerGroupOffsets(group)
+            .partitionsToOffsetAndMetadata()
+            .get()
+            .get(new TopicPartition(topic, 0));
+    return offset == null ? -1 : offset.offset();
+  }
+
+  void close() throws Exception {
+    admin.close(Duration.ZERO);
+    if (process != null) {
+      process.kill();
+    }
+  }
+}

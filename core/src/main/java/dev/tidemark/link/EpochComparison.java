@@ -1,0 +1,47 @@
+package dev.tidemark.link;
+
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.PartitionLog;
+
+/**
+ * Finds how much of a mirror's log the source still has, from the source's OffsetForLeaderEpoch
+ * responses (KIP-101, KIP-279). It does not change the log.
+ */
+final class EpochComparison {
+  private final PartitionLog log;
+  private long endOffset;
+  private int nextEpoch;
+
+  EpochComparison(PartitionLog log) {
+    this.log = log;
+    this.endOffset = log.logEndOffset();
+    this.nextEpoch = log.latestEpoch();
+  }
+
+  boolean isComplete() {
+    return nextEpoch < 0;
+  }
+
+  /** The epoch whose end offset the source must be asked for. */
+  int nextEpoch() {
+    return nextEpoch;
+  }
+
+  /** Once complete: the logs match below this offset. */
+  long endOffset() {
+    return endOffset;
+  }
+
+  /** Takes the source's largest epoch that is at most {@link #nextEpoch}, and its end offset. */
+  void onSourceEnd(EpochEnd source) {
+    endOffset = Math.min(endOffset, source.endOffsetExclusive());
+    if (source.epoch() >= nextEpoch) {
+      nextEpoch = -1;
+      return;
+    }
+    // The source lacks this log's epochs above its own, and this log may lack that one.
+    endOffset = Math.min(endOffset, log.trueEndOffsetForEpoch(source.epoch()).endOffsetExclusive());
+    int last = log.epochForOffset(endOffset - 1);
+    nextEpoch = last < source.epoch() ? last : -1;
+  }
+}

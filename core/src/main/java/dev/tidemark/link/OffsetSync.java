@@ -1,0 +1,91 @@
+package dev.tidemark.link;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a link's group offsets may be committed here, and which.
+ *
+ * <p>Offsets never run ahead of data. They wait until every running mirror has, in ended
+ * transactions, all that its source had committed when they were read. An application that reads
+ * one mirror and writes another then repeats work after a failover, but loses none.
+ */
+public final class OffsetSync {
+  /** One group's position in one partition. */
+  public record Key(String group, TopicPartition partition) {}
+
+  /** The source's offsets as of the last pass that dealt with them. */
+  private final Map<Key, Long> handled = new HashMap<>();
+
+  /** For each mirror, an offset at or above the source's high watermark at the time of the read. */
+  private final Map<TopicPartition, Long> marks = new HashMap<>();
+
+  private Map<Key, OffsetAndMetadata> waiting = Map.of();
+  private long readAtMs;
+
+  /** Starts a pass. {@code nowMs} must be taken after the source's response. */
+  public void onRead(Map<Key, OffsetAndMetadata> offsets, long nowMs) {
+    waiting = offsets;
+    readAtMs = nowMs;
+    marks.clear();
+    handled.keySet().retainAll(offsets.keySet());
+  }
+
+  /**
+   * Returns a mirror for which the pass must wait, or null if it may commit.
+   *
+   * @param mirrors every mirror partition of the link that has not stopped for good
+   * @param askedAtMs taken before the leaders were asked
+   */
+  public @Nullable TopicPartition awaited(
+      Map<TopicPartition, MirrorPosition> mirrors, long askedAtMs) {
+    TopicPartition awaited = null;
+    for (Map.Entry<TopicPartition, MirrorPosition> mirror : mirrors.entrySet()) {
+      MirrorPosition position = mirror.getValue();
+      if (position.isCompleteAsOf(askedAtMs - readAtMs)) {
+        marks.merge(mirror.getKey(), position.highWatermark(), Math::min);
+      }
+      if (awaited == null
+          && position.lastStableOffset() < marks.getOrDefault(mirror.getKey(), Long.MAX_VALUE)) {
+        awaited = mirror.getKey();
+      }
+    }
+    return awaited;
+  }
+
+  /**
+   * The offsets to commit. One that is lower than the local one qualifies only if it has moved back
+   * at the source, so that a group which has moved here is not rewound.
+   */
+  public Map<Key, OffsetAndMetadata> due(
+      Set<TopicPartition> mirrors, Map<Key, OffsetAndMetadata> local) {
+    Map<Key, OffsetAndMetadata> due = new LinkedHashMap<>();
+    waiting.forEach(
+        (key, wanted) -> {
+          OffsetAndMetadata own = local.get(key);
+          boolean wasReset = handled.getOrDefault(key, wanted.offset()) > wanted.offset();
+          if (mirrors.contains(key.partition)
+              && (own == null
+                  || own.offset() < wanted.offset()
+                  || (wasReset && !own.equals(wanted)))) {
+            due.put(key, wanted);
+          }
+        });
+    return due;
+  }
+
+  /** Ends the pass. The changes of {@code failedGroups} stay due. */
+  public void onCommitted(Set<String> failedGroups) {
+    waiting.forEach(
+        (key, offset) -> {
+          if (!failedGroups.contains(key.group)) {
+            handled.put(key, offset.offset());
+          }
+        });
+  }
+}

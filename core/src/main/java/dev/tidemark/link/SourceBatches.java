@@ -1,0 +1,70 @@
+package dev.tidemark.link;
+
+import dev.tidemark.protocol.BatchHeader;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the batches of a source's Fetch response before a mirror acts on them. */
+final class SourceBatches {
+  private SourceBatches() {}
+
+  /** The first batch's header; null unless that batch is complete and has the current format. */
+  static @Nullable BatchHeader first(@Nullable ByteBuffer records) {
+    return records == null ? null : completeAt(records, records.position());
+  }
+
+  private static @Nullable BatchHeader completeAt(ByteBuffer records, int position) {
+    if (records.limit() - position < BatchHeader.SIZE) {
+      return null;
+    }
+    BatchHeader batch = new BatchHeader().wrap(records, position);
+    return batch.magic() == BatchHeader.MAGIC_V2
+            && batch.sizeInBytes() >= BatchHeader.SIZE
+            && batch.sizeInBytes() <= records.limit() - position
+        ? batch
+        : null;
+  }
+
+  /** Whether the records start with a message set of Kafka 0.10 or earlier, which has no epoch. */
+  static boolean startsWithOldFormat(@Nullable ByteBuffer records) {
+    return records != null
+        && records.remaining() > BatchHeader.MAGIC_AT
+        && records.get(records.position() + BatchHeader.MAGIC_AT) < BatchHeader.MAGIC_V2;
+  }
+
+  /**
+   * Returns the complete batches at the start of {@code records}, or null if their epochs do not
+   * ascend within the range, both ends inclusive. A source that truncates while it sends a response
+   * can put a later leader's batches into it (KAFKA-18723).
+   */
+  static @Nullable ByteBuffer within(ByteBuffer records, int lowestEpoch, int highestEpoch) {
+    int epoch = lowestEpoch;
+    int end = records.position();
+    for (BatchHeader batch = first(records); batch != null; batch = completeAt(records, end)) {
+      if (batch.leaderEpoch() < epoch || batch.leaderEpoch() > highestEpoch) {
+        return null;
+      }
+      epoch = batch.leaderEpoch();
+      end += (int) batch.sizeInBytes();
+    }
+    return records.duplicate().limit(end);
+  }
+
+  /**
+   * Whether the source's first batch at {@code local}'s last offset shows that the logs differ
+   * there. Compaction on either side may remove a batch or rewrite it, but keeps its offsets.
+   */
+  static boolean contradicts(BatchHeader source, BatchHeader local) {
+    if (source.baseOffset() > local.lastOffset()) {
+      return false;
+    }
+    return source.baseOffset() != local.baseOffset()
+        || source.lastOffset() != local.lastOffset()
+        || source.leaderEpoch() != local.leaderEpoch()
+        || (isOriginal(source) && isOriginal(local) && source.crc() != local.crc());
+  }
+
+  private static boolean isOriginal(BatchHeader batch) {
+    return batch.recordCount() == batch.lastOffsetDelta() + 1 && !batch.hasDeleteHorizon();
+  }
+}

@@ -1,0 +1,13 @@
+package dev.tidemark.link;
+
+import java.util.List;
+
+/**
+ * The state of the work that copies a link's topics, configs and group offsets. The component names
+ * are part of the wire format.
+ *
+ * @param problems what failed or was skipped in the last pass, each with its remedy
+ * @param offsetsAgeMs how long ago the copied group offsets were read at the source; -1 if none
+ *     were
+ */
+public record SyncStatus(String link, List<String> problems, long offsetsAgeMs) {}

@@ -1,0 +1,5 @@
+/** Mirrors: partitions that copy their records from another cluster. See docs/links.md. */
+@NullMarked
+package dev.tidemark.link;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.ProducerEntry;
+import dev.tidemark.protocol.EpochMarker;
+import dev.tidemark.protocol.TransactionMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the copied part of a promoted mirror's log. It aborts the source's open transactions, which
+ * no coordinator here would end, and appends the promotion marker, at which every replica forgets
+ * the source's producers. Both clusters count producer ids from 0, so a new producer's batch could
+ * otherwise be acknowledged as a duplicate.
+ *
+ * <p>An election or a power loss can remove any suffix of these batches, even long after the topic
+ * became writable. So each leader checks the log before its first append, and no state records that
+ * a promotion is complete.
+ */
+final class Promotion {
+  private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
+
+  private Promotion() {}
+
+  /** Call at the start of a leader epoch. */
+  static void completeIfNeeded(PartitionLeader leader) {
+    PartitionLog log = leader.log();
+    if (!leader.link().isPromoted() || !isNeeded(log, leader.link().firstEpoch())) {
+      return;
+    }
+    int epoch = leader.leaderEpoch();
+    long endOffset = log.logEndOffset();
+    try {
+      for (ProducerEntry producer : log.producers().entries()) {
+        if (producer.currentTxnFirstOffset() >= 0) {
+          var unused = log.append(abortMarker(leader, producer), epoch, AppendOrigin.COORDINATOR);
+        }
+      }
+      var unused =
+          log.append(
+              EpochMarker.ofPromotion(leader.brokerId(), epoch), epoch, AppendOrigin.COORDINATOR);
+      leader.syncIfDue();
+      LOG.info(
+          "[Partition {}] Promoted at offset {} in leader epoch {}; aborted {} open transactions",
+          log.id(),
+          endOffset,
+          epoch,
+          log.logEndOffset() - endOffset - 1);
+    } catch (AppendRejectedException | IOException e) {
+      if (log.failure() == null) { // it must take no write without the marker
+        throw log.failUnexpectedly("promotion", new IllegalStateException(e));
+      }
+      LOG.warn(
+          "[Partition {}] The promotion is left to the next leader: {}", log.id(), e.getMessage());
+    }
+  }
+
+  private static boolean isNeeded(PartitionLog log, int firstEpoch) {
+    int lastEpoch = log.epochForOffset(log.logEndOffset() - 1);
+    if (lastEpoch < firstEpoch) {
+      return lastEpoch >= 0 || log.producers().count() > 0;
+    }
+    // If only abort markers have survived, their producers are still known.
+    return log.producers()
+        .hasLastOffset(
+            offset -> log.epochForOffset(offset) >= 0 && log.epochForOffset(offset) < firstEpoch);
+  }
+
+  private static ByteBuffer abortMarker(PartitionLeader leader, ProducerEntry producer) {
+    LogId id = leader.log().id();
+    return new TransactionMarker(
+            new TopicPartition(id.topic(), id.partition()),
+            producer.producerId(),
+            producer.epoch(),
+            false,
+            Math.max(0, producer.coordinatorEpoch()),
+            false,
+            leader.leaderEpoch())
+        .batch(leader.context().clock().wallMs());
+  }
+}

@@ -1,0 +1,233 @@
+package dev.tidemark.server.link;
+
+import dev.tidemark.link.OffsetSync;
+import dev.tidemark.link.SyncStatus;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.tls.CheckedEngineFactory;
+import dev.tidemark.server.tls.TlsErrors;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that keeps copying one link's topics, configs and group offsets. */
+final class LinkSync {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkSync.class);
+  private static final long OFFSET_POLL_MS = 500;
+  private static final int CALL_TIMEOUT_MS = 10_000;
+
+  /** Keeps a snapshot small when all topics have the same problem. */
+  private static final int MAX_PROBLEMS = 10;
+
+  private final String name;
+  private final LinkSyncs.Node node;
+  private final Thread thread;
+  private final Semaphore changes = new Semaphore(0);
+  private final long startedAtMs = LeaderReports.nowMs();
+  private volatile LinkConfig link;
+  private volatile List<String> problems = List.of();
+  private volatile long offsetsReadAtMs = -1;
+
+  // Only the thread uses these.
+  private final OffsetSync rules = new OffsetSync();
+  private @Nullable Session session;
+
+  /** The clients for one version of the link's file. */
+  private final class Session {
+    final LinkFile file;
+    final Admin source;
+    final Admin local;
+    final OffsetCopy offsets;
+
+    /** When the offsets that wait for the mirrors were read; -1 if none wait. */
+    long waitingSinceMs = -1;
+
+    List<String> offsetProblems = List.of();
+
+    Session(LinkFile file, Admin source, Admin local, ClusterCalls calls) {
+      this.file = file;
+      this.source = source;
+      this.local = local;
+      this.offsets = new OffsetCopy(rules, source, local, calls);
+    }
+  }
+
+  LinkSync(LinkConfig link, LinkSyncs.Node node) {
+    this.name = link.name();
+    this.link = link;
+    this.node = node;
+    this.thread = new Thread(this::run, "tidemark-link-" + name);
+    thread.setDaemon(true);
+    // Kafka loads classes through it, and under the testkit the default holds another Kafka
+    // version.
+    thread.setContextClassLoader(LinkSync.class.getClassLoader());
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  void onConfig(LinkConfig current) {
+    if (!current.equals(link)) {
+      link = current;
+      changes.release();
+    }
+  }
+
+  SyncStatus status() {
+    long readAtMs = offsetsReadAtMs;
+    return new SyncStatus(name, problems, readAtMs < 0 ? -1 : elapsedMs() - readAtMs);
+  }
+
+  private long elapsedMs() {
+    return LeaderReports.nowMs() - startedAtMs;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        LinkConfig current = link;
+        long nextPassMs = elapsedMs() + current.syncIntervalMs();
+        try {
+          pass(current, nextPassMs);
+        } catch (IOException e) {
+          report(List.of(String.valueOf(e.getMessage())));
+          if (e.getCause() instanceof AuthenticationException) {
+            closeSession(); // new clients read a renewed certificate
+          }
+        } catch (InterruptException e) {
+          return;
+        } catch (RuntimeException e) {
+          LOG.debug("[Link {}] A pass failed", name, e);
+          report(List.of("The sync failed: " + TlsErrors.rootMessage(e)));
+          closeSession();
+        }
+        if (changes.tryAcquire(nextPassMs - elapsedMs(), TimeUnit.MILLISECONDS)) {
+          changes.drainPermits();
+        }
+      }
+    } catch (InterruptedException e) {
+      // The link is deleted, or another broker has taken over.
+    } finally {
+      boolean unused = Thread.interrupted();
+      closeSession();
+    }
+  }
+
+  private void pass(LinkConfig current, long untilMs) throws IOException, InterruptedException {
+    Session clients = session();
+    TopicSync topics = TopicSync.plan(current, clients.source, clients.local);
+    topics.apply();
+    if (!topics.newTopics().isEmpty()) {
+      LOG.info("[Link {}] Mirroring {}", name, topics.newTopics());
+      // Offsets must wait for the new mirrors too.
+      topics = replan(current, clients, topics);
+    }
+    report(topics, clients);
+    if (!current.groups().isEmpty()) {
+      copyOffsets(current, clients, topics.mirrors(), untilMs);
+      report(topics, clients);
+    }
+  }
+
+  private static TopicSync replan(LinkConfig current, Session clients, TopicSync applied)
+      throws IOException, InterruptedException {
+    TopicSync next = TopicSync.plan(current, clients.source, clients.local);
+    applied.problems().stream()
+        .filter(one -> !next.problems().contains(one))
+        .forEach(next.problems()::add);
+    return next;
+  }
+
+  /** Offsets that wait are kept, since under a steady lag newer ones would never be covered. */
+  private void copyOffsets(
+      LinkConfig current, Session clients, List<TopicFacts> mirrors, long untilMs)
+      throws IOException, InterruptedException {
+    if (clients.waitingSinceMs < 0) {
+      long nowMs = elapsedMs();
+      clients.offsets.read(current, mirrors);
+      clients.waitingSinceMs = nowMs;
+    }
+    var due = clients.offsets.due(mirrors);
+    while (due == null
+        && elapsedMs() + OFFSET_POLL_MS < untilMs
+        && changes.availablePermits() == 0) {
+      Thread.sleep(OFFSET_POLL_MS);
+      due = clients.offsets.due(mirrors);
+    }
+    if (due != null) {
+      clients.offsetProblems =
+          clients.offsets.commit(due).values().stream()
+              .filter(failure -> !GroupOffsets.isActive(failure))
+              .map(failure -> String.valueOf(failure.getMessage()))
+              .toList();
+      if (clients.offsetProblems.isEmpty() && clients.offsets.hasOffsets()) {
+        offsetsReadAtMs = clients.waitingSinceMs;
+      }
+      clients.waitingSinceMs = -1;
+    }
+  }
+
+  private Session session() throws IOException {
+    LinkFile file = LinkFile.read(node.configDir(), name);
+    if (session == null || !session.file.configs().equals(file.configs())) {
+      closeSession();
+      Admin source = admin(file.configs());
+      try {
+        session = new Session(file, source, admin(node.clientConfigs()), node.calls());
+      } catch (RuntimeException e) {
+        source.close(Duration.ZERO);
+        throw e;
+      }
+    }
+    return session;
+  }
+
+  private Admin admin(Map<String, String> connection) {
+    Map<String, Object> configs = new HashMap<>(connection);
+    CheckedEngineFactory.addTo(configs);
+    configs.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, "tidemark-link-" + name);
+    configs.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    configs.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+    configs.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, CALL_TIMEOUT_MS / 2);
+    configs.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, CALL_TIMEOUT_MS);
+    return Admin.create(configs);
+  }
+
+  private void closeSession() {
+    if (session != null) {
+      session.source.close(Duration.ZERO);
+      session.local.close(Duration.ZERO);
+      session = null;
+    }
+  }
+
+  private void report(TopicSync topics, Session clients) {
+    report(Stream.concat(topics.problems().stream(), clients.offsetProblems.stream()).toList());
+  }
+
+  private void report(List<String> found) {
+    List<String> kept = found.stream().limit(MAX_PROBLEMS).toList();
+    kept.stream()
+        .filter(one -> !problems.contains(one))
+        .forEach(one -> LOG.warn("[Link {}] {}", name, one));
+    problems = kept;
+  }
+
+  /** Does not wait. A request that is under way may still take effect. */
+  void stop() {
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,196 @@
+package dev.tidemark.server.link;
+
+import static dev.tidemark.server.link.Calls.await;
+
+import dev.tidemark.metadata.LinkConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass that creates a link's mirrors, and gives them the source's partitions and configs. Every
+ * step is idempotent, so two passes at once do no harm.
+ */
+public final class TopicSync {
+  public static final String SOURCE = "the source";
+  public static final String LOCAL = "this cluster";
+
+  /** Copied as they are in effect, since another broker default could delete records. */
+  private static final Set<String> COPIED =
+      Set.of(
+          TopicConfig.CLEANUP_POLICY_CONFIG,
+          TopicConfig.RETENTION_MS_CONFIG,
+          TopicConfig.RETENTION_BYTES_CONFIG,
+          TopicConfig.DELETE_RETENTION_MS_CONFIG,
+          TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
+          TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
+          TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+          TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+          TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG,
+          TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG,
+          TopicConfig.COMPRESSION_TYPE_CONFIG);
+
+  private final LinkConfig link;
+  private final Admin local;
+  private final List<String> problems = new ArrayList<>();
+  private final List<NewTopic> creations = new ArrayList<>();
+  private final Map<String, NewPartitions> growths = new TreeMap<>();
+  private final Map<ConfigResource, Collection<AlterConfigOp>> alterations = new LinkedHashMap<>();
+  private final List<TopicFacts> mirrors = new ArrayList<>();
+
+  private TopicSync(LinkConfig link, Admin local) {
+    this.link = link;
+    this.local = local;
+  }
+
+  /** Compares the clusters and changes nothing. */
+  public static TopicSync plan(LinkConfig link, Admin source, Admin local)
+      throws IOException, InterruptedException {
+    requireSource(link, source);
+    TopicSync sync = new TopicSync(link, local);
+    // In this order, a topic that is promoted meanwhile is not taken for a missing one.
+    Set<String> existing = TopicFacts.names(local, LOCAL);
+    Set<String> originals = TopicFacts.names(source, SOURCE);
+    Predicate<String> wanted = LinkConfig.compile(link.topics());
+    existing.retainAll(originals);
+    Map<String, TopicFacts> own = TopicFacts.describe(local, LOCAL, existing, sync.problems::add);
+    originals.removeIf(
+        name ->
+            own.containsKey(name)
+                ? !own.get(name).isMirrorOf(link.name()) && !wanted.test(name)
+                : existing.contains(name) || name.startsWith("__") || !wanted.test(name));
+    for (TopicFacts original :
+        TopicFacts.describe(source, SOURCE, originals, sync.problems::add).values()) {
+      sync.compare(original, own.get(original.name()));
+    }
+    return sync;
+  }
+
+  /** Fails unless {@code source} is connected to the cluster that the link follows. */
+  public static void requireSource(LinkConfig link, Admin source)
+      throws IOException, InterruptedException {
+    String found = await("reach " + SOURCE, source.describeCluster().clusterId());
+    if (!link.clusterId().equals(found)) {
+      throw new IOException(
+          "The source's address belongs to the cluster %s, but the link %s follows %s. Correct the address."
+              .formatted(found, link.name(), link.clusterId()));
+    }
+  }
+
+  private void compare(TopicFacts original, @Nullable TopicFacts own) {
+    if (own == null) {
+      if (!original.link().isMirror()) {
+        Map<String, String> configs = copiedConfigs(original);
+        configs.putAll(original.mirrorConfigs(link.name()));
+        creations.add(
+            new NewTopic(original.name(), Optional.of(original.partitions()), Optional.empty())
+                .configs(configs));
+      }
+    } else if (own.isMirrorOf(link.name())) {
+      if (own.follows(original)) { // otherwise the mirror itself reports that its source is gone
+        update(original, own);
+      }
+    } else if (!own.follows(original) && !original.follows(own)) {
+      problems.add(
+          "%s is not mirrored, since a topic of that name exists here. Delete that topic, or exclude the name from the link's topics."
+              .formatted(own.name()));
+    }
+  }
+
+  private void update(TopicFacts original, TopicFacts own) {
+    mirrors.add(
+        new TopicFacts(
+            own.name(),
+            own.id(),
+            Math.max(own.partitions(), original.partitions()),
+            own.configs()));
+    if (own.partitions() < original.partitions()) {
+      growths.put(own.name(), NewPartitions.increaseTo(original.partitions()));
+    }
+    Map<String, String> changed = copiedConfigs(original);
+    changed.entrySet().removeAll(own.configs().entrySet());
+    if (!changed.isEmpty()) {
+      alterations.put(TopicFacts.resource(own.name()), setting(changed));
+    }
+  }
+
+  /** The operations that set these configs. */
+  public static List<AlterConfigOp> setting(Map<String, String> configs) {
+    return configs.entrySet().stream()
+        .map(
+            one ->
+                new AlterConfigOp(
+                    new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+        .toList();
+  }
+
+  private static Map<String, String> copiedConfigs(TopicFacts original) {
+    Map<String, String> configs = new TreeMap<>(original.configs());
+    configs.keySet().retainAll(COPIED);
+    return configs;
+  }
+
+  /** The topics that {@link #apply} creates. */
+  public List<String> newTopics() {
+    return creations.stream().map(NewTopic::name).toList();
+  }
+
+  /** Whether the mirrors have all of the source's topics, partitions and configs. */
+  public boolean isComplete() {
+    return creations.isEmpty() && growths.isEmpty() && alterations.isEmpty();
+  }
+
+  /** The mirrors whose source topics exist, with the source's partition counts, but no new ones. */
+  public List<TopicFacts> mirrors() {
+    return mirrors;
+  }
+
+  /** What was skipped or has failed so far, each with its remedy. */
+  public List<String> problems() {
+    return problems;
+  }
+
+  /** One topic's failure does not stop the others. */
+  public void apply() throws InterruptedException {
+    // One by one, because a request may create only so many partitions.
+    for (NewTopic topic : creations) {
+      attempt("create the mirror " + topic.name(), local.createTopics(List.of(topic)).all());
+    }
+    for (var growth : local.createPartitions(growths).values().entrySet()) {
+      attempt("add partitions to " + growth.getKey(), growth.getValue());
+    }
+    if (!alterations.isEmpty()) {
+      for (var change : local.incrementalAlterConfigs(alterations).values().entrySet()) {
+        attempt("copy the configs of " + change.getKey().name(), change.getValue());
+      }
+    }
+  }
+
+  private void attempt(String action, KafkaFuture<Void> result) throws InterruptedException {
+    try {
+      await(action, result);
+    } catch (IOException e) {
+      // After a concurrent pass, or with outdated metadata. The next pass sees the result.
+      if (!(e.getCause() instanceof TopicExistsException)) {
+        problems.add(e.getMessage());
+      }
+    }
+  }
+}
