@@ -7,6 +7,7 @@ import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.DigestScan;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.RangeDigest;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,8 +70,11 @@ final class LocalDigests {
 
   /** False if the replica has stopped or failed, or compaction has passed the query's horizon. */
   static boolean isValid(PartitionReplica replica, DigestQuery query) {
+    // A mirror's replicas may have copied a range before and after the source compacted it.
+    long sourceHorizon = replica instanceof PartitionLeader ? replica.marks().sourceHorizon() : 0;
     boolean isOvertaken =
-        query.kind().isOfRecords() && replica.marks().compactionHorizon() > query.horizon();
+        query.kind().isOfRecords()
+            && Math.max(replica.marks().compactionHorizon(), sourceHorizon) > query.horizon();
     return !replica.isStopped() && replica.log().failure() == null && !isOvertaken;
   }
 

@@ -17,6 +17,7 @@ import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -403,7 +404,7 @@ final class Mirror implements LeaderObserver {
   private void truncate() {
     if (hasCompactedBeyond(keptEndOffset)) {
       diverge(
-          "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced."
+          "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced. Save them with 'tidemark consume' if you need them."
               .formatted(partition, keptEndOffset));
     } else {
       Probe.MIRROR_TRUNCATES.reached();
@@ -468,6 +469,9 @@ final class Mirror implements LeaderObserver {
       return;
     }
     long endOffset = log.logEndOffset();
+    if (SourceBatches.areCompacted(batches, endOffset)) {
+      leader.marks().setSourceHorizon(ReplicaMarks.UNKNOWN_HORIZON);
+    }
     leader.appendMirrored(batches);
     previousEndOffset = endOffset;
   }
@@ -497,6 +501,10 @@ final class Mirror implements LeaderObserver {
 
   void onSourceHighWatermark(long offset) {
     sourceHighWatermark = Math.max(sourceHighWatermark, offset);
+    // Only a read point will do: in a Fetch response, a new leader's high watermark may be too low.
+    if (leader.marks().sourceHorizon() == ReplicaMarks.UNKNOWN_HORIZON) {
+      leader.marks().setSourceHorizon(sourceHighWatermark);
+    }
   }
 
   // --- the leader ---

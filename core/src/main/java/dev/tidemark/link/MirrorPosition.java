@@ -1,5 +1,6 @@
 package dev.tidemark.link;
 
+import dev.tidemark.replica.PartitionLeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,13 @@ public record MirrorPosition(
     long lagMs, long lastStableOffset, long highWatermark, long logEndOffset) {
   /** For a partition whose leader has not reported. */
   public static final MirrorPosition UNKNOWN = new MirrorPosition(-1, -1, -1, -1);
+
+  /** {@link #UNKNOWN} unless the partition has a leader, and that leader is a mirror's. */
+  public static MirrorPosition of(@Nullable PartitionLeader leader, @Nullable MirrorStatus status) {
+    return leader == null || status == null
+        ? UNKNOWN
+        : new MirrorPosition(status.lagMs(), leader.lastStableOffset(), leader.highWatermark(), leader.log().logEndOffset());
+  }
 
   /**
    * Whether the mirror has all that the source had committed this long ago. Unlike a comparison of

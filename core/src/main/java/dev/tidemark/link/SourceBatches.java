@@ -64,6 +64,20 @@ final class SourceBatches {
         || (isOriginal(source) && isOriginal(local) && source.crc() != local.crc());
   }
 
+  /** Whether the complete batches lack a record that should follow {@code endOffset}. */
+  static boolean areCompacted(ByteBuffer records, long endOffset) {
+    long next = endOffset;
+    int end = records.position();
+    for (BatchHeader batch = first(records); batch != null; batch = completeAt(records, end)) {
+      if (batch.baseOffset() > next || !isOriginal(batch)) {
+        return true;
+      }
+      next = batch.lastOffset() + 1;
+      end += (int) batch.sizeInBytes();
+    }
+    return false;
+  }
+
   private static boolean isOriginal(BatchHeader batch) {
     return batch.recordCount() == batch.lastOffsetDelta() + 1 && !batch.hasDeleteHorizon();
   }

@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -94,6 +95,7 @@ final class RejectedSequences {
       Object topic, int partition, @Nullable ByteBuffer records, int at, PartitionLeader leader) {
     if (!hasProducerId(records, at)
         || header.baseSequence() <= 0
+        || leader.link().state() != TopicLink.State.WRITABLE // it has a more telling rejection
         || leader.log().producers().contains(header.producerId())) {
       return null;
     }

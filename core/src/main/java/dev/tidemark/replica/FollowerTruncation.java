@@ -106,21 +106,28 @@ final class FollowerTruncation {
     boolean mayLackRecords =
         (offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1)
             || offset < log.compaction().horizon();
-    // Copied records that no consumer has seen here are not lost: the source sends them again.
-    boolean isUncommittedCopy =
-        follower.link().isMirror()
-            && offset >= follower.highWatermark()
-            && log.epochForOffset(offset) >= follower.link().firstEpoch();
     truncateTo(
         offset,
         mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset,
-        !isUncommittedCopy);
+        !isUncommittedCopy(offset));
+  }
+
+  /**
+   * Copied records that no consumer has seen here are not lost: the source sends them again. A
+   * mirror's leader may have restarted at the source's log start, above the other replicas' ends.
+   */
+  private boolean isUncommittedCopy(long offset) {
+    PartitionLog log = follower.log();
+    long first = Math.max(offset, log.logStartOffset());
+    return follower.link().isMirror()
+        && first >= follower.highWatermark()
+        && (first >= log.logEndOffset() || log.epochForOffset(first) >= follower.link().firstEpoch());
   }
 
   private void truncateTo(long offset, long endOffset, boolean keepsTail) throws IOException {
     PartitionLog log = follower.log();
     Probe.FOLLOWER_TRUNCATES.reached();
-    if (offset < follower.highWatermark()) {
+    if (offset < follower.highWatermark() && keepsTail) {
       Probe.FOLLOWER_TRUNCATES_BELOW_HIGH_WATERMARK.reached();
       follower.countTruncationBelowHighWatermark();
       LOG.error(

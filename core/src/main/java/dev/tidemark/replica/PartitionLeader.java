@@ -97,6 +97,7 @@ public final class PartitionLeader extends PartitionReplica {
   private void startEpoch(CommittedPartition committed) {
     setLeaderEpoch(committed.leaderEpoch());
     setLink(committed.link());
+    marks().setSourceHorizon(link().isMirror() ? ReplicaMarks.UNKNOWN_HORIZON : 0);
     if (link().isMirror()) {
       log().removeEmptyEpoch();
     } else {

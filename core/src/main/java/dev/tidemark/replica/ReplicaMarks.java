@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * is open. Owned by the replica's shard.
  */
 public final class ReplicaMarks {
+  public static final long UNKNOWN_HORIZON = Long.MAX_VALUE;
+
   private final PartitionLog log;
   private @Nullable PurgeMark purgeMark;
   private @Nullable Purge lastPurge;
@@ -18,6 +20,7 @@ public final class ReplicaMarks {
   private long lostStartOffset = Long.MAX_VALUE;
   private long differenceOffset = Long.MAX_VALUE;
   private long compactionHorizon;
+  private long sourceHorizon;
   private int generation;
   private boolean isEmptied;
 
@@ -96,6 +99,15 @@ public final class ReplicaMarks {
    */
   public long compactionHorizon() {
     return compactionHorizon;
+  }
+
+  /** For a mirror's leader: the source's {@link #compactionHorizon} in the batches copied so far. */
+  public long sourceHorizon() {
+    return sourceHorizon;
+  }
+
+  public void setSourceHorizon(long offset) {
+    sourceHorizon = offset;
   }
 
   void onCompaction(long highWatermark, Purge purge) {

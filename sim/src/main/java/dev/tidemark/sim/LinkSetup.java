@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.sim.load.OffsetPasses;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.metadata.LinkConfig;
@@ -65,6 +66,7 @@ final class LinkSetup {
   private final Map<LinkedSite, LinkedSite> originals = new LinkedHashMap<>();
   private final Map<LinkedSite, String> topics = new LinkedHashMap<>();
   private @Nullable RoleSwaps swaps;
+  private @Nullable OffsetPasses offsets;
   private @Nullable FaultMix faults;
   private @Nullable LinkedSite promoted;
 
@@ -145,6 +147,7 @@ final class LinkSetup {
         }
       }
     }
+    offsets = new OffsetPasses(originals, violations);
     source.requireTopic(ClusterChecks.SWAPPED_TOPIC, 1, NODES, Map.of());
     LinkedSite swapped = createMirror(ClusterChecks.SWAPPED_TOPIC);
     swaps = new RoleSwaps(requireNonNull(originals.get(swapped)), swapped, violations);
@@ -251,6 +254,9 @@ final class LinkSetup {
       }
     }
     checks.checkWholeLogs(false);
+    OffsetPasses copy = requireNonNull(offsets);
+    int passes = copy.passes();
+    boolean unused = end.await(() -> "a copy of group offsets: " + copy, () -> copy.passes() > passes);
   }
 
   private boolean isPromoted(LinkedSite site, int partition) {

@@ -213,10 +213,36 @@ class MirrorTest {
   }
 
   @Test
+  void aLeaderThatHadRestartedAheadOfItsSuccessorListsNoLoss() throws IOException {
+    mirrorWith("a");
+    both.cut();
+    source.runForMs(1_000);
+    write(source, T, "b", "c", "d");
+    deleteRecordsBelow(3);
+    source.runForMs(40_000);
+    source.heal();
+    mirror.cut(1, 2);
+    mirror.cut(1, 3);
+    mirror.await(() -> mirror.endOffset(1, T) == 4);
+    both.cut();
+    failOver(mirror);
+    mirror.broker(1).start();
+    mirror.heal();
+    both.cut();
+
+    mirror.await(() -> mirror.follows(1, T, 2) && mirror.endOffset(1, T) <= 1);
+
+    assertThat(lostTails(mirror, 1, T)).isEmpty();
+  }
+
+  @Test
   void aMirrorTakesNoWritesAndLetsAConsumerThatIsAheadWait() {
     mirrorWith("a");
 
     assertThat(write(mirror, T, "x")).isEqualTo(Errors.POLICY_VIOLATION);
+    for (int sequence = 0; sequence < 2; sequence++) {
+      assertThat(mirror.produceNext(1, T, sequence, "x")).isEqualTo(Errors.POLICY_VIOLATION);
+    }
     var ahead = (ClusterDriver.Fetched) mirror.awaitResult(mirror.fetch(1, T, 5, 0, ""));
     assertThat(ahead.error()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
   }

@@ -250,13 +250,20 @@ public final class ClientResponses implements Consumer<SentFrame> {
                         topic.name(),
                         Uuid.ZERO_UUID,
                         requested.partitionIndex(),
-                        rules ->
-                            rules.offset(
-                                requested.timestamp(),
-                                request.isolationLevel() == 1,
-                                result.offset(),
-                                result.timestamp())));
+                        rules -> checkOffset(rules, request, requested.timestamp(), result)));
       }
+    }
+  }
+
+  private void checkOffset(
+      ResponseRules rules,
+      ListOffsetsRequestData request,
+      long target,
+      ListOffsetsResponseData.ListOffsetsPartitionResponse result) {
+    if (models.areMirrors() && rules.model().hasLostRecords()) {
+      rules.offsetOnAnyBranch(target, result.offset(), result.timestamp());
+    } else {
+      rules.offset(target, request.isolationLevel() == 1, result.offset(), result.timestamp());
     }
   }
 

@@ -289,7 +289,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     return forgedTopics.contains(topic) || (source != null && source.isForged(topic));
   }
 
-  private boolean mayDiffer(String topic) {
+  /** Whether a forgery or a missed tombstone or marker leaves the topic's contents unknown. */
+  public boolean mayDiffer(String topic) {
     return isForged(topic)
         || partitionModels.values().stream()
             .anyMatch(one -> one.id.topic().equals(topic) && one.isUnpredictable());

@@ -196,6 +196,15 @@ final class CommittedLog {
         .anyMatch(one -> one.baseOffset == baseOffset && one.holds(records));
   }
 
+  /** The batches that have had this offset, including those that unclean elections discarded. */
+  Stream<CommittedBatch> everAt(long offset) {
+    return Stream.concat(
+        Stream.ofNullable(at(offset)),
+        lost.values().stream()
+            .flatMap(List::stream)
+            .filter(one -> one.baseOffset <= offset && offset <= one.lastOffset));
+  }
+
   @Nullable CommittedBatch at(long offset) {
     int index = firstWhere(one -> one.lastOffset >= offset);
     return index < batches.size() && batches.get(index).baseOffset <= offset

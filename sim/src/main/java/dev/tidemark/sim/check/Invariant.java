@@ -121,6 +121,8 @@ public enum Invariant {
   MIRROR_PREFIX,
   /** A mirror's leader epoch is above that of every batch in its log. */
   EPOCH_ABOVE,
+  /** Group offsets are copied only once the mirrors have all that the source had committed. */
+  OFFSETS_BEHIND_DATA,
   /** A planned promotion loses no acknowledged record. */
   ONE_WRITER,
   /** A forced promotion loses nothing older than the lag, and the old source lists what it lost. */

@@ -36,6 +36,7 @@ final class ReplicaTracker {
   private int leaderEpoch = -1;
   private int partitionEpoch = -1;
   private long highWatermark = -1;
+  private long startOffset;
   private long endOffset = -1;
 
   /** The log end offset, or the previous one if the last change was a truncation. */
@@ -92,7 +93,7 @@ final class ReplicaTracker {
               .formatted(log.id(), nodeId, end, replica.highWatermark()));
     }
     // What a mirror truncates above its high watermark, it gets from its source again.
-    boolean isRefilled = model.mirror != null && end >= checkedHighWatermark;
+    boolean isRefilled = model.mirror != null && Math.max(end, startOffset) >= checkedHighWatermark;
     if (serves() && (end != endOffset || replica.highWatermark() != checkedHighWatermark)) {
       checkedHighWatermark = replica.highWatermark();
       if (!model.isUnpredictable()) {
@@ -128,6 +129,7 @@ final class ReplicaTracker {
       markerOffsets = findEpochMarkers();
     }
     endOffset = end;
+    startOffset = log.logStartOffset();
     differed = replica.marks().differs();
     boolean serves = currentLeader != null && mayServe;
     if (serves && !serving) {

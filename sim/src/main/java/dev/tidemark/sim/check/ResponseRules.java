@@ -177,11 +177,28 @@ record ResponseRules(
     }
   }
 
+  /** Checks a ListOffsets response of a mirror, which may have records that its source has lost. */
+  void offsetOnAnyBranch(long target, long offset, long timestamp) {
+    boolean namesRecord = target >= 0 || target == ListOffsetsRequest.MAX_TIMESTAMP;
+    if (namesRecord
+        && offset >= 0
+        && (timestamp < target
+            || model.everAt(offset).noneMatch(one -> hasRecord(one, offset, timestamp)))) {
+      add(
+          Invariant.LISTED_OFFSET,
+          "gives offset %d with timestamp %d for the timestamp %d, which the source never had"
+              .formatted(offset, timestamp, target));
+    }
+  }
+
   private boolean hasRecord(long offset, long timestamp) {
     CommittedBatch one = model.at(offset);
-    return one != null
-        && one.records().stream()
-            .anyMatch(record -> record.offset() == offset && record.timestamp() == timestamp);
+    return one != null && hasRecord(one, offset, timestamp);
+  }
+
+  private static boolean hasRecord(CommittedBatch one, long offset, long timestamp) {
+    return one.records().stream()
+        .anyMatch(record -> record.offset() == offset && record.timestamp() == timestamp);
   }
 
   /**

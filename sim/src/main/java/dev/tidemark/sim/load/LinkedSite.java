@@ -1,5 +1,8 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.link.MirrorPosition;
+import dev.tidemark.sim.SimulatedCluster.Sent;
+import java.util.concurrent.TimeUnit;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.MirrorStatus;
@@ -97,6 +100,15 @@ public final class LinkedSite {
         ? null
         : requireNonNull(cluster.node(leader.brokerId()).insight())
             .mirror(client.topic(), partition);
+  }
+
+  /** What the leader of this mirror would report. */
+  MirrorPosition position(int partition) {
+    return MirrorPosition.of(leader(partition), status(partition));
+  }
+
+  long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(cluster.scheduler.nowNs());
   }
 
   /** Whether this mirror has committed the whole log of the source's leader. */

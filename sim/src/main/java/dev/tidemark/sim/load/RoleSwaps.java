@@ -1,5 +1,6 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.replica.PartitionLeader;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.MirrorStatus;
@@ -82,9 +83,21 @@ public final class RoleSwaps {
       promote(clock.randomness().nextInt(MAX_SPLIT_MS));
     } else {
       until(
-          () -> active.site.reach(State.FENCED) && standby.site.hasCopied(active.site, 0),
-          () -> promote(0));
+          () -> active.site.reach(State.FENCED) && active.site.leader(0) != null,
+          this::promoteOnceCopied);
     }
+  }
+
+  /** Decides by the rule of {@code tidemark link promote}. */
+  private void promoteOnceCopied() {
+    long fencedAtMs = nowMs();
+    until(
+        () -> {
+          PartitionLeader fenced = active.site.leader(0);
+          return fenced != null
+              && standby.site.position(0).obstacleToPromotion(fenced.log().logEndOffset(), nowMs() - fencedAtMs) == null;
+        },
+        () -> promote(0));
   }
 
   private void promote(int splitMs) {
@@ -139,7 +152,7 @@ public final class RoleSwaps {
   }
 
   private long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(active.site.cluster.scheduler.nowNs());
+    return active.site.nowMs();
   }
 
   /** Starts no further swap. */

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An idempotent producer that keeps writing to one of two linked clusters, whatever the topic's
- * state. Both clusters' producers have the same id, as real ones may.
+ * state. Each cluster counts producer ids from 0, so a promoted log has its new producer's id.
  */
 final class SiteWriter {
-  private static final long PRODUCER_ID = 0;
+  private static final long STANDBY_PRODUCER_ID = 1_000_000;
   private static final int VERSION = 9;
   private static final int MAX_PAUSE_MS = 300;
 
@@ -37,7 +37,6 @@ final class SiteWriter {
   private final List<Acknowledged> acknowledged;
   private final Violations violations;
   private int term;
-  private short epoch;
   private int sequence;
   private int written;
   private boolean isStopped;
@@ -52,8 +51,12 @@ final class SiteWriter {
   /** The application starts again, since this cluster is about to be promoted. */
   void restart(int newTerm) {
     term = newTerm;
-    epoch = 0;
     sequence = 0;
+  }
+
+  /** The clusters take the terms in turns. Neither assigns an id twice. */
+  private long producerId() {
+    return term < 0 ? STANDBY_PRODUCER_ID : term / 2;
   }
 
   void stop() {
@@ -82,7 +85,7 @@ final class SiteWriter {
         new ProduceRequestData.PartitionProduceData()
             .setRecords(
                 MemoryRecords.withIdempotentRecords(
-                    Compression.NONE, PRODUCER_ID, epoch, sequence, record));
+                    Compression.NONE, producerId(), (short) 0, sequence, record));
     var request =
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs((int) ClusterClient.TIMEOUT_MS);
     request
@@ -100,7 +103,8 @@ final class SiteWriter {
   }
 
   private void onResponse(String value, int sentTerm, @Nullable ApiMessage response) {
-    if (!(response instanceof ProduceResponseData produced)) {
+    // The application that sent it has ended, and its record may belong to either term.
+    if (sentTerm != term || !(response instanceof ProduceResponseData produced)) {
       retry(value, sentTerm);
       return;
     }
@@ -109,16 +113,12 @@ final class SiteWriter {
     if (error == Errors.NONE || error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
       acknowledged.add(
           new Acknowledged(value, result.baseOffset(), sentTerm, client.responseSentAtMs()));
-      sequence += sentTerm == term ? 1 : 0;
+      sequence++;
       client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
       return;
     }
-    if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && sentTerm == term) {
-      epoch++; // a request of the earlier application has arrived late
-      sequence = 0;
-    }
-    Set<Errors> expected = Set.of(Errors.POLICY_VIOLATION, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-    boolean unused = ResponseErrors.any(client, response, expected, violations);
+    boolean unused =
+        ResponseErrors.any(client, response, Set.of(Errors.POLICY_VIOLATION), violations);
     retry(value, sentTerm);
   }
 

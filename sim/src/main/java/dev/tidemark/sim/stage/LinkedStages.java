@@ -116,14 +116,6 @@ public final class LinkedStages {
   }
 
   public static MirrorPosition position(ReplicaStage stage) {
-    PartitionLeader leader = leader(stage);
-    MirrorStatus status = status(stage);
-    return leader == null || status == null
-        ? MirrorPosition.UNKNOWN
-        : new MirrorPosition(
-            status.lagMs(),
-            leader.lastStableOffset(),
-            leader.highWatermark(),
-            leader.log().logEndOffset());
+    return MirrorPosition.of(leader(stage), status(stage));
   }
 }
