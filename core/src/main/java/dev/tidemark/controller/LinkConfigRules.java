@@ -66,7 +66,7 @@ final class LinkConfigRules {
       return;
     }
     TopicLink link = parse(configs);
-    if (!link.isMirror() || configs.containsKey(TopicLink.FIRST_EPOCH)) {
+    if (!link.isMirror()) {
       throw invalid(
           "A new topic is either a mirror or has no %s configs: remove them from %s."
               .formatted(TopicLink.NAME, topic));
@@ -84,7 +84,7 @@ final class LinkConfigRules {
       boolean mayChange =
           key.equals(TopicLink.STATE)
               ? proposed.get(key) != null || before.name().isEmpty()
-              : isReversal && !key.equals(TopicLink.FIRST_EPOCH);
+              : isReversal;
       if (!mayChange) {
         throw invalid(
             "%s of %s cannot be changed or deleted. See 'tidemark link --help'."
@@ -110,7 +110,7 @@ final class LinkConfigRules {
                     after.state().word(),
                     before.isMirror() ? "promote" : "fence"));
       }
-      proposed.put(TopicLink.FIRST_EPOCH, firstEpoch(topic, isReversal ? 1 : PROMOTION_EPOCHS));
+      proposed.put(TopicLink.FIRST_EPOCH, firstEpoch(topic, after, isReversal ? 1 : PROMOTION_EPOCHS));
     }
     countSwitch(topic);
   }
@@ -143,6 +143,9 @@ final class LinkConfigRules {
           "There is no link '%s' for the mirror %s: run 'tidemark link create' first."
               .formatted(link.name(), topic));
     }
+    if (link.firstEpoch() < 0) {
+      throw invalid("%s of %s cannot be negative.".formatted(TopicLink.FIRST_EPOCH, topic));
+    }
     if (link.origins().isEmpty()) {
       throw invalid(
           "The mirror %s needs %s, the source's topic id.".formatted(topic, TopicLink.ORIGIN));
@@ -154,9 +157,10 @@ final class LinkConfigRules {
     usedLinks.add(link.name());
   }
 
-  private static String firstEpoch(TopicImage topic, int distance) {
+  /** A mirror that has not reached its source yet knows that one's epochs only from its configs. */
+  private static String firstEpoch(TopicImage topic, TopicLink link, int distance) {
     int highest =
-        topic.partitions().values().stream().mapToInt(one -> one.leaderEpoch).max().orElse(0);
+        topic.partitions().values().stream().mapToInt(one -> one.leaderEpoch).reduce(link.firstEpoch(), Math::max);
     if (highest > MAX_FIRST_EPOCH - distance) {
       throw invalid(
           "%s has used up its leader epochs: copy it to a new topic.".formatted(topic.name()));

@@ -18,8 +18,10 @@ final class MirrorGate extends LeaderGate {
 
   @Override
   void update() {
-    points(false).reach(leader.highWatermark());
-    points(true).reach(leader.highWatermark());
+    if (leader.isHighWatermarkReplicated()) {
+      points(false).reach(leader.highWatermark());
+      points(true).reach(leader.highWatermark());
+    }
   }
 
   @Override

@@ -39,6 +39,9 @@ public final class Positions {
       return TokenVerdict.VERIFIED;
     }
     int knownEpoch = replica.recordEpochAt(log.logEndOffset());
+    if (knownEpoch < 0 && token.offset() < log.logStartOffset()) {
+      return TokenVerdict.EXPIRED; // the source had deleted it before this mirror started
+    }
     if (epoch > knownEpoch) {
       return TokenVerdict.PENDING;
     }

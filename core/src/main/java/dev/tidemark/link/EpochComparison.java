@@ -12,10 +12,11 @@ final class EpochComparison {
   private long endOffset;
   private int nextEpoch;
 
-  EpochComparison(PartitionLog log) {
+  /** Asks for {@code otherEpoch} first, if it is above the log's latest. */
+  EpochComparison(PartitionLog log, int otherEpoch) {
     this.log = log;
     this.endOffset = log.logEndOffset();
-    this.nextEpoch = log.latestEpoch();
+    this.nextEpoch = Math.max(log.latestEpoch(), otherEpoch);
   }
 
   boolean isComplete() {
@@ -34,6 +35,10 @@ final class EpochComparison {
 
   /** Takes the source's largest epoch that is at most {@link #nextEpoch}, and its end offset. */
   void onSourceEnd(EpochEnd source) {
+    if (nextEpoch > log.latestEpoch()) {
+      nextEpoch = log.latestEpoch();
+      return;
+    }
     endOffset = Math.min(endOffset, source.endOffsetExclusive());
     if (source.epoch() >= nextEpoch) {
       nextEpoch = -1;

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * From                To         When
  * UNROUTED            COMPARING  the source's metadata names a leader in an epoch below this one
+ * COMPARING           LISTING    the log is empty and has no epoch, so only offsets can be compared
  * COMPARING, LISTING  READING    the offset is known up to which the log can stay
  * READING             VERIFYING  the header of the last batch that would stay is read
  * VERIFYING           COPYING    the source has that batch too, and the whole log can stay
@@ -52,6 +53,9 @@ import org.slf4j.LoggerFactory;
  */
 final class Mirror implements LeaderObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
+
+  /** Each attempt takes a leader epoch. */
+  private static final long TRUNCATION_RETRY_MS = 20_000;
 
   enum State {
     UNROUTED,
@@ -82,6 +86,10 @@ final class Mirror implements LeaderObserver {
   private @Nullable MirrorProblem problem;
   private @Nullable SourceBroker broker;
   private EpochComparison comparison;
+  private final CopiedGaps gaps = new CopiedGaps();
+
+  /** The source's epoch and high watermark when compacted batches were last copied. */
+  private @Nullable EpochEnd compactedBelow;
 
   /** The highest source epoch seen. A deposed leader may still answer in a lower one. */
   private int sourceEpoch;
@@ -110,7 +118,7 @@ final class Mirror implements LeaderObserver {
     this.partition = new TopicPartition(log.id().topic(), log.id().partition());
     this.source = source;
     this.sourceEpoch = log.latestEpoch();
-    this.comparison = new EpochComparison(log);
+    this.comparison = new EpochComparison(log, -1);
   }
 
   PartitionLeader leader() {
@@ -149,6 +157,7 @@ final class Mirror implements LeaderObserver {
     }
     state = next;
     transitions++;
+    gaps.reset();
     if (broker != null && (next == State.UNROUTED || isOver())) {
       broker.remove(this);
       broker = null;
@@ -197,7 +206,7 @@ final class Mirror implements LeaderObserver {
     broker = named;
     named.add(this);
     sourceStartOffset = 0;
-    comparison = new EpochComparison(log);
+    comparison = new EpochComparison(log, compactedBelow == null ? -1 : compactedBelow.epoch());
     transitionTo(State.COMPARING);
     verifyIfCompared();
   }
@@ -262,6 +271,13 @@ final class Mirror implements LeaderObserver {
       diverge(
           "%s ends at offset %d at the source, which had sent offsets up to %d in the same leader epoch."
               .formatted(partition, end.endOffsetExclusive(), comparison.endOffset() - 1));
+    } else if (compactedBelow != null
+        && asked == compactedBelow.epoch()
+        && asked < sourceEpoch
+        && end.endOffsetExclusive() < compactedBelow.endOffsetExclusive()) {
+      diverge(
+          "The source has lost %s from offset %d on, and may have compacted away the values that those records replaced before they were copied."
+              .formatted(partition, end.endOffsetExclusive()));
     } else {
       comparison.onSourceEnd(end);
       transitionTo(State.COMPARING);
@@ -273,7 +289,11 @@ final class Mirror implements LeaderObserver {
     if (comparison.isComplete()) {
       keptEndOffset = comparison.endOffset();
       mustRestart = false;
-      readLastKeptBatch();
+      if (log.latestEpoch() < 0 && keptEndOffset > 0) {
+        transitionTo(State.LISTING);
+      } else {
+        readLastKeptBatch();
+      }
     }
   }
 
@@ -346,7 +366,7 @@ final class Mirror implements LeaderObserver {
 
   long fetchOffset() {
     if (state == State.COPYING) {
-      return log.logEndOffset();
+      return gaps.fetchOffset(log.logEndOffset());
     }
     if (mustRestart) {
       return sourceStartOffset;
@@ -402,13 +422,21 @@ final class Mirror implements LeaderObserver {
   }
 
   private void truncate() {
+    long nowMs = source.context().shard().clock().monotonicMs();
+    Long failedMs = leader.marks().failedTruncationMs();
     if (hasCompactedBeyond(keptEndOffset)) {
       diverge(
           "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced. Save them with 'tidemark consume' if you need them."
               .formatted(partition, keptEndOffset));
+    } else if (failedMs != null && nowMs - failedMs < TRUNCATION_RETRY_MS) {
+      fail(
+          new MirrorProblem(
+              MirrorProblem.Kind.CANNOT_TRUNCATE,
+              "The source has lost %s from offset %d on, but broker %d could not keep those records as a lost tail. See its log, and free disk space if it has none."
+                  .formatted(partition, keptEndOffset, leader.brokerId())));
     } else {
       Probe.MIRROR_TRUNCATES.reached();
-      MirrorTruncation.truncate(replica, keptEndOffset, source.context().epochs());
+      MirrorTruncation.truncate(replica, keptEndOffset, source.context().epochs(), nowMs);
     }
   }
 
@@ -460,20 +488,24 @@ final class Mirror implements LeaderObserver {
 
   private void append(ByteBuffer records) throws AppendRejectedException, IOException {
     ByteBuffer batches = SourceBatches.within(records, log.latestEpoch(), sourceEpoch);
-    if (batches == null) {
+    if (batches == null || gaps.isRefutedBy(requireNonNull(SourceBatches.first(records)))) {
       fail(
           new MirrorProblem(
               MirrorProblem.Kind.SOURCE_UNAVAILABLE,
-              "The source sent batches of %s whose leader epochs are out of order."
-                  .formatted(partition)));
+              "The source sent batches of %s after offset %d whose offsets or leader epochs are out of order. If that lasts, its log is damaged."
+                  .formatted(partition, log.logEndOffset() - 1)));
       return;
     }
     long endOffset = log.logEndOffset();
-    if (SourceBatches.areCompacted(batches, endOffset)) {
+    ByteBuffer trusted = gaps.trusted(batches, endOffset);
+    if (SourceBatches.areCompacted(trusted, endOffset)) {
       leader.marks().setSourceHorizon(ReplicaMarks.UNKNOWN_HORIZON);
+      compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);
     }
-    leader.appendMirrored(batches);
-    previousEndOffset = endOffset;
+    if (trusted.hasRemaining()) {
+      leader.appendMirrored(trusted);
+      previousEndOffset = endOffset;
+    }
   }
 
   // --- read points ---
@@ -490,7 +522,9 @@ final class Mirror implements LeaderObserver {
     }
     LongConsumer taken = wantedPoints.values().stream().reduce(LongConsumer::andThen).orElse(null);
     wantedPoints.clear();
-    return taken;
+    // A point below what was copied in this source epoch is that of a new topic of the same name.
+    long endOffset = log.logEndOffset();
+    return taken == null ? null : offset -> taken.accept(offset < endOffset ? -1 : offset);
   }
 
   boolean wantsQuery() {

@@ -22,6 +22,8 @@ public record MirrorProblem(Kind kind, String message) {
     UNAUTHORIZED,
     /** The source's partition has no leader, or has returned an error that should pass. */
     SOURCE_UNAVAILABLE,
+    /** The records that the source has lost could not be kept as a lost tail. */
+    CANNOT_TRUNCATE,
     /** The source's topic was deleted or re-created. */
     SOURCE_GONE,
     /** The logs differ in a way that leader epochs do not explain. */

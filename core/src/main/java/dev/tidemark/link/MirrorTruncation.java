@@ -18,13 +18,14 @@ final class MirrorTruncation {
   private MirrorTruncation() {}
 
   /** Removes the records from {@code offset} on, and keeps them as a lost tail. */
-  static void truncate(HostedReplica replica, long offset, EpochRequests epochs) {
+  static void truncate(HostedReplica replica, long offset, EpochRequests epochs, long nowMs) {
     LOG.warn(
         "[Partition {}] The source no longer has the records from offset {} to {}; truncating",
         replica.log().id(),
         offset,
         replica.log().logEndOffset() - 1);
     PartitionFollower follower = replica.resignForTruncation();
+    follower.marks().setFailedTruncationMs(nowMs); // until the truncation resets it
     try {
       follower.discardFrom(offset);
     } catch (IOException e) {

@@ -60,7 +60,8 @@ public final class OffsetSync {
 
   /**
    * The offsets to commit. One that is lower than the local one qualifies only if it has moved back
-   * at the source, so that a group which has moved here is not rewound.
+   * at the source, so that a group which has moved here is not rewound. One above the source's high
+   * watermark, as in a tail that the source has lost, does not qualify.
    */
   public Map<Key, OffsetAndMetadata> due(
       Set<TopicPartition> mirrors, Map<Key, OffsetAndMetadata> local) {
@@ -70,6 +71,7 @@ public final class OffsetSync {
           OffsetAndMetadata own = local.get(key);
           boolean wasReset = handled.getOrDefault(key, wanted.offset()) > wanted.offset();
           if (mirrors.contains(key.partition)
+              && wanted.offset() <= marks.getOrDefault(key.partition, Long.MAX_VALUE)
               && (own == null
                   || own.offset() < wanted.offset()
                   || (wasReset && !own.equals(wanted)))) {

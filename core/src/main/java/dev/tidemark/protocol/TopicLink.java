@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the link that the topic follows or has followed; empty if there is none
  * @param origins the id of the source's topic, then that topic's own origins. The id is zero if the
  *     source has no topic ids
- * @param firstEpoch the leader epoch in which the topic was last promoted or turned into a mirror;
- *     0 if it was not. Batches of lower epochs come from the cluster that took writes before
+ * @param firstEpoch the leader epoch in which the topic was last promoted or turned into a mirror,
+ *     and at least about its source's; else 0. Batches of lower epochs come from the cluster that took writes before
  */
 public record TopicLink(String name, State state, List<Uuid> origins, int firstEpoch) {
   public static final String NAME = "tidemark.link";
@@ -85,6 +85,9 @@ public record TopicLink(String name, State state, List<Uuid> origins, int firstE
     configs.put(NAME, link);
     configs.put(STATE, State.MIRROR.word());
     configs.put(ORIGIN, all);
+    if (firstEpoch > 0) {
+      configs.put(FIRST_EPOCH, String.valueOf(firstEpoch - 1)); // a reversal adds 1
+    }
     return configs;
   }
 

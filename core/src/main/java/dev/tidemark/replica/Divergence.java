@@ -3,6 +3,7 @@ package dev.tidemark.replica;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.protocol.TopicLink;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,20 +20,34 @@ final class Divergence {
    * @throws LogOffsetOutOfRangeException if the offset is outside this log and no epoch shows where
    *     the logs diverge
    */
-  static @Nullable EpochEnd of(PartitionLeader leader, long fetchOffset, int lastFetchedEpoch)
+  static @Nullable EpochEnd of(PartitionLeader leader, FollowerFetch fetch)
       throws LogOffsetOutOfRangeException {
     PartitionLog log = leader.log();
+    long fetchOffset = fetch.fetchOffset();
+    int lastFetchedEpoch = fetch.lastFetchedEpoch();
     if (fetchOffset < log.logStartOffset()) {
       throw outOfRange(log, fetchOffset); // even if the log diverges (KAFKA-12996)
     }
     if (lastFetchedEpoch >= 0 && endOf(leader, lastFetchedEpoch).isUndefined()) {
       throw outOfRange(log, fetchOffset);
     }
+    if (lastFetchedEpoch < 0 && fetchOffset > log.logStartOffset() && mayRestart(leader, fetch)) {
+      return new EpochEnd(Math.max(0, log.latestEpoch()), log.logStartOffset());
+    }
     EpochEnd end = ofAnyOffset(leader, fetchOffset, lastFetchedEpoch);
     if (end == null && fetchOffset > log.logEndOffset()) {
       throw outOfRange(log, fetchOffset);
     }
     return end;
+  }
+
+  /**
+   * A follower without epochs has an empty log, whose end may date from before a truncation. It then
+   * starts again at this log's start, unless it may be elected and no source could refill it.
+   */
+  private static boolean mayRestart(PartitionLeader leader, FollowerFetch fetch) {
+    TopicLink link = leader.link();
+    return link.isMirror() || (link.isPromoted() && !leader.isCounted(fetch.replicaId()));
   }
 
   /**

@@ -29,7 +29,7 @@ final class FollowerReads {
       return ReplicaFetchResponse.rejected(error);
     }
     try {
-      EpochEnd diverging = Divergence.of(leader, fetch.fetchOffset(), fetch.lastFetchedEpoch());
+      EpochEnd diverging = Divergence.of(leader, fetch);
       if (diverging != null) {
         Probe.FETCH_DIVERGES.reached();
         return response(diverging, null, AnnouncedRange.NONE, null);

@@ -120,7 +120,7 @@ final class FollowerTruncation {
     PartitionLog log = follower.log();
     long first = Math.max(offset, log.logStartOffset());
     return follower.link().isMirror()
-        && first >= follower.highWatermark()
+        && first >= Math.max(follower.highWatermark(), follower.marks().openedEndOffset())
         && (first >= log.logEndOffset() || log.epochForOffset(first) >= follower.link().firstEpoch());
   }
 

@@ -426,6 +426,20 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
+  boolean isCounted(int brokerId) {
+    return isrState.isCounted(brokerId);
+  }
+
+  /**
+   * False while the high watermark is only the offset at which this mirror has restarted, and a
+   * successor might end below it.
+   */
+  public boolean isHighWatermarkReplicated() {
+    return highWatermark() == 0
+        || highWatermark() > log().logStartOffset()
+        || (!isUnderMinIsr() && committableEnd(storedEndOffset()) >= highWatermark());
+  }
+
   private long committableEnd(long storedEnd) {
     return isrState.committableEnd(
         storedEnd, log().logEndOffset(), epochStartOffset, minInSyncReplicas);
@@ -458,7 +472,7 @@ public final class PartitionLeader extends PartitionReplica {
       return;
     }
     try {
-      EpochEnd diverging = Divergence.of(this, fetch.fetchOffset(), fetch.lastFetchedEpoch());
+      EpochEnd diverging = Divergence.of(this, fetch);
       if (loss != null) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
       }

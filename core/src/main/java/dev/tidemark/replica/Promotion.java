@@ -64,7 +64,7 @@ final class Promotion {
   private static boolean isNeeded(PartitionLog log, int firstEpoch) {
     int lastEpoch = log.epochForOffset(log.logEndOffset() - 1);
     if (lastEpoch < firstEpoch) {
-      return lastEpoch >= 0 || log.producers().count() > 0;
+      return log.logEndOffset() > 0;
     }
     // If only abort markers have survived, their producers are still known.
     return log.producers()

@@ -21,6 +21,8 @@ public final class ReplicaMarks {
   private long differenceOffset = Long.MAX_VALUE;
   private long compactionHorizon;
   private long sourceHorizon;
+  private long openedEndOffset;
+  private @Nullable Long failedTruncationMs;
   private int generation;
   private boolean isEmptied;
 
@@ -31,6 +33,7 @@ public final class ReplicaMarks {
 
   public ReplicaMarks(PartitionLog log) {
     this.log = log;
+    this.openedEndOffset = log.logEndOffset();
   }
 
   PartitionLog log() {
@@ -110,6 +113,20 @@ public final class ReplicaMarks {
     sourceHorizon = offset;
   }
 
+  /** Records below this offset may have been committed beyond the checkpointed high watermark. */
+  long openedEndOffset() {
+    return openedEndOffset;
+  }
+
+  /** When a mirror last failed to truncate what its source has lost; null if it has since succeeded. */
+  public @Nullable Long failedTruncationMs() {
+    return failedTruncationMs;
+  }
+
+  public void setFailedTruncationMs(@Nullable Long monotonicMs) {
+    failedTruncationMs = monotonicMs;
+  }
+
   void onCompaction(long highWatermark, Purge purge) {
     compactionHorizon = Math.max(compactionHorizon, highWatermark);
     lastPurge = purge;
@@ -169,6 +186,8 @@ public final class ReplicaMarks {
     if (log.config().compact() && verifiedOffset > log.logEndOffset()) {
       verifiedOffset = 0; // the truncated records may have caused older ones to be compacted away
     }
+    openedEndOffset = Math.min(openedEndOffset, log.logEndOffset());
+    failedTruncationMs = null;
     compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());
     verifiedOffset = Math.min(verifiedOffset, log.logEndOffset());
     if (differenceOffset >= log.logEndOffset()) {

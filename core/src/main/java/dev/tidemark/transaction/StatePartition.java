@@ -3,12 +3,14 @@ package dev.tidemark.transaction;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,6 +74,7 @@ final class StatePartition {
       Probe.TXN_DECISION_INHERITED.reached();
     }
     List.copyOf(ids.values()).forEach(TransactionalId::resume);
+    abortOnMirrors();
   }
 
   private TransactionalId add(String name) {
@@ -139,6 +142,24 @@ final class StatePartition {
             new Operation(
                 TransactionRules.timeOut(record, context.bumpsEpochs()),
                 (error, after) -> logTimeout(id, record, after)));
+      }
+    }
+  }
+
+  /**
+   * Aborts the open transactions that include a mirror. The other cluster's promotion has aborted or
+   * lost their records there, so they must not commit their other records.
+   */
+  void abortOnMirrors() {
+    for (TransactionalId id : List.copyOf(deadlinesMs.keySet())) {
+      TransactionRecord open = requireNonNull(id.record());
+      if (open.partitions().stream()
+          .map(TopicPartition::topic)
+          .distinct()
+          .anyMatch(topic -> LinkConfig.ofTopic(context.view().image(), topic).isMirror())) {
+        LOG.info("Aborting the transaction of producer {} ({}): it includes a mirror", open.producer().id(), id.name());
+        id.submit(
+            new Operation(TransactionRules.timeOut(open, context.bumpsEpochs()), (error, after) -> {}));
       }
     }
   }

@@ -77,6 +77,9 @@ final class StatePartitions implements MetadataListener {
     if (delta.topicsDelta() != null) {
       followLeadership();
     }
+    if (delta.configsDelta() != null) {
+      all().forEach(StatePartition::abortOnMirrors);
+    }
   }
 
   /**
@@ -100,6 +103,8 @@ final class StatePartitions implements MetadataListener {
     if (!checking) {
       checking = true;
       every(context.config().timeoutCheckIntervalMs(), StatePartition::abortTimedOut);
+      // Again, since a transaction that was being changed has not been aborted at once.
+      every(context.config().timeoutCheckIntervalMs(), StatePartition::abortOnMirrors);
       every(context.config().expirationCheckIntervalMs(), StatePartition::expireIds);
     }
   }

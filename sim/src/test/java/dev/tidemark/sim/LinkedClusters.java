@@ -15,12 +15,17 @@ import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.check.ReplicaLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /** Two clusters of three brokers, each with a link "l" to the other. */
@@ -70,15 +75,55 @@ final class LinkedClusters {
   void reverse(String topic) {
     setState(source, topic, "fenced");
     Map<String, String> configs =
-        Map.of(
-            TopicLink.NAME,
-            LINK,
-            TopicLink.STATE,
-            "mirror",
-            TopicLink.ORIGIN,
-            mirror.topicId(topic) + "," + source.topicId(topic));
+        awaitLeader(mirror, topic).link().mirrorConfigs(LINK, mirror.topicId(topic));
     var request = AdminRequests.alterConfigs(ConfigResource.Type.TOPIC, topic, configs);
     assertThat(AdminErrors.first(source.callController(request))).isEqualTo(Errors.NONE);
+  }
+
+  /** Makes the promoted topic follow the old source again, once that has been promoted. */
+  void reverseBack(String topic) {
+    setState(mirror, topic, "fenced");
+    setState(mirror, topic, "mirror");
+  }
+
+  /** Sends DeleteRecords to the leader, and waits until its log starts at {@code offset}. */
+  static void deleteRecords(ClusterDriver cluster, String topic, long offset) {
+    PartitionLeader leader = awaitLeader(cluster, topic);
+    var request = AdminRequests.deleteRecords(topic, 0, offset).setTimeoutMs(2_000);
+    cluster.awaitResult(
+        cluster.send(leader.brokerId(), ApiKeys.DELETE_RECORDS, (short) 2, request, any -> any));
+    assertThat(leader.log().logStartOffset()).isEqualTo(offset);
+  }
+
+  /** A replica's records as "offset:value", with the type in place of a control record's value. */
+  static List<String> records(ClusterDriver cluster, int id, String topic) throws IOException {
+    long startOffset = cluster.role(id, topic).log().logStartOffset();
+    ByteBuffer bytes = ReplicaLog.read(cluster.broker(id).metadataLogDir(), topic, 0, startOffset);
+    List<String> records = new ArrayList<>();
+    for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
+      for (var record : batch) {
+        Object value =
+            batch.isControlBatch()
+                ? ControlRecordType.parse(record.key())
+                : StandardCharsets.UTF_8.decode(record.value());
+        records.add(record.offset() + ":" + value);
+      }
+    }
+    return records;
+  }
+
+  /** Kills brokers 2 and 3, and waits until broker 1 is the whole ISR. */
+  static void leaveFirstBrokerAlone(ClusterDriver cluster, String topic) {
+    cluster.broker(2).kill();
+    cluster.broker(3).kill();
+    cluster.await(() -> cluster.isr(topic).size() == 1);
+  }
+
+  /** Replaces broker 1 by broker 2, which loses what broker 1 has committed alone. */
+  static void electSecondBrokerUncleanly(ClusterDriver cluster, String topic) {
+    cluster.broker(1).kill();
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.state(topic).leader == 2);
   }
 
   /** Waits until a broker leads in the controller's epoch, and returns its role. */

@@ -225,8 +225,8 @@ class MirrorTest {
     mirror.cut(1, 3);
     mirror.await(() -> mirror.endOffset(1, T) == 4);
     both.cut();
-    failOver(mirror);
-    mirror.broker(1).start();
+    mirror.cut(1, 4);
+    mirror.await(() -> mirror.state(T).leader == 2);
     mirror.heal();
     both.cut();
 
