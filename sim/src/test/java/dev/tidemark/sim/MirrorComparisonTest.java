@@ -56,6 +56,7 @@ class MirrorComparisonTest {
     mirror.runForMs(30_000);
 
     assertThat(mirror.highWatermark(3, T)).isBetween(2L, 21L);
+    assertThat(mirror.isr(T)).contains(3);
     assertThat(mirror.broker(2).insight().differences()).isEmpty();
     assertThat(LinkedClusters.lostTails(mirror, 3, T)).isEmpty();
   }
