@@ -79,7 +79,7 @@ final class Runner {
       case "none" -> List.of(tidemark);
       case "kafka" ->
           options.workloads().stream().anyMatch(Workload::runsOnKafka)
-              ? List.of(tidemark, new Side("Kafka", Kafka.resolve(rig, home), true))
+              ? List.of(tidemark, new Side("Kafka", Kafka.resolve(rig), true))
               : List.of(tidemark);
       default ->
           List.of(tidemark, new Side("Baseline", Tidemark.of(rig, Path.of(options.against)), true));

@@ -40,6 +40,10 @@ public record JavaClients(Map<String, Object> config) {
     return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
+  KafkaConsumer<byte[], byte[]> consumer() {
+    return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
   /**
    * Sends records of 100 bytes on a fixed schedule while {@code meanwhile} runs, and waits until
    * all are acknowledged. Each value starts with its index. A record's latency is measured from
@@ -80,11 +84,9 @@ public record JavaClients(Map<String, Object> config) {
    * Reads the topic from its beginning, and throws unless it has at least {@code records} records.
    */
   public void read(Topic topic, long records, Consumer<byte[]> values) throws TimeoutException {
-    var bytes = new ByteArrayDeserializer();
     // Keep the wait short, because closing the consumer waits for its last fetch, which finds no
     // records.
-    var eager = with("fetch.max.wait.ms", 10);
-    try (var consumer = new KafkaConsumer<>(eager.config, bytes, bytes)) {
+    try (var consumer = with("fetch.max.wait.ms", 10).consumer()) {
       consumer.assign(topic.partitions());
       consumer.seekToBeginning(topic.partitions());
       long read = 0;

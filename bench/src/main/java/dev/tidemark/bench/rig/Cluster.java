@@ -50,7 +50,7 @@ public final class Cluster implements AutoCloseable {
     for (int id = 1; id <= spec.nodes(); id++) {
       nodes.add(Node.allocate(id, rig));
     }
-    clientConfig.put("bootstrap.servers", join(node -> Node.address(node.clientPort())));
+    clientConfig.put("bootstrap.servers", bootstrapServers());
     Map<String, String> shared = new HashMap<>(product.config(spec));
     shared.put("log.segment.delete.delay.ms", "500"); // frees a round's data before the next
     if (spec.listeners() == ClusterSpec.Listeners.TLS) {
@@ -92,6 +92,10 @@ public final class Cluster implements AutoCloseable {
       commands.remove(0).call(); // runs first and alone, because it may build the class archive
     }
     Tasks.all(0, commands);
+  }
+
+  String bootstrapServers() {
+    return join(node -> Node.address(node.clientPort()));
   }
 
   private String join(Function<Node, String> part) {
@@ -152,11 +156,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   public void freeze(int id) throws IOException, InterruptedException {
-    rig.run("sh", "-c", "kill -STOP " + process(id).pid());
+    rig.signal(process(id), "STOP");
   }
 
   public void thaw(int id) throws IOException, InterruptedException {
-    rig.run("sh", "-c", "kill -CONT " + process(id).pid());
+    rig.signal(process(id), "CONT");
   }
 
   private Process process(int id) {

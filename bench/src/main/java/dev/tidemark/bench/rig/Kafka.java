@@ -13,10 +13,9 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /** Apache Kafka's broker, in the version of the clients, with the JVM flags of its scripts. */
 public record Kafka(String classPath, Path logConfig) implements Product {
-  private static final List<String> JVM_FLAGS =
+  /** What Kafka's scripts pass to each of its programs. */
+  static final List<String> COMMON_FLAGS =
       List.of(
-          "-Xms1G",
-          "-Xmx1G",
           "-XX:+UseG1GC",
           "-XX:MaxGCPauseMillis=20",
           "-XX:InitiatingHeapOccupancyPercent=35",
@@ -24,22 +23,41 @@ public record Kafka(String classPath, Path logConfig) implements Product {
           "-XX:MaxInlineLevel=15",
           "-Djava.awt.headless=true");
 
-  /** Has Maven copy the broker's jars into {@code home}, unless an earlier run did. */
-  public static Kafka resolve(Rig rig, Path home) throws IOException, InterruptedException {
-    Path work = rig.newDirectory("kafka");
-    Path jars = home.resolve("kafka-" + AppInfoParser.getVersion());
+  private static final List<String> JVM_FLAGS =
+      Stream.concat(Stream.of("-Xms1G", "-Xmx1G"), COMMON_FLAGS.stream()).toList();
+
+  /** Has Maven copy the broker's jars into the rig's home, unless an earlier run did. */
+  public static Kafka resolve(Rig rig) throws IOException, InterruptedException {
+    String classPath = classPath(rig, "kafka", "kafka_2.13", AppInfoParser.getVersion());
+    return new Kafka(classPath, extractLogConfig(rig));
+  }
+
+  /** Returns the class path of one of Kafka's artifacts, whose jars are kept as {@code name}. */
+  static String classPath(Rig rig, String name, String artifact, String version)
+      throws IOException, InterruptedException {
+    Path jars = rig.home().resolve(name + "-" + version);
     if (!Files.isDirectory(jars)) {
+      Path work = rig.newDirectory(name);
       rig.run(
           "mvn",
           "-q",
           "-B",
           "--file=" + extract("kafka-pom.xml", work),
           "dependency:copy-dependencies",
-          "-Dkafka.version=" + AppInfoParser.getVersion(),
+          "-Dkafka.artifact=" + artifact,
+          "-Dkafka.version=" + version,
           "-DoutputDirectory=" + work.resolve("jars"));
       Files.move(work.resolve("jars"), jars);
     }
-    return new Kafka(jars + "/*", extract("kafka-log4j2.properties", work));
+    return jars + "/*";
+  }
+
+  static Path extractLogConfig(Rig rig) throws IOException {
+    return extract("kafka-log4j2.properties", rig.newDirectory("log4j"));
+  }
+
+  static List<String> logFlags(Path logConfig, Path log) {
+    return List.of("-Dbench.log=" + log, "-Dlog4j2.configurationFile=" + logConfig);
   }
 
   private static Path extract(String resource, Path directory) throws IOException {
@@ -88,8 +106,7 @@ public record Kafka(String classPath, Path logConfig) implements Product {
   @Override
   public List<String> server(Path config, Path log) {
     List<String> flags = new ArrayList<>(JVM_FLAGS);
-    flags.add("-Dbench.log=" + log);
-    flags.add("-Dlog4j2.configurationFile=" + logConfig);
+    flags.addAll(logFlags(logConfig, log));
     return java(flags, "kafka.Kafka", config.toString());
   }
 

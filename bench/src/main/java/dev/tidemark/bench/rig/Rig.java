@@ -25,6 +25,7 @@ public final class Rig implements AutoCloseable {
 
   private static final int PORTS = 12_000;
 
+  private final Path home;
   private final Path scratch;
   private final Path logs;
   private final List<Process> children = new ArrayList<>();
@@ -33,6 +34,7 @@ public final class Rig implements AutoCloseable {
 
   /** Data goes into a new directory in {@code home}. The {@code logs} outlive the rig. */
   public Rig(Path home, Path logs) throws IOException {
+    this.home = home;
     this.scratch = Files.createTempDirectory(Files.createDirectories(home), "scratch-");
     this.logs = logs;
   }
@@ -40,6 +42,16 @@ public final class Rig implements AutoCloseable {
   /** Returns the path of a tool in the JDK that runs the benchmark and all nodes. */
   public static String jdkTool(String name) {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
+  }
+
+  /** The directory for what later runs reuse. */
+  Path home() {
+    return home;
+  }
+
+  /** Returns the free space for the nodes' data. */
+  public long freeBytes() throws IOException {
+    return Files.getFileStore(scratch).getUsableSpace();
   }
 
   public Path newDirectory(String prefix) throws IOException {
@@ -108,6 +120,11 @@ public final class Rig implements AutoCloseable {
     command.addAll(List.of("-type", "f", "-size", "+0"));
     command.addAll(List.of("-exec", "dd", "if={}", "iflag=nocache", "count=0", ";"));
     run(command);
+  }
+
+  /** Sends a signal, such as STOP. */
+  void signal(Process process, String name) throws IOException, InterruptedException {
+    run("sh", "-c", "kill -" + name + " " + process.pid());
   }
 
   /** Sends SIGKILL, which also ends a frozen process, and waits for the exit. */

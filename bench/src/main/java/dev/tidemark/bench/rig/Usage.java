@@ -50,6 +50,17 @@ public record Usage(
         rssBytes);
   }
 
+  /** Adds the reading of other processes, taken at the same time. */
+  Usage plus(Usage other) {
+    return new Usage(
+        seconds,
+        cpuSeconds + other.cpuSeconds,
+        jitSeconds + other.jitSeconds,
+        stealSeconds,
+        diskReadBytes + other.diskReadBytes,
+        rssBytes + other.rssBytes);
+  }
+
   public double percentOfCore() {
     return 100 * cpuSeconds / seconds;
   }

@@ -63,7 +63,7 @@ final class Acls extends Variants {
     }
   }
 
-  private static AclBinding allow(String user, String topic, PatternType type) {
+  static AclBinding allow(String user, String topic, PatternType type) {
     return new AclBinding(
         new ResourcePattern(ResourceType.TOPIC, topic, type),
         new AccessControlEntry("User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW));

@@ -48,7 +48,8 @@ public final class Catalog {
           new Acls(),
           Variants.shards(),
           Variants.replicaComparison(),
-          new Rejoin());
+          new Rejoin(),
+          new Mirroring());
 
   /** The workloads that run if none is named. Their figures are in docs/performance.md. */
   public static final Set<String> DEFAULT =

@@ -128,7 +128,12 @@ public final class Trial {
 
   /** Formats a cluster for this trial alone. The workload starts it. */
   Cluster newCluster(ClusterSpec spec) throws Exception {
-    Cluster cluster = new Cluster(rig, side.product(), spec.with(sizing.config()));
+    return newCluster(side.product(), spec);
+  }
+
+  /** The same for a product that need not be the one being measured. */
+  Cluster newCluster(Product product, ClusterSpec spec) throws Exception {
+    Cluster cluster = new Cluster(rig, product, spec.with(sizing.config()));
     ownClusters.add(cluster);
     return cluster;
   }

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Resolves Apache Kafka's broker. It has no parent, so that Tidemark's versions and exclusions do not apply. -->
+<!-- Resolves one of Apache Kafka's programs. It has no parent, so that Tidemark's versions and exclusions do not apply. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.tidemark.bench</groupId>
@@ -10,7 +10,7 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
+      <artifactId>${kafka.artifact}</artifactId>
       <version>${kafka.version}</version>
     </dependency>
     <dependency>
