@@ -308,3 +308,19 @@ tests:
           - exp_labels: { severity: warning, link: old, topic: users }
             exp_annotations:
               summary: "The mirror users has stopped or is over 30 s behind. Run: tidemark link describe old"
+
+  - name: LinkLag without a lag in seconds
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_link_lag_offsets{link="old", topic="stuck", partition="0"}', values: 500x10 }
+      - { series: 'tidemark_link_lag_offsets{link="old", topic="gaining", partition="0"}', values: 500-10x10 }
+      - { series: 'tidemark_link_lag_offsets{link="old", topic="empty", partition="0"}', values: 0x10 }
+      - { series: 'tidemark_link_lag_offsets{link="old", topic="busy", partition="0"}', values: 500x10 }
+      - { series: 'tidemark_link_lag_seconds{link="old", topic="busy", partition="0"}', values: 1x10 }
+    alert_rule_test:
+      - alertname: TidemarkLinkLag
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: warning, link: old, topic: stuck }
+            exp_annotations:
+              summary: "The mirror stuck has stopped or is over 30 s behind. Run: tidemark link describe old"

@@ -38,8 +38,13 @@ groups:
         annotations:
           summary: "The ISR of {{ $labels.topic }}-{{ $labels.partition }} is below the replication factor. Run: tidemark catch-up"
 
+      # A new leader has no lag in seconds until it has copied its backlog, so until then the lag in offsets must shrink.
       - alert: TidemarkLinkLag
-        expr: max by (job, link, topic) (tidemark_link_lag_seconds > 30 or tidemark_link_copying == 0)
+        expr: >-
+          max by (job, link, topic) (
+            tidemark_link_lag_seconds > 30
+            or tidemark_link_copying == 0
+            or ((tidemark_link_lag_offsets > 0) >= tidemark_link_lag_offsets offset 1m unless tidemark_link_lag_seconds))
         for: 2m
         labels: { severity: warning }
         annotations:
