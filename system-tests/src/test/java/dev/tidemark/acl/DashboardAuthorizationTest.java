@@ -47,6 +47,8 @@ class DashboardAuthorizationTest {
         assertThat(page(node, RECORDS)).contains("TOPIC_AUTHORIZATION_FAILED");
         assertThat(page(node, LOST)).contains("TOPIC_AUTHORIZATION_FAILED");
         assertThat(page(node, "nodes")).contains("\"leaderId\":1", "\"gaps\":[]");
+        assertThat(page(node, "links")).contains("\"total\":0");
+        assertThat(page(node, "link?name=east")).contains("CLUSTER_AUTHORIZATION_FAILED");
       }
 
       nodes.allow(
@@ -66,6 +68,9 @@ class DashboardAuthorizationTest {
         assertThat(page(node, RECORDS)).contains("secret");
         assertThat(page(node, LOST)).contains("lost tail").doesNotContain("AUTHORIZATION");
       }
+
+      nodes.allow(first, "alice", "--cluster --operation describe-configs");
+      assertThat(page(first, "link?name=east")).contains("There is no link east.");
     }
   }
 

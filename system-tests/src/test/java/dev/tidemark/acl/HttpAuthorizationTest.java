@@ -62,10 +62,12 @@ class HttpAuthorizationTest {
           new Expected("GET /dashboard/api/group-list", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/nodes", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/transactions", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/links", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/lost-tails", CLUSTER_VIEW, 200),
           // These need parameters, and the permissions in DashboardAuthorizationTest.
           new Expected("GET /dashboard/api/topic", CLUSTER_VIEW, 400),
           new Expected("GET /dashboard/api/group", CLUSTER_VIEW, 400),
+          new Expected("GET /dashboard/api/link", CLUSTER_VIEW, 400),
           new Expected("GET /dashboard/api/records", CLUSTER_VIEW, 400),
           new Expected("GET /dashboard/api/lost-records", CLUSTER_VIEW, 400),
           new Expected("POST /dashboard/api/dev/kill", "--cluster --operation alter", 404),

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * page shows the rest after one timeout. Calls block.
  */
 final class BrokerCalls {
-  private static final int TIMEOUT_MS = 3_000;
+  static final int TIMEOUT_MS = 3_000;
 
   private final LocalBroker local;
   private final HttpCall call;

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -53,7 +54,7 @@ public final class DashboardRoutes {
       Supplier<Optional<DevControls>> controls) {
     LayoutCache layouts = new LayoutCache(local);
     this.overview = new ClusterOverview(local, new BrokerPoller(local, callers), layouts);
-    this.pages = new PageRoutes(local, layouts, pageWorkers, callers);
+    this.pages = new PageRoutes(local, layouts, new ConcurrentHashMap<>(), pageWorkers, callers);
     this.worker = worker;
     this.controls = controls;
   }

@@ -12,14 +12,21 @@ import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
 import dev.tidemark.server.http.Viewer;
+import dev.tidemark.server.survey.LagTrend;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The routes that each page but the overview gets its data from. They keep no state. */
-record PageRoutes(LocalBroker local, LayoutCache layouts, Executor workers, Executor callers) {
+/** The routes that each page but the overview gets its data from. */
+record PageRoutes(
+    LocalBroker local,
+    LayoutCache layouts,
+    ConcurrentMap<String, LagTrend> trends,
+    Executor workers,
+    Executor callers) {
   private static final String API = "/dashboard/api/";
   private static final RouteRule VIEW = RouteRule.cluster(DESCRIBE);
   private static final int DEFAULT_RECORDS = 25;
@@ -94,6 +101,13 @@ record PageRoutes(LocalBroker local, LayoutCache layouts, Executor workers, Exec
                     .list(in.filter(), in.page()),
             "filter",
             "page"),
+        page("links", in -> links(in).list(in.page()), "page"),
+        page(
+            "link",
+            in -> links(in).describe(in.parameters().text("name"), in.filter(), in.page()),
+            "name",
+            "filter",
+            "page"),
         page("lost-tails", in -> in.lostTails().list(in.filter(), in.page()), "filter", "page"),
         Route.get(
             API + "lost-records",
@@ -122,6 +136,10 @@ record PageRoutes(LocalBroker local, LayoutCache layouts, Executor workers, Exec
     return in.parameters().choice("sort", "name", "lag").equals("lag")
         ? Page.of(in.groups().byLag(in.filter()), in.page())
         : in.groups().byName(in.filter(), in.page());
+  }
+
+  private LinkPages links(Request in) {
+    return new LinkPages(in.layout(), in.calls(), in.viewer(), trends);
   }
 
   private static HttpReply records(Request in) {

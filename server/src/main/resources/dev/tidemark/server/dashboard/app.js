@@ -3,6 +3,7 @@
 import { devToken } from "./api.js";
 import { byId, h } from "./dom.js";
 import { groupPage, groupsPage } from "./groups.js";
+import { linkPage, linksPage } from "./links.js";
 import { lostTailPage, lostTailsPage } from "./lost-tails.js";
 import { nodesPage } from "./nodes.js";
 import { overviewPage } from "./overview.js";
@@ -24,6 +25,8 @@ const PAGES = new Map([
   ["groups/*", groupPage],
   ["nodes", nodesPage],
   ["transactions", transactionsPage],
+  ["links", linksPage],
+  ["links/*", linkPage],
   ["lost-tails", lostTailsPage],
   ["lost-tails/*", lostTailPage],
 ]);

@@ -68,6 +68,7 @@ function finding(one, detail) {
       "div.row",
       h("div.actions", badge(tone === "bad" ? "Critical" : "Warning", tone), h("h2", subject), h("small", check)),
       check === "lost-tail" && link("Lost records", ["lost-tails"]),
+      check.startsWith("link-") && link("Links", ["links"]),
       (detail === 0 || consequences.length > detail) && link("Details", ["problems"]),
     ),
     h("p.message", message),

@@ -123,6 +123,19 @@ interface Quorum extends Record<"leaderId" | "leaderEpoch" | "highWatermark", nu
   members: { id: number; voter: boolean; lagOffsets: number | null; lagMs: number | null }[];
 }
 
+interface Link extends Record<"lagOffsets" | "lagMs" | "percentCopied" | "catchUpSeconds", number | null> {
+  name: string;
+  state: string;
+  partitions: number;
+}
+
+interface Mirror extends Record<"highWatermark" | "sourceHighWatermark" | "lagOffsets" | "lagMs", number | null> {
+  topic: string;
+  partition: number;
+  state: string;
+  problem: string | null;
+}
+
 interface Page<Row> {
   rows: Row[];
   page: number;
@@ -155,6 +168,14 @@ interface PageData {
     quorum: Quorum | null;
   };
   transactions: Page<Transaction>;
+  links: Page<Link>;
+  link: {
+    link: Link;
+    config: { clusterId: string; topics: string; groups: string; bytesPerSecond: number };
+    problems: string[];
+    offsetsAgeMs: number | null;
+    partitions: Page<Mirror>;
+  };
   "lost-tails": { tails: Page<LostTail>; folded: number };
 }
 
