@@ -91,8 +91,9 @@ class MonitoringIT {
               .replace("$topic", ".*")
               .replace("$__rate_interval", "1m"));
     }
+    // This cluster has no link; LinkMetricsTest checks those names.
     Matcher metric =
-        Pattern.compile("(kafka|tidemark)_(?!finding_rank)\\w+")
+        Pattern.compile("(kafka|tidemark)_(?!finding_rank|link_)\\w+")
             .matcher(Files.readString(Prometheus.DEPLOY.resolve("rules.yml")));
     while (metric.find()) {
       prometheus.await(metric.group());
