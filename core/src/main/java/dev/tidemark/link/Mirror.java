@@ -81,6 +81,7 @@ final class Mirror implements LeaderObserver {
   private final int leaderEpoch;
   private final TopicPartition partition;
   private final SourceCluster source;
+  private final long startMs;
   private State state = State.UNROUTED;
   private long transitions;
   private @Nullable MirrorProblem problem;
@@ -117,6 +118,7 @@ final class Mirror implements LeaderObserver {
     this.leaderEpoch = leader.leaderEpoch();
     this.partition = new TopicPartition(log.id().topic(), log.id().partition());
     this.source = source;
+    this.startMs = nowMs();
     this.sourceEpoch = log.latestEpoch();
     this.comparison = new EpochComparison(log, -1);
   }
@@ -147,7 +149,11 @@ final class Mirror implements LeaderObserver {
   }
 
   MirrorStatus status(long lagMs) {
-    return new MirrorStatus(leader.link().name(), problem, sourceHighWatermark, lagMs);
+    return new MirrorStatus(leader.link().name(), problem, sourceHighWatermark, lagMs, nowMs() - startMs);
+  }
+
+  private long nowMs() {
+    return source.context().shard().clock().monotonicMs();
   }
 
   private void transitionTo(State next) {
@@ -422,7 +428,7 @@ final class Mirror implements LeaderObserver {
   }
 
   private void truncate() {
-    long nowMs = source.context().shard().clock().monotonicMs();
+    long nowMs = nowMs();
     Long failedMs = leader.marks().failedTruncationMs();
     if (hasCompactedBeyond(keptEndOffset)) {
       diverge(

@@ -46,7 +46,7 @@ public record ReplicaStatus(
         && (recentElections >= FLAPPING_ELECTIONS
             || lastStableOffset < highWatermark
             || (mirror != null
-                && (mirror.problem() != null || mirror.lagMs() >= MirrorStatus.LAGGING_MS))
+                && (mirror.problem() != null || mirror.behindMs() >= MirrorStatus.LAGGING_MS))
             || leader.stalledMs() >= BEHIND_MS
             || leader.followers().stream().anyMatch(one -> one.lagMs() >= BEHIND_MS));
   }

@@ -47,7 +47,7 @@ final class LinkChecks {
       Survey survey, int broker, ReplicaStatus replica, MirrorStatus mirror) {
     String subject = replica.topicPartition().toString();
     MirrorProblem problem = mirror.problem();
-    boolean isLagging = mirror.lagMs() >= MirrorStatus.LAGGING_MS;
+    boolean isLagging = mirror.behindMs() >= MirrorStatus.LAGGING_MS;
     if (problem != null && (isLagging || mirror.lagMs() < 0 || !isBrief(problem))) {
       return new Finding(
           Severity.CRITICAL,
@@ -66,7 +66,7 @@ final class LinkChecks {
         configs
                 .getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
                 .contains(TopicConfig.CLEANUP_POLICY_COMPACT)
-            && mirror.lagMs()
+            && mirror.behindMs()
                 >= Long.parseLong(
                         configs.getOrDefault(TopicConfig.DELETE_RETENTION_MS_CONFIG, "0").strip())
                     / 2;
@@ -74,9 +74,9 @@ final class LinkChecks {
         mayMissTombstones ? Severity.CRITICAL : Severity.WARNING,
         "link-lag",
         subject,
-        "The mirror is %d s behind the source of %s.%s"
+        (mirror.lagMs() < 0 ? "For %d s, the mirror has not caught up with the source of %s.%s" : "The mirror is %d s behind the source of %s.%s")
             .formatted(
-                mirror.lagMs() / 1000,
+                mirror.behindMs() / 1000,
                 mirror.link(),
                 mayMissTombstones
                     ? " Beyond delete.retention.ms, it may miss tombstones and transaction markers."

@@ -85,6 +85,13 @@ class LinkChecksTest {
   }
 
   @Test
+  void aMirrorThatHasNeverCaughtUpIsLagging() {
+    var paused = new MirrorStatus(LINK, null, 9, -1, MirrorStatus.LAGGING_MS);
+
+    assertThat(verdict(paused, Map.of())).isEqualTo("WARNING link-lag");
+  }
+
+  @Test
   void stoppedMirrorsAreOneCauseThatOnlyAReaderOfTheTopicSeesInFull() {
     MirrorStatus gone = failing(MirrorProblem.Kind.SOURCE_GONE, 9, 0);
 

@@ -25,11 +25,11 @@ public final class MirrorReports {
   }
 
   public static MirrorStatus copying(long sourceEnd, long lagMs) {
-    return new MirrorStatus(LINK, null, sourceEnd, lagMs);
+    return new MirrorStatus(LINK, null, sourceEnd, lagMs, 0);
   }
 
   public static MirrorStatus failing(MirrorProblem.Kind kind, long sourceEnd, long lagMs) {
-    return new MirrorStatus(LINK, new MirrorProblem(kind, "The cause."), sourceEnd, lagMs);
+    return new MirrorStatus(LINK, new MirrorProblem(kind, "The cause."), sourceEnd, lagMs, 0);
   }
 
   public static ReplicationSnapshot snapshot(List<SyncStatus> syncs, ReplicaStatus... replicas) {
