@@ -43,6 +43,7 @@ public final class ServerLogging {
       // client can send.
       limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);
       omitWarningTraces("org.apache.kafka.coordinator.group.GroupMetadataManager");
+      limitLinkClients();
     }
   }
 
@@ -52,6 +53,15 @@ public final class ServerLogging {
    */
   public static void dev() {
     install(level(Level.WARNING));
+    limitLinkClients();
+  }
+
+  /**
+   * While a link's source is down, Kafka's admin client logs up to a thousand lines a second.
+   * LinkSync logs the cause once.
+   */
+  private static void limitLinkClients() {
+    limit("org.apache.kafka.clients", Level.SEVERE);
   }
 
   /** Turns logging off by default, for commands that report their own errors. */

@@ -2,6 +2,7 @@ package dev.tidemark.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.testing.FreePorts;
 import dev.tidemark.testing.Ran;
 import java.net.InetAddress;
@@ -91,6 +92,45 @@ class DevClusterIT {
             "");
     assertThat(other.exitCode()).isEqualTo(1);
     assertThat(other.err()).contains(data.toString(), "with 3 voters");
+  }
+
+  @Test
+  void aFollowerMirrorsItsSourceAndGoesOnWithoutTheOption() throws Exception {
+    Path data = installation.newDirectory("data");
+    try (BrokerUnderTest source = BrokerUnderTest.startEphemeral()) {
+      CommandUnderTest.against(source.bootstrap(), "a\n", "produce t").requireSuccess();
+      try (BrokerUnderTest follower =
+          BrokerUnderTest.startCluster(data, 1, "--follow", source.bootstrap())) {
+        assertThat(mirrored(follower)).isEqualTo("a\n");
+      }
+      CommandUnderTest.against(source.bootstrap(), "b\n", "produce t").requireSuccess();
+      try (BrokerUnderTest follower = BrokerUnderTest.startCluster(data, 1)) {
+        assertThat(mirrored(follower)).isEqualTo("a\nb\n");
+      }
+    }
+  }
+
+  private static String mirrored(BrokerUnderTest follower) {
+    CommandUnderTest.against(follower.bootstrap(), "", "link describe source --wait 60s")
+        .requireSuccess();
+    return CommandUnderTest.against(
+            follower.bootstrap(), "", "consume t --from-beginning --exit-at-end")
+        .requireSuccess()
+        .out();
+  }
+
+  @Test
+  void aFollowerOfASourceThatIsDownDoesNotStart() throws Exception {
+    Path data = installation.newDirectory("data");
+    String source = "127.0.0.1:" + FreePorts.take(1).get(0);
+    Ran ran =
+        Ran.of(
+            installation.command(
+                Map.of(), "dev", "--port", "0", "--data-dir", data.toString(), "--follow", source),
+            "");
+    assertThat(ran.exitCode()).isEqualTo(1);
+    assertThat(ran.err()).contains(source, "--follow").doesNotContain("--bootstrap-server");
+    assertThat(data).isEmptyDirectory();
   }
 
   @Test

@@ -28,7 +28,8 @@ final class BootstrapChoice {
 
   private BootstrapChoice() {}
 
-  static ServerAddress first(List<ServerAddress> addresses, Caller caller) throws CommandException {
+  static ServerAddress first(List<ServerAddress> addresses, Caller caller, ConnectionAdvice advice)
+      throws CommandException {
     CompletableFuture<ServerAddress> chosen = new CompletableFuture<>();
     Map<ServerAddress, IOException> failures = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> probes = new ArrayList<>();
@@ -39,7 +40,7 @@ final class BootstrapChoice {
           ClusterCalls.async(
               () -> {
                 try {
-                  BootstrapProbe.check(address, caller);
+                  BootstrapProbe.check(address, caller, advice);
                   return chosen.complete(address);
                 } catch (IOException e) {
                   failures.put(address, e);
@@ -65,7 +66,7 @@ final class BootstrapChoice {
     } catch (CompletionException e) {
       throw e.getCause() instanceof CommandException known ? known : CommandException.failed(e);
     }
-    throw noneResponds(addresses, failures);
+    throw noneResponds(addresses, failures, advice);
   }
 
   private static boolean endsWithin(CompletableFuture<?> future, long timeoutMs) {
@@ -76,7 +77,9 @@ final class BootstrapChoice {
   }
 
   private static CommandException noneResponds(
-      List<ServerAddress> addresses, Map<ServerAddress, IOException> failures) {
+      List<ServerAddress> addresses,
+      Map<ServerAddress, IOException> failures,
+      ConnectionAdvice advice) {
     String reasons =
         addresses.stream()
             .map(one -> one + " (" + FailureText.of(requireNonNull(failures.get(one))) + ")")
@@ -87,8 +90,6 @@ final class BootstrapChoice {
     return CommandException.failed(
         listens
             ? "cannot use the server at " + reasons
-            : "no broker responds at "
-                + reasons
-                + "; start one with 'tidemark dev' or give --bootstrap-server");
+            : "no broker responds at " + reasons + "; " + advice.whenDown());
   }
 }

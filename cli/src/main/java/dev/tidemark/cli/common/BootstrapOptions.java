@@ -34,6 +34,7 @@ public final class BootstrapOptions {
           "A properties file with a Kafka client's connection configs, such as security.protocol, ssl.* and sasl.*. Default: the environment variable TIDEMARK_COMMAND_CONFIG.")
   @Nullable String commandConfig;
 
+  private ConnectionAdvice advice = ConnectionAdvice.DEFAULT;
   private @Nullable Map<String, String> configs;
   private @Nullable Caller caller;
   private @Nullable ServerAddress responding;
@@ -43,16 +44,17 @@ public final class BootstrapOptions {
    * send the first cluster's credentials there.
    */
   public static BootstrapOptions ofOtherCluster(
-      @Nullable String servers, @Nullable String file, String option) throws CommandException {
+      @Nullable String servers, @Nullable String file, ConnectionAdvice advice) {
     BootstrapOptions other = new BootstrapOptions();
     other.servers = servers;
     other.commandConfig = file == null ? "" : file;
-    if (servers == null && !other.configs().containsKey("bootstrap.servers")) {
-      throw CommandException.usage(
-          "give --%sbootstrap-server, or --%scommand-config with a file that has bootstrap.servers"
-              .formatted(option, option));
-    }
+    other.advice = advice;
     return other;
+  }
+
+  /** Whether the options name brokers, so that no default applies. */
+  public boolean namesServers() throws CommandException {
+    return servers != null || configs().containsKey("bootstrap.servers");
   }
 
   private static String variable(String name, String defaultValue) {
@@ -76,7 +78,7 @@ public final class BootstrapOptions {
       try {
         configs = file.isEmpty() ? Map.of() : ConfigFile.readClient(Path.of(file));
       } catch (IOException e) {
-        throw CommandException.failed("--command-config: " + FailureText.of(e));
+        throw CommandException.failed(advice.configOption() + ": " + FailureText.of(e));
       } catch (InvalidConfigException e) {
         throw CommandException.failed(file + ": " + FailureText.of(e));
       }
@@ -159,7 +161,7 @@ public final class BootstrapOptions {
   /** Returns the first bootstrap server that responds. */
   private ServerAddress requireBroker() throws CommandException {
     if (responding == null) {
-      responding = BootstrapChoice.first(addresses(), caller());
+      responding = BootstrapChoice.first(addresses(), caller(), advice);
     }
     return responding;
   }

@@ -54,13 +54,14 @@ final class BootstrapProbe {
    * @throws IOException if no broker responds; the message does not name the server
    * @throws CommandException if a broker responds, but clients could not use it
    */
-  static void check(ServerAddress server, Caller caller) throws IOException, CommandException {
+  static void check(ServerAddress server, Caller caller, ConnectionAdvice advice)
+      throws IOException, CommandException {
     byte[] noTopics = new byte[4];
     ByteBuffer metadata;
     try (Socket socket = connect(server)) {
       if (caller.equals(Caller.PLAINTEXT)) {
-        roundTrip(socket, API_VERSIONS, (short) 0, new byte[0]);
-        metadata = roundTrip(socket, METADATA, METADATA_VERSION, noTopics);
+        roundTrip(socket, API_VERSIONS, (short) 0, new byte[0], advice);
+        metadata = roundTrip(socket, METADATA, METADATA_VERSION, noTopics, advice);
       } else {
         ByteBuffer request = request(METADATA, METADATA_VERSION, noTopics);
         metadata = caller.send(server.host(), server.port(), request).position(Integer.BYTES);
@@ -98,7 +99,8 @@ final class BootstrapProbe {
   }
 
   /** Sends a request and returns the response after its correlation id. */
-  private static ByteBuffer roundTrip(Socket socket, short api, short version, byte[] body)
+  private static ByteBuffer roundTrip(
+      Socket socket, short api, short version, byte[] body, ConnectionAdvice advice)
       throws IOException {
     try {
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
@@ -122,7 +124,8 @@ final class BootstrapProbe {
               + " s; a broker there may still be starting, or hung");
     } catch (EOFException e) {
       throw notKafka(
-          "it closed the connection, as a broker that requires TLS or SASL does; set security.protocol in a file for --command-config");
+          "it closed the connection, as a broker that requires TLS or SASL does; set security.protocol in a file for "
+              + advice.configOption());
     }
   }
 

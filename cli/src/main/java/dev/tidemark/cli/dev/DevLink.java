@@ -4,6 +4,7 @@ import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.CommandText;
+import dev.tidemark.cli.common.ConnectionAdvice;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.LinkConfig;
@@ -26,6 +27,8 @@ import org.apache.kafka.common.config.ConfigResource;
 final class DevLink {
   private static final String LINK = "source";
   private static final String BOOTSTRAP = "bootstrap.servers";
+  private static final ConnectionAdvice ADVICE =
+      new ConnectionAdvice("--follow", "start the source, or correct the address of --follow");
 
   private final Path dir;
   private final Properties source;
@@ -53,7 +56,7 @@ final class DevLink {
             "--follow: %s has no %s; add the source's brokers".formatted(target, BOOTSTRAP));
       }
       BootstrapOptions options =
-          BootstrapOptions.ofOtherCluster(isFile ? null : target, isFile ? target : null, "");
+          BootstrapOptions.ofOtherCluster(isFile ? null : target, isFile ? target : null, ADVICE);
       try (Admin admin = Admin.create(options.clientProperties())) {
         return new DevLink(dir, source, AdminCommand.await(admin.describeCluster().clusterId()));
       }
@@ -101,6 +104,9 @@ final class DevLink {
       Thread.currentThread().interrupt();
       throw CommandException.failed("interrupted while creating the link", e);
     }
+  }
+
+  void announce() {
     System.out.println(
         "Following the cluster %s; see '%s link describe %s'."
             .formatted(clusterId, CommandText.self(), LINK));

@@ -77,6 +77,9 @@ public final class DevRun {
     }
     printReady(run.ports(), dir, security);
     DevHttp.announce(run.nodes(), security);
+    if (link != null) {
+      link.announce(); // last, since scripts read the ready line as the first one
+    }
     return run.awaitExit();
   }
 

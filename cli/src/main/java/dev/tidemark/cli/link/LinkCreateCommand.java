@@ -53,14 +53,22 @@ final class LinkCreateCommand extends ChangeCommand {
           configs.put(LinkConfig.key(name, LinkConfig.CLUSTER_ID), clusterId);
           Map<String, String> defaults = local.defaults();
           if (!defaults.entrySet().containsAll(configs.entrySet())) {
-            if (LinkConfig.all(defaults).containsKey(name)) {
-              throw CommandException.failed(
-                  "the link %s exists with other settings; see 'tidemark link alter --help'"
-                      .formatted(name));
+            LinkConfig existing = LinkConfig.all(defaults).get(name);
+            if (existing != null) {
+              throw conflictWith(existing, clusterId);
             }
             create(local, other, configs, changes);
           }
         });
+  }
+
+  private CommandException conflictWith(LinkConfig existing, String clusterId) {
+    return CommandException.failed(
+        existing.clusterId().equals(clusterId)
+            ? "the link %s exists with other settings; see 'tidemark link alter --help'"
+                .formatted(name)
+            : "the link %s follows the cluster %s, not %s; correct the source's address, or first run 'tidemark link delete %s'"
+                .formatted(name, TextTable.escape(existing.clusterId()), clusterId, name));
   }
 
   private void create(Site local, Site other, Map<String, String> configs, Changes changes)

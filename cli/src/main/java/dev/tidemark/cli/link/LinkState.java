@@ -9,8 +9,6 @@ import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +32,8 @@ record LinkState(
 
   /** Lag is measured once a second, so an idle mirror's stays below this. */
   private static final long CAUGHT_UP_MS = 3_000;
+
+  private static final String NO_LEADER = "no-leader";
 
   /**
    * One partition. A number is null if it is unknown.
@@ -90,7 +90,7 @@ record LinkState(
       LinkConfig link, TopicFacts topic, TopicPartition key, @Nullable ReplicaStatus leader) {
     MirrorStatus mirror = leader == null ? null : leader.mirror();
     if (leader == null || mirror == null) {
-      String state = topic.link().isMirror() ? "no-leader" : topic.link().state().word();
+      String state = topic.link().isMirror() ? NO_LEADER : topic.link().state().word();
       return new Partition(
           key.topic(),
           key.partition(),
@@ -141,10 +141,13 @@ record LinkState(
     if (caughtUp) {
       return "the link has caught up";
     }
-    Optional<String> problem =
-        partitions.stream().map(Partition::problem).filter(Objects::nonNull).findFirst();
-    if (problem.isPresent() || lagOffsets == 0) {
-      return problem.isPresent() ? "a mirror is not copying" : "a mirror's lag is not known yet";
+    for (Partition one : partitions) {
+      if (one.problem != null || one.state.equals(NO_LEADER)) {
+        return "%s-%d is not copying (%s)".formatted(one.topic, one.partition, one.state);
+      }
+    }
+    if (lagOffsets == 0) {
+      return "a mirror's lag is not known yet";
     }
     return "%s %% copied, %d offsets behind; %s"
         .formatted(

@@ -77,7 +77,9 @@ final class PromoteCommand extends TopicsCommand {
       if (printsText()) {
         PromotedPartition.print(partitions);
       }
-      changes.note("If the source returns, stop its writers at once: tidemark link fence " + name);
+      changes.note(
+          "If the source returns, stop its writers at once: tidemark link fence %s%s --source-command-config FILE"
+              .formatted(name, bootstrap.asOption()));
     }
   }
 

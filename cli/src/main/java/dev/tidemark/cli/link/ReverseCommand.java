@@ -67,21 +67,52 @@ final class ReverseCommand extends TopicsCommand {
     SortedMap<String, TopicFacts> own = local.topics(names);
     SortedMap<String, TopicFacts> promoted =
         other.topics(named.isEmpty() ? common(names, other) : names);
-    List<TopicFacts> topics = new ArrayList<>();
-    for (String one : names) {
-      TopicFacts topic = own.get(one);
-      String obstacle = obstacle(topic, promoted.get(one));
-      if (obstacle == null && !requireNonNull(topic).link().isMirror()) {
-        topics.add(topic);
-      } else if (obstacle != null && !named.isEmpty()) {
-        throw CommandException.failed(
-            "%s cannot be reversed: %s".formatted(TextTable.escape(one), obstacle));
-      }
-    }
+    List<TopicFacts> topics =
+        reversible(names, own, promoted, changes).stream()
+            .filter(topic -> !topic.link().isMirror())
+            .toList();
     if (!topics.isEmpty()) {
       promoted.keySet().retainAll(Site.namesOf(topics));
       reverse(local, other, topics, promoted, changes);
     }
+  }
+
+  /**
+   * The topics whose mirrors are promoted, also those that an earlier run has reversed. Fails
+   * rather than leave one of them out, since its loss would go unnoticed.
+   */
+  private List<TopicFacts> reversible(
+      Set<String> names,
+      Map<String, TopicFacts> own,
+      Map<String, TopicFacts> others,
+      Changes changes)
+      throws CommandException {
+    List<TopicFacts> topics = new ArrayList<>();
+    List<String> unpromoted = new ArrayList<>();
+    for (String one : names) {
+      TopicFacts topic = own.get(one);
+      TopicFacts other = others.get(one);
+      String obstacle = obstacle(topic, other);
+      boolean wasMirrored =
+          topic != null && other != null && other.link().origins().contains(topic.id());
+      if (obstacle == null) {
+        topics.add(requireNonNull(topic));
+      } else if (!named.isEmpty()
+          || (wasMirrored && requireNonNull(other).link().state() == TopicLink.State.WRITABLE)) {
+        throw CommandException.failed(
+            "%s cannot be reversed: %s".formatted(TextTable.escape(one), obstacle));
+      } else if (wasMirrored) {
+        unpromoted.add("%s is not reversed: %s".formatted(one, obstacle));
+      }
+    }
+    if (topics.isEmpty()) {
+      throw CommandException.failed(
+          unpromoted.isEmpty()
+              ? "the other cluster has never mirrored a topic of this one; run the command against the old source"
+              : unpromoted.get(0));
+    }
+    unpromoted.forEach(sentence -> changes.note(sentence + "."));
+    return topics;
   }
 
   private static Set<String> common(Set<String> names, Site other)

@@ -2,6 +2,7 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.ConnectionAdvice;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.link.TopicSync;
@@ -15,6 +16,10 @@ import picocli.CommandLine.Option;
 /** The options that say how a command connects to a link's source, with the operator's rights. */
 final class SourceOptions {
   private static final int TIMEOUT_MS = 15_000;
+  private static final ConnectionAdvice ADVICE =
+      new ConnectionAdvice(
+          "--source-command-config",
+          "check its address, and that it runs; if it is lost, see docs/links.md#a-lost-site");
 
   @Option(
       names = "--source-bootstrap-server",
@@ -47,7 +52,11 @@ final class SourceOptions {
 
   private BootstrapOptions options() throws CommandException {
     if (resolved == null) {
-      resolved = BootstrapOptions.ofOtherCluster(servers, commandConfig, "source-");
+      resolved = BootstrapOptions.ofOtherCluster(servers, commandConfig, ADVICE);
+    }
+    if (!resolved.namesServers()) {
+      throw CommandException.usage(
+          "give --source-bootstrap-server, or --source-command-config with a file that has bootstrap.servers");
     }
     return resolved;
   }

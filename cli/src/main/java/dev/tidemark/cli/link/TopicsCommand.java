@@ -67,7 +67,7 @@ abstract class TopicsCommand extends ChangeCommand {
         allowsActive || groups.isEmpty() ? List.of() : offsets.withMembers(groups);
     if (!active.isEmpty()) {
       throw CommandException.failed(
-          "the group %s still has members in %s; stop its consumers first, or give --allow-active-groups, after which they may read records again"
+          "the group %s still has members in %s; stop its consumers and let their sessions expire, or give --allow-active-groups, after which they may read records again"
               .formatted(TextTable.escape(Phrases.firstAndCount(active)), site.side()));
     }
     return groups;

@@ -57,7 +57,10 @@ class BootstrapProbeTest {
     Thread serving = new Thread(() -> serve(server, metadata), "broker");
     serving.start();
     try {
-      BootstrapProbe.check(new ServerAddress("127.0.0.1", server.getLocalPort()), Caller.PLAINTEXT);
+      BootstrapProbe.check(
+          new ServerAddress("127.0.0.1", server.getLocalPort()),
+          Caller.PLAINTEXT,
+          ConnectionAdvice.DEFAULT);
     } finally {
       serving.join();
     }

@@ -9,6 +9,7 @@ import dev.tidemark.client.TidemarkClient;
 import dev.tidemark.client.Token;
 import dev.tidemark.testing.Await;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
@@ -179,6 +180,62 @@ class LinkCommandsTest {
     assertThat(old.values("t")).contains("lost");
     assertThat(old.run("link reverse l --accept-unknown-loss", next).requireSuccess().out())
         .doesNotContain("No record is lost");
+  }
+
+  @Test
+  void aReversalNamesThePromotedTopicsThatItLeavesOut() throws Exception {
+    old.create("u", Map.of());
+    next.link(old);
+    Await.until("two mirrors", () -> describe().split("copying", -1).length == 3);
+    old.link(next);
+    old.run("link reverse l", next).requireRejected(ExitCodes.FAILURE, "promote it there first");
+    next.run("link promote l t --force").requireSuccess();
+    next.run("link reverse l", old).requireRejected(ExitCodes.FAILURE, "against the old source");
+    old.run("topic alter t --partitions 2").requireSuccess();
+
+    old.run("link reverse l", next).requireRejected(ExitCodes.FAILURE, "fewer partitions");
+
+    next.run("topic alter t --partitions 2").requireSuccess();
+    assertThat(old.run("link reverse l", next).requireSuccess().out())
+        .contains("make t follow", "u is not reversed");
+  }
+
+  @Test
+  void theAdviceForASourceThatIsDownNamesTheSourcesOptions() throws Exception {
+    next.link(old);
+    next.awaitCaughtUp();
+    old.kill();
+
+    next.run("link promote l", old)
+        .requireRejected(ExitCodes.FAILURE, old.servers, "docs/links.md#a-lost-site");
+    next.run("link promote l --source-command-config absent")
+        .requireRejected(ExitCodes.FAILURE, "--source-command-config: ");
+    Await.until("the cause", () -> describe().contains("Cannot reach the source"));
+    assertThat(next.run("link promote l --force").requireSuccess().out())
+        .contains("link fence l --bootstrap-server " + next.servers + " --source-command-config");
+  }
+
+  @Test
+  void aWaitNamesTheMirrorThatDoesNotCopy() throws Exception {
+    next.link(old);
+    next.awaitCaughtUp();
+    old.admin.deleteTopics(List.of("t")).all().get();
+    Await.until("the stop", () -> describe().contains("source-gone"));
+
+    next.run("link describe l --wait 1s")
+        .requireRejected(ExitCodes.FAILURE, "t-0 is not copying (source-gone)");
+  }
+
+  @Test
+  void aLinkThatWasCreatedForAnotherClusterMustBeDeleted() throws Exception {
+    next.run("config set --cluster tidemark.link.l.cluster.id=other tidemark.link.l.topics=.*")
+        .requireSuccess();
+
+    next.run("link create l --topics .*", old)
+        .requireRejected(ExitCodes.FAILURE, "follows the cluster other", "link delete l");
+
+    next.run("link delete l").requireSuccess();
+    next.link(old);
   }
 
   @Test

@@ -103,10 +103,15 @@ final class LinkSync {
         try {
           pass(current, nextPassMs);
         } catch (IOException e) {
-          report(List.of(String.valueOf(e.getMessage())));
+          String problem = String.valueOf(e.getMessage());
           if (e.getCause() instanceof AuthenticationException) {
+            // The operator's own file may work, so this names the one that is in use.
+            problem +=
+                " Broker %d connects to the source with %s.properties in its tidemark.link.config.dir."
+                    .formatted(node.id(), name);
             closeSession(); // new clients read a renewed certificate
           }
+          report(List.of(problem));
         } catch (InterruptException e) {
           return;
         } catch (RuntimeException e) {
