@@ -13,10 +13,11 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /** A thread that repeats a client's step. An error that faults do not explain ends it. */
-final class ClientLoop {
+public final class ClientLoop {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
 
-  interface Step {
+  /** One repetition. */
+  public interface Step {
     void run() throws Exception;
   }
 
@@ -26,11 +27,11 @@ final class ClientLoop {
   private volatile @Nullable Throwable failure;
 
   /** Pausing {@code pauseMs} after each step leaves CPU time for the nodes. */
-  ClientLoop(String name, long pauseMs, Step step) {
+  public ClientLoop(String name, long pauseMs, Step step) {
     thread = new Thread(() -> repeat(step, pauseMs), name);
   }
 
-  void start() {
+  public void start() {
     thread.start();
   }
 
@@ -63,7 +64,7 @@ final class ClientLoop {
    * Stops once one more step has succeeded and the load has reached its goal, which a busy machine
    * may not allow during the faults. Throws the error that ended the loop early, if any.
    */
-  void stopWhen(String goal, Callable<Boolean> isReached) throws Exception {
+  public void stopWhen(String goal, Callable<Boolean> isReached) throws Exception {
     int before = steps.get();
     Await.until(goal, () -> failure != null || (steps.get() > before && isReached.call()));
     stopped = true;
@@ -74,7 +75,7 @@ final class ClientLoop {
     }
   }
 
-  void abandon() {
+  public void abandon() {
     stopped = true;
     thread.interrupt();
   }

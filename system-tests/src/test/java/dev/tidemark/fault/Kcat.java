@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A run of kcat, the C client, with its output in files. */
-final class Kcat implements AutoCloseable {
+public final class Kcat implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/bin/kcat");
   private static final long TIMEOUT_S = 150;
 
@@ -24,7 +24,7 @@ final class Kcat implements AutoCloseable {
   private final Path err;
   private final Process process;
 
-  Kcat(Map<String, String> connection, List<String> arguments) throws IOException {
+  public Kcat(Map<String, String> connection, List<String> arguments) throws IOException {
     out = Files.createTempFile("kcat", ".out");
     err = Files.createTempFile("kcat", ".err");
     List<String> command =
@@ -46,11 +46,11 @@ final class Kcat implements AutoCloseable {
             .start();
   }
 
-  static boolean isInstalled() {
+  public static boolean isInstalled() {
     return Files.isExecutable(PROGRAM);
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return process.isAlive();
   }
 
@@ -72,6 +72,12 @@ final class Kcat implements AutoCloseable {
     }
   }
 
+  /** Sends SIGTERM, on which a group member commits its offsets and leaves, and waits. */
+  public void stop() throws IOException, InterruptedException {
+    process.destroy();
+    finish();
+  }
+
   /** Kills the process. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
@@ -84,7 +90,7 @@ final class Kcat implements AutoCloseable {
   }
 
   /** All complete lines of the output. */
-  List<String> lines() throws IOException {
+  public List<String> lines() throws IOException {
     return wholeLines(out);
   }
 
@@ -97,7 +103,7 @@ final class Kcat implements AutoCloseable {
     return all.substring(0, all.lastIndexOf('\n') + 1).lines().toList();
   }
 
-  String errors() throws IOException {
+  public String errors() throws IOException {
     return Files.readString(err);
   }
 

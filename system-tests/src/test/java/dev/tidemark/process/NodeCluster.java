@@ -55,6 +55,15 @@ public final class NodeCluster implements AutoCloseable {
     return startFormatted(nodes, network, security);
   }
 
+  /** Three nodes with TLS, SCRAM and an authorizer, and additional lines in their configs. */
+  public static NodeCluster startSecured(TestSecurity security, String more) throws Exception {
+    NodeNetwork network = new DirectNetwork(3);
+    List<NodeUnderTest> nodes =
+        format(3, network, security.nodeConfigs() + more, Installation.get(), security);
+    nodes.forEach(node -> node.addJvmOptions(compilerOptions()));
+    return startFormatted(nodes, network, security);
+  }
+
   /**
    * The test JVM's compiler options. In a short run, nodes that restart often would spend most CPU
    * time in the optimizing compiler. The nightly profile leaves it on.
@@ -199,7 +208,7 @@ public final class NodeCluster implements AutoCloseable {
     throw new IllegalStateException("the nodes of this cluster have nothing between them");
   }
 
-  NodeUnderTest node(int id) {
+  public NodeUnderTest node(int id) {
     return nodes.get(id - 1);
   }
 
