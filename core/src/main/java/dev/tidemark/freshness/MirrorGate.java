@@ -10,6 +10,7 @@ import dev.tidemark.replica.PartitionLeader;
  */
 final class MirrorGate extends LeaderGate {
   private final PartitionLeader leader;
+  private boolean isReplicated;
 
   MirrorGate(ReadGates gates, PartitionLeader leader) {
     super(gates, leader);
@@ -18,7 +19,8 @@ final class MirrorGate extends LeaderGate {
 
   @Override
   void update() {
-    if (leader.isHighWatermarkReplicated()) {
+    isReplicated = isReplicated || leader.isHighWatermarkReplicated();
+    if (isReplicated) {
       points(false).reach(leader.highWatermark());
       points(true).reach(leader.highWatermark());
     }

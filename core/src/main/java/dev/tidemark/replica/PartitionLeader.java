@@ -431,12 +431,11 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
-   * False while the high watermark is only the offset at which this mirror has restarted, and a
-   * successor might end below it.
+   * Whether every possible successor is known to have reached the high watermark. On a mirror that
+   * is not a given: an empty replica restarts at the source's or its leader's log start.
    */
   public boolean isHighWatermarkReplicated() {
     return highWatermark() == 0
-        || highWatermark() > log().logStartOffset()
         || (!isUnderMinIsr() && committableEnd(storedEndOffset()) >= highWatermark());
   }
 

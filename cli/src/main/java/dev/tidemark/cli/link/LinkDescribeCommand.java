@@ -10,6 +10,8 @@ import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.link.TopicSync;
+import dev.tidemark.server.survey.LagTrend;
+import dev.tidemark.server.survey.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -41,8 +43,7 @@ final class LinkDescribeCommand extends AdminCommand {
 
   @Mixin OutputOptions output = new OutputOptions();
 
-  private @Nullable LinkState first;
-  private long firstAtMs;
+  private final LagTrend trend = new LagTrend();
 
   @Override
   protected void run(Admin admin) throws CommandException, IOException, InterruptedException {
@@ -70,13 +71,12 @@ final class LinkDescribeCommand extends AdminCommand {
   private LinkState sample(Site local, LinkConfig link) throws IOException, InterruptedException {
     List<TopicFacts> topics = local.topicsOf(name);
     LeaderReports reports = local.reports(topics);
-    LinkState state = LinkState.of(link, topics, reports);
-    // The lag grows while mirrors start, which says nothing of the rate.
-    if (first == null || state.lagOffsets() > first.lagOffsets()) {
-      first = state;
-      firstAtMs = reports.askedAtMs();
-    }
-    return state.predictedFrom(first, reports.askedAtMs() - firstAtMs);
+    List<LinkState.Topic> mirrors =
+        topics.stream()
+            .map(one -> new LinkState.Topic(one.name(), one.partitions(), one.link()))
+            .toList();
+    LinkState state = LinkState.of(link, mirrors, reports.leaders(), reports.sync(name));
+    return trend.add(state, reports.askedAtMs());
   }
 
   private void print(LinkState state) {

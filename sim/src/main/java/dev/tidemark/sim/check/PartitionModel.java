@@ -53,7 +53,9 @@ final class PartitionModel {
     if (mirror == null) {
       return committed.endOffset();
     }
-    return mayLoseRecords() ? 0 : mirror.endOffset();
+    // An empty replica may restart below records that retention or the source has deleted.
+    boolean mayLack = mayLoseRecords() || mirror.endOffset() <= committed.deletableOffset();
+    return mayLack ? 0 : mirror.endOffset();
   }
 
   /** Whether the injected faults can make this topic lose committed records. */
