@@ -110,7 +110,8 @@ final class LinkConfigRules {
                     after.state().word(),
                     before.isMirror() ? "promote" : "fence"));
       }
-      proposed.put(TopicLink.FIRST_EPOCH, firstEpoch(topic, after, isReversal ? 1 : PROMOTION_EPOCHS));
+      proposed.put(
+          TopicLink.FIRST_EPOCH, firstEpoch(topic, after, isReversal ? 1 : PROMOTION_EPOCHS));
     }
     countSwitch(topic);
   }
@@ -160,7 +161,9 @@ final class LinkConfigRules {
   /** A mirror that has not reached its source yet knows that one's epochs only from its configs. */
   private static String firstEpoch(TopicImage topic, TopicLink link, int distance) {
     int highest =
-        topic.partitions().values().stream().mapToInt(one -> one.leaderEpoch).reduce(link.firstEpoch(), Math::max);
+        topic.partitions().values().stream()
+            .mapToInt(one -> one.leaderEpoch)
+            .reduce(link.firstEpoch(), Math::max);
     if (highest > MAX_FIRST_EPOCH - distance) {
       throw invalid(
           "%s has used up its leader epochs: copy it to a new topic.".formatted(topic.name()));

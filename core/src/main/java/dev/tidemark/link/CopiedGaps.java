@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which gaps in the source's offsets a mirror believes. No CRC covers a batch's base offset,
- * so a damaged one looks like a gap that compaction has left, unless a later batch contradicts it.
- * A response's last batch is therefore held back if it follows a gap, until a Fetch at its own offset
- * returns it too.
+ * Decides which gaps in the source's offsets a mirror believes. No CRC covers a batch's base
+ * offset, so a damaged one looks like a gap that compaction has left, unless a later batch
+ * contradicts it. A response's last batch is therefore held back if it follows a gap, until a Fetch
+ * at its own offset returns it too.
  */
 final class CopiedGaps {
   private record Suspect(long baseOffset, long crc) {}

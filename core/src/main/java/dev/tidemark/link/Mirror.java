@@ -149,7 +149,8 @@ final class Mirror implements LeaderObserver {
   }
 
   MirrorStatus status(long lagMs) {
-    return new MirrorStatus(leader.link().name(), problem, sourceHighWatermark, lagMs, nowMs() - startMs);
+    return new MirrorStatus(
+        leader.link().name(), problem, sourceHighWatermark, lagMs, nowMs() - startMs);
   }
 
   private long nowMs() {

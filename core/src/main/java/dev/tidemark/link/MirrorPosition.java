@@ -17,7 +17,11 @@ public record MirrorPosition(
   public static MirrorPosition of(@Nullable PartitionLeader leader, @Nullable MirrorStatus status) {
     return leader == null || status == null
         ? UNKNOWN
-        : new MirrorPosition(status.lagMs(), leader.lastStableOffset(), leader.highWatermark(), leader.log().logEndOffset());
+        : new MirrorPosition(
+            status.lagMs(),
+            leader.lastStableOffset(),
+            leader.highWatermark(),
+            leader.log().logEndOffset());
   }
 
   /**

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param leadingMs since when the leader has had its epoch
  */
 public record MirrorStatus(
-    String link, @Nullable MirrorProblem problem, long sourceHighWatermark, long lagMs, long leadingMs) {
+    String link,
+    @Nullable MirrorProblem problem,
+    long sourceHighWatermark,
+    long lagMs,
+    long leadingMs) {
 
   /** A lag of this long is a problem. */
   public static final long LAGGING_MS = 30_000;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param origins the id of the source's topic, then that topic's own origins. The id is zero if the
  *     source has no topic ids
  * @param firstEpoch the leader epoch in which the topic was last promoted or turned into a mirror,
- *     and at least about its source's; else 0. Batches of lower epochs come from the cluster that took writes before
+ *     and at least about its source's; else 0. Batches of lower epochs come from the cluster that
+ *     took writes before
  */
 public record TopicLink(String name, State state, List<Uuid> origins, int firstEpoch) {
   public static final String NAME = "tidemark.link";

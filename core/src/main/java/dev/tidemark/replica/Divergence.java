@@ -42,8 +42,8 @@ final class Divergence {
   }
 
   /**
-   * A follower without epochs has an empty log, whose end may date from before a truncation. It then
-   * starts again at this log's start, unless it may be elected and no source could refill it.
+   * A follower without epochs has an empty log, whose end may date from before a truncation. It
+   * then starts again at this log's start, unless it may be elected and no source could refill it.
    */
   private static boolean mayRestart(PartitionLeader leader, FollowerFetch fetch) {
     TopicLink link = leader.link();

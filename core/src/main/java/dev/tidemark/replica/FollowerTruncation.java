@@ -121,7 +121,8 @@ final class FollowerTruncation {
     long first = Math.max(offset, log.logStartOffset());
     return follower.link().isMirror()
         && first >= Math.max(follower.highWatermark(), follower.marks().openedEndOffset())
-        && (first >= log.logEndOffset() || log.epochForOffset(first) >= follower.link().firstEpoch());
+        && (first >= log.logEndOffset()
+            || log.epochForOffset(first) >= follower.link().firstEpoch());
   }
 
   private void truncateTo(long offset, long endOffset, boolean keepsTail) throws IOException {

@@ -104,7 +104,9 @@ public final class ReplicaMarks {
     return compactionHorizon;
   }
 
-  /** For a mirror's leader: the source's {@link #compactionHorizon} in the batches copied so far. */
+  /**
+   * For a mirror's leader: the source's {@link #compactionHorizon} in the batches copied so far.
+   */
   public long sourceHorizon() {
     return sourceHorizon;
   }
@@ -118,7 +120,9 @@ public final class ReplicaMarks {
     return openedEndOffset;
   }
 
-  /** When a mirror last failed to truncate what its source has lost; null if it has since succeeded. */
+  /**
+   * When a mirror last failed to truncate what its source has lost; null if it has since succeeded.
+   */
   public @Nullable Long failedTruncationMs() {
     return failedTruncationMs;
   }

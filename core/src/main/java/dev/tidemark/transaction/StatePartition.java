@@ -147,8 +147,8 @@ final class StatePartition {
   }
 
   /**
-   * Aborts the open transactions that include a mirror. The other cluster's promotion has aborted or
-   * lost their records there, so they must not commit their other records.
+   * Aborts the open transactions that include a mirror. The other cluster's promotion has aborted
+   * or lost their records there, so they must not commit their other records.
    */
   void abortOnMirrors() {
     for (TransactionalId id : List.copyOf(deadlinesMs.keySet())) {
@@ -157,9 +157,13 @@ final class StatePartition {
           .map(TopicPartition::topic)
           .distinct()
           .anyMatch(topic -> LinkConfig.ofTopic(context.view().image(), topic).isMirror())) {
-        LOG.info("Aborting the transaction of producer {} ({}): it includes a mirror", open.producer().id(), id.name());
+        LOG.info(
+            "Aborting the transaction of producer {} ({}): it includes a mirror",
+            open.producer().id(),
+            id.name());
         id.submit(
-            new Operation(TransactionRules.timeOut(open, context.bumpsEpochs()), (error, after) -> {}));
+            new Operation(
+                TransactionRules.timeOut(open, context.bumpsEpochs()), (error, after) -> {}));
       }
     }
   }

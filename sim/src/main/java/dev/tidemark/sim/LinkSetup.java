@@ -1,6 +1,5 @@
 package dev.tidemark.sim;
 
-import dev.tidemark.sim.load.OffsetPasses;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.metadata.LinkConfig;
@@ -21,6 +20,7 @@ import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.sim.load.LinkedSite;
+import dev.tidemark.sim.load.OffsetPasses;
 import dev.tidemark.sim.load.RoleSwaps;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
@@ -256,7 +256,8 @@ final class LinkSetup {
     checks.checkWholeLogs(false);
     OffsetPasses copy = requireNonNull(offsets);
     int passes = copy.passes();
-    boolean unused = end.await(() -> "a copy of group offsets: " + copy, () -> copy.passes() > passes);
+    boolean unused =
+        end.await(() -> "a copy of group offsets: " + copy, () -> copy.passes() > passes);
   }
 
   private boolean isPromoted(LinkedSite site, int partition) {

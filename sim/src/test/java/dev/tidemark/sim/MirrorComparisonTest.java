@@ -29,7 +29,14 @@ class MirrorComparisonTest {
     ClusterDriver source = both.source;
     ClusterDriver mirror = both.mirror;
     source.create(
-        T, ALL, "cleanup.policy", "compact", "segment.ms", "60000", "min.cleanable.dirty.ratio", "0.01");
+        T,
+        ALL,
+        "cleanup.policy",
+        "compact",
+        "segment.ms",
+        "60000",
+        "min.cleanable.dirty.ratio",
+        "0.01");
     both.createMirror(T, "cleanup.policy", "compact");
     mirror.runForMs(3_000);
     mirror.cut(1, 2);

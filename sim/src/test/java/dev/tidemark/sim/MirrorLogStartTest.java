@@ -7,7 +7,6 @@ import static dev.tidemark.sim.LinkedClusters.electSecondBrokerUncleanly;
 import static dev.tidemark.sim.LinkedClusters.leaveFirstBrokerAlone;
 import static dev.tidemark.sim.LinkedClusters.records;
 import static dev.tidemark.sim.LinkedClusters.setLink;
-import static dev.tidemark.sim.LinkedClusters.setState;
 import static dev.tidemark.sim.LinkedClusters.write;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -80,7 +80,8 @@ class MirrorLostTailTest {
     mirror.faults(1).capacityBytes(mirror.broker(1).machine().disk().usedBytes() + 300_000);
     source.heal();
 
-    assertThat(both.awaitProblem(T, MirrorProblem.Kind.CANNOT_TRUNCATE).message()).contains("free disk space");
+    assertThat(both.awaitProblem(T, MirrorProblem.Kind.CANNOT_TRUNCATE).message())
+        .contains("free disk space");
     mirror.faults(1).capacityBytes(Long.MAX_VALUE);
     mirror.runForMs(25_000);
     assertThat(read(mirror, T)).containsExactly("a", "other");

@@ -74,7 +74,9 @@ final class LinkChecks {
         mayMissTombstones ? Severity.CRITICAL : Severity.WARNING,
         "link-lag",
         subject,
-        (mirror.lagMs() < 0 ? "For %d s, the mirror has not caught up with the source of %s.%s" : "The mirror is %d s behind the source of %s.%s")
+        (mirror.lagMs() < 0
+                ? "For %d s, the mirror has not caught up with the source of %s.%s"
+                : "The mirror is %d s behind the source of %s.%s")
             .formatted(
                 mirror.behindMs() / 1000,
                 mirror.link(),

@@ -1,10 +1,8 @@
 package dev.tidemark.sim.load;
 
-import dev.tidemark.link.MirrorPosition;
-import dev.tidemark.sim.SimulatedCluster.Sent;
-import java.util.concurrent.TimeUnit;
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.TopicLink;
@@ -16,6 +14,7 @@ import dev.tidemark.sim.check.ClusterChecks;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.TopicImage;

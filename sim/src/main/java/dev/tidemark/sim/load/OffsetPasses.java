@@ -41,14 +41,22 @@ public final class OffsetPasses {
 
   private void read() {
     committedAtRead.clear();
-    sourcesByMirror.values().forEach(
-        source -> {
-          String topic = source.client.topic();
-          for (int i = 0; i < source.partitions() && !topic.equals(ClusterChecks.UNSAFE_TOPIC); i++) {
-            long committed = source.replicas(i).stream().mapToLong(PartitionReplica::highWatermark).max().orElse(0);
-            committedAtRead.put(new TopicPartition(topic, i), committed);
-          }
-        });
+    sourcesByMirror
+        .values()
+        .forEach(
+            source -> {
+              String topic = source.client.topic();
+              for (int i = 0;
+                  i < source.partitions() && !topic.equals(ClusterChecks.UNSAFE_TOPIC);
+                  i++) {
+                long committed =
+                    source.replicas(i).stream()
+                        .mapToLong(PartitionReplica::highWatermark)
+                        .max()
+                        .orElse(0);
+                committedAtRead.put(new TopicPartition(topic, i), committed);
+              }
+            });
     rules.onRead(Map.of(), nowMs());
     later(this::poll);
   }
@@ -59,7 +67,9 @@ public final class OffsetPasses {
       String topic = mirror.client.topic();
       for (int i = 0; i < mirror.partitions(); i++) {
         MirrorStatus status = mirror.status(i);
-        if (mirror.link().isMirror() && !mirror.checks.mayDiffer(topic) && (status == null || !status.hasStopped())) {
+        if (mirror.link().isMirror()
+            && !mirror.checks.mayDiffer(topic)
+            && (status == null || !status.hasStopped())) {
           positions.put(new TopicPartition(topic, i), mirror.position(i));
         }
       }
@@ -77,7 +87,8 @@ public final class OffsetPasses {
     if (position.lastStableOffset() < committed) {
       violations.add(
           Invariant.OFFSETS_BEHIND_DATA,
-          "offsets are due while %s is at %s, but its source had committed up to %d".formatted(partition, position, committed));
+          "offsets are due while %s is at %s, but its source had committed up to %d"
+              .formatted(partition, position, committed));
     }
   }
 

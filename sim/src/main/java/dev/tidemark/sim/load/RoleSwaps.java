@@ -1,12 +1,12 @@
 package dev.tidemark.sim.load;
 
-import dev.tidemark.replica.PartitionLeader;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.log.RemovedTail;
 import dev.tidemark.protocol.TopicLink.State;
 import dev.tidemark.replica.LostTails;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.check.ClusterChecks;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -95,7 +94,11 @@ public final class RoleSwaps {
         () -> {
           PartitionLeader fenced = active.site.leader(0);
           return fenced != null
-              && standby.site.position(0).obstacleToPromotion(fenced.log().logEndOffset(), nowMs() - fencedAtMs) == null;
+              && standby
+                      .site
+                      .position(0)
+                      .obstacleToPromotion(fenced.log().logEndOffset(), nowMs() - fencedAtMs)
+                  == null;
         },
         () -> promote(0));
   }
