@@ -496,10 +496,11 @@ public final class FailedPartitions {
     }
   }
 
-  /** True while a deleted partition with the same directory name is being opened. */
+  /** True while a deleted or unassigned replica with the same directory name is being opened. */
   boolean occupies(LogId id) {
     for (LogId other : opening) {
-      if (other.dirName().equals(id.dirName()) && !other.equals(id)) {
+      if (other.dirName().equals(id.dirName())
+          && (!other.equals(id) || whenOpened.containsKey(id))) {
         return true;
       }
     }

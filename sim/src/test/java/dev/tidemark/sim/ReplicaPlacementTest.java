@@ -171,6 +171,27 @@ class ReplicaPlacementTest {
   }
 
   @Test
+  void aReplicaThatIsRemovedAndAddedWhileItsFailedLogIsReopenedIsCopiedAgain() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 2);
+    cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
+    assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
+    cluster.faults(2).failUnder("/data/t-0");
+    assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.NONE);
+    cluster.faults(2).failUnder(null);
+    cluster.delayEachAccess(2, "t", 200);
+    cluster.await(() -> cluster.role(2, "t") == null);
+
+    cluster.reassign("t", List.of(1));
+    cluster.awaitMetadata(2);
+    cluster.reassign("t", List.of(1, 2));
+    cluster.awaitMetadata(2);
+    cluster.delayEachAccess(2, "t", 0);
+
+    cluster.await(() -> cluster.isr("t").size() == 2);
+    assertThat(cluster.endOffset(2, "t")).isEqualTo(2);
+  }
+
+  @Test
   void aHighWatermarkSurvivesARestart() throws IOException {
     ClusterDriver cluster = new ClusterDriver(6, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
