@@ -2,6 +2,7 @@ package dev.tidemark.cli.link;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.log.EpochEnd;
 import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ToIntBiFunction;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
@@ -32,7 +33,7 @@ final class EpochEnds {
   /** The log end offsets of all partitions that these topics have now. */
   static Map<TopicPartition, Long> ofLogs(Site site, Collection<TopicFacts> topics)
       throws IOException {
-    return fetch(site, topics, (key, partition) -> partition.leaderEpoch());
+    return offsets(fetch(site, topics, key -> Integer.MAX_VALUE));
   }
 
   /**
@@ -60,17 +61,63 @@ final class EpochEnds {
    */
   static Map<TopicPartition, Long> ofCopies(Site site, Collection<TopicFacts> promoted)
       throws IOException {
-    Map<String, Integer> firstEpochs = new HashMap<>();
-    promoted.forEach(topic -> firstEpochs.put(topic.name(), topic.link().firstEpoch()));
-    return fetch(site, promoted, (key, partition) -> firstEpochs.getOrDefault(key.topic(), 0) - 1);
+    return offsets(lastCopies(site, promoted));
   }
 
-  private static Map<TopicPartition, Long> fetch(
-      Site site,
-      Collection<TopicFacts> topics,
-      ToIntBiFunction<TopicPartition, PartitionFacts> epochOf)
+  /**
+   * The offsets below which promoted topics and their originals have the same records. That is less
+   * than {@link #ofCopies} if the source had lost records that the mirror still had.
+   */
+  static Map<TopicPartition, Long> ofCommonRecords(
+      Site site, Collection<TopicFacts> promoted, Site source, Collection<TopicFacts> originals)
       throws IOException {
-    Map<TopicPartition, Long> ends = new LinkedHashMap<>();
+    return common(
+        lastCopies(site, promoted),
+        epochs -> fetch(source, originals, key -> epochs.getOrDefault(key, Integer.MAX_VALUE)),
+        epochs -> fetch(site, promoted, key -> epochs.getOrDefault(key, Integer.MAX_VALUE)));
+  }
+
+  /** One cluster's largest epochs that are at most the given ones, and their ends. */
+  interface Lookup {
+    Map<TopicPartition, EpochEnd> ends(Map<TopicPartition, Integer> epochs) throws IOException;
+  }
+
+  /** Asks the clusters in turns, until both name the same epoch (KIP-279). */
+  static Map<TopicPartition, Long> common(
+      Map<TopicPartition, EpochEnd> own, Lookup other, Lookup again) throws IOException {
+    Map<TopicPartition, Long> common = offsets(own);
+    Map<TopicPartition, Integer> asked = new HashMap<>();
+    own.forEach((key, end) -> asked.put(key, end.epoch()));
+    for (int turn = 0; !asked.isEmpty(); turn++) {
+      Map<TopicPartition, EpochEnd> ends = (turn % 2 == 0 ? other : again).ends(asked);
+      asked.keySet().retainAll(ends.keySet());
+      for (TopicPartition key : List.copyOf(asked.keySet())) {
+        EpochEnd end = requireNonNull(ends.get(key));
+        common.merge(key, end.endOffsetExclusive(), Math::min);
+        asked.computeIfPresent(key, (same, epoch) -> end.epoch() < epoch ? end.epoch() : null);
+      }
+    }
+    return common;
+  }
+
+  private static Map<TopicPartition, Long> offsets(Map<TopicPartition, EpochEnd> ends) {
+    Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+    ends.forEach((key, end) -> offsets.put(key, end.endOffsetExclusive()));
+    return offsets;
+  }
+
+  private static Map<TopicPartition, EpochEnd> lastCopies(
+      Site site, Collection<TopicFacts> promoted) throws IOException {
+    Map<String, Integer> firstEpochs = new HashMap<>();
+    promoted.forEach(topic -> firstEpochs.put(topic.name(), topic.link().firstEpoch()));
+    return fetch(site, promoted, key -> firstEpochs.getOrDefault(key.topic(), 0) - 1);
+  }
+
+  /** An epoch above a leader's own stands for that one. */
+  private static Map<TopicPartition, EpochEnd> fetch(
+      Site site, Collection<TopicFacts> topics, ToIntFunction<TopicPartition> epochOf)
+      throws IOException {
+    Map<TopicPartition, EpochEnd> ends = new LinkedHashMap<>();
     Map<Integer, OffsetForLeaderEpochRequestData> requests = new TreeMap<>();
     SortedMap<TopicPartition, PartitionFacts> partitions =
         site.calls().partitions(Site.namesOf(topics));
@@ -97,7 +144,7 @@ final class EpochEnds {
                   new OffsetForLeaderPartition()
                       .setPartition(key.partition())
                       .setCurrentLeaderEpoch(partition.leaderEpoch())
-                      .setLeaderEpoch(epochOf.applyAsInt(key, partition)));
+                      .setLeaderEpoch(Math.min(epochOf.applyAsInt(key), partition.leaderEpoch())));
         });
     for (Node broker : site.calls().brokers()) {
       OffsetForLeaderEpochRequestData request = requests.get(broker.id());
@@ -112,13 +159,13 @@ final class EpochEnds {
                 "OffsetForLeaderEpoch for %s in %s".formatted(key, site.side()),
                 one.errorCode(),
                 null);
-            ends.put(key, one.endOffset());
+            ends.put(key, new EpochEnd(one.leaderEpoch(), one.endOffset()));
           }
         }
       }
     }
     for (TopicPartition key : partitions.keySet()) {
-      if (ends.getOrDefault(key, -1L) < 0) {
+      if (ends.getOrDefault(key, EpochEnd.UNDEFINED).endOffsetExclusive() < 0) {
         throw new IOException("%s has no leader in %s".formatted(key, site.side()));
       }
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Repeats checks until one deadline. */
 final class Polling {
   private static final long INTERVAL_MS = 100;
+  private static final long MAX_INTERVAL_MS = 2_000;
   private static final long NOTICE_INTERVAL_MS = 5_000;
 
   private final Duration timeout;
@@ -31,7 +32,8 @@ final class Polling {
 
   /** Brokers may restart meanwhile, so only a denial ends the wait early. */
   void until(Check check) throws CommandException, IOException, InterruptedException {
-    long nextNoticeMs = LeaderReports.nowMs() + NOTICE_INTERVAL_MS;
+    long startMs = LeaderReports.nowMs();
+    long nextNoticeMs = startMs + NOTICE_INTERVAL_MS;
     while (true) {
       String missing;
       try {
@@ -55,7 +57,8 @@ final class Polling {
         System.err.println("Waiting: " + TextTable.escape(missing) + ".");
         nextNoticeMs = nowMs + NOTICE_INTERVAL_MS;
       }
-      Thread.sleep(INTERVAL_MS);
+      // Each check may describe every topic, so a long wait polls less often.
+      Thread.sleep(Math.min(MAX_INTERVAL_MS, INTERVAL_MS + (nowMs - startMs) / 50));
     }
   }
 }

@@ -269,9 +269,11 @@ final class PromoteCommand extends TopicsCommand {
         .until(
             () -> {
               Map<TopicPartition, Long> copied = EpochEnds.ofCopies(local, promoted);
+              Map<TopicPartition, Long> common =
+                  EpochEnds.ofCommonRecords(local, promoted, other, originals);
               List<TopicPartition> longer =
                   EpochEnds.ofLogs(other, originals).entrySet().stream()
-                      .filter(end -> end.getValue() > copied.getOrDefault(end.getKey(), 0L))
+                      .filter(end -> end.getValue() > common.getOrDefault(end.getKey(), 0L))
                       .map(Map.Entry::getKey)
                       .toList();
               unknown.clear();

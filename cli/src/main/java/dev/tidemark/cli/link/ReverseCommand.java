@@ -165,7 +165,7 @@ final class ReverseCommand extends TopicsCommand {
     List<Truncation> truncations = new ArrayList<>();
     polling.until(
         () -> {
-          kept.putAll(EpochEnds.ofCopies(other, promoted.values()));
+          kept.putAll(EpochEnds.ofCommonRecords(other, promoted.values(), local, topics));
           Map<TopicPartition, Long> ends = EpochEnds.ofLogs(local, topics);
           for (TopicPartition key : TopicFacts.partitionsOf(topics)) {
             long end = ends.getOrDefault(key, 0L);
