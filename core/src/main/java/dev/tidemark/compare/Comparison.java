@@ -131,7 +131,7 @@ final class Comparison {
     // The horizon must be above every record that a cleaner may have read. Cleaners read only
     // records that were committed in this or an earlier epoch.
     long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
-    if (leader.marks().sourceHorizon() > horizon) {
+    if (leader.sourceHorizon() > horizon) {
       // Waiting would keep the follower out of the ISR, without which the mirror cannot catch up.
       finishWindows();
       return;

@@ -71,7 +71,7 @@ final class LocalDigests {
   /** False if the replica has stopped or failed, or compaction has passed the query's horizon. */
   static boolean isValid(PartitionReplica replica, DigestQuery query) {
     // A mirror's replicas may have copied a range before and after the source compacted it.
-    long sourceHorizon = replica instanceof PartitionLeader ? replica.marks().sourceHorizon() : 0;
+    long sourceHorizon = replica instanceof PartitionLeader leader ? leader.sourceHorizon() : 0;
     boolean isOvertaken =
         query.kind().isOfRecords()
             && Math.max(replica.marks().compactionHorizon(), sourceHorizon) > query.horizon();

@@ -1,16 +1,20 @@
 package dev.tidemark.link;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import java.util.Map;
 
 /**
  * What the mirrors of one data shard share.
  *
  * @param fetching the followers' fetch sizes and timeouts, which mirrors use too
+ * @param truncations the last attempt of each mirror that has not copied since
  */
 record LinkContext(
     int nodeId,
     Shard shard,
     ReplicaFetcherConfig fetching,
     LinkDialers dialers,
-    EpochRequests epochs) {}
+    EpochRequests epochs,
+    Map<LogId, MirrorTruncation.Attempt> truncations) {}

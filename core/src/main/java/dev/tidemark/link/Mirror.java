@@ -17,7 +17,6 @@ import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.ReplicaMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -56,6 +55,8 @@ final class Mirror implements LeaderObserver {
 
   /** Each attempt takes a leader epoch. */
   private static final long TRUNCATION_RETRY_MS = 20_000;
+
+  private static final long UNKNOWN_HORIZON = Long.MAX_VALUE;
 
   enum State {
     UNROUTED,
@@ -97,6 +98,7 @@ final class Mirror implements LeaderObserver {
 
   private long sourceStartOffset;
   private long sourceHighWatermark = -1;
+  private long sourceHorizon = UNKNOWN_HORIZON;
   private boolean hasRequestedEpoch;
 
   /** While verifying: where the log would end or restart, and what the source must have before. */
@@ -424,18 +426,19 @@ final class Mirror implements LeaderObserver {
       restart();
     } else {
       problem = null;
+      source.context().truncations().remove(log.id());
       transitionTo(State.COPYING);
     }
   }
 
   private void truncate() {
     long nowMs = nowMs();
-    Long failedMs = leader.marks().failedTruncationMs();
+    MirrorTruncation.Attempt last = source.context().truncations().get(log.id());
     if (hasCompactedBeyond(keptEndOffset)) {
       diverge(
           "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced. Save them with 'tidemark consume' if you need them."
               .formatted(partition, keptEndOffset));
-    } else if (failedMs != null && nowMs - failedMs < TRUNCATION_RETRY_MS) {
+    } else if (last != null && last.hasFailed(log) && nowMs - last.atMs() < TRUNCATION_RETRY_MS) {
       fail(
           new MirrorProblem(
               MirrorProblem.Kind.CANNOT_TRUNCATE,
@@ -443,7 +446,12 @@ final class Mirror implements LeaderObserver {
                   .formatted(partition, keptEndOffset, leader.brokerId())));
     } else {
       Probe.MIRROR_TRUNCATES.reached();
-      MirrorTruncation.truncate(replica, keptEndOffset, source.context().epochs(), nowMs);
+      source
+          .context()
+          .truncations()
+          .put(
+              log.id(), new MirrorTruncation.Attempt(log.logEndOffset(), log.latestEpoch(), nowMs));
+      MirrorTruncation.truncate(replica, keptEndOffset, source.context().epochs());
     }
   }
 
@@ -506,7 +514,7 @@ final class Mirror implements LeaderObserver {
     long endOffset = log.logEndOffset();
     ByteBuffer trusted = gaps.trusted(batches, endOffset);
     if (SourceBatches.areCompacted(trusted, endOffset)) {
-      leader.marks().setSourceHorizon(ReplicaMarks.UNKNOWN_HORIZON);
+      sourceHorizon = UNKNOWN_HORIZON;
       compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);
     }
     if (trusted.hasRemaining()) {
@@ -543,12 +551,17 @@ final class Mirror implements LeaderObserver {
   void onSourceHighWatermark(long offset) {
     sourceHighWatermark = Math.max(sourceHighWatermark, offset);
     // Only a read point will do: in a Fetch response, a new leader's high watermark may be too low.
-    if (leader.marks().sourceHorizon() == ReplicaMarks.UNKNOWN_HORIZON) {
-      leader.marks().setSourceHorizon(sourceHighWatermark);
+    if (sourceHorizon == UNKNOWN_HORIZON) {
+      sourceHorizon = sourceHighWatermark;
     }
   }
 
   // --- the leader ---
+
+  @Override
+  public long sourceHorizon() {
+    return sourceHorizon;
+  }
 
   @Override
   public void onLogEnd(PartitionLeader changed) {

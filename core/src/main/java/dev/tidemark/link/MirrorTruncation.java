@@ -1,5 +1,6 @@
 package dev.tidemark.link;
 
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import java.io.IOException;
@@ -15,17 +16,23 @@ import org.slf4j.LoggerFactory;
 final class MirrorTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorTruncation.class);
 
+  /** How a log ended when its truncation was started. */
+  record Attempt(long endOffset, int latestEpoch, long atMs) {
+    boolean hasFailed(PartitionLog log) {
+      return log.logEndOffset() == endOffset && log.latestEpoch() == latestEpoch;
+    }
+  }
+
   private MirrorTruncation() {}
 
   /** Removes the records from {@code offset} on, and keeps them as a lost tail. */
-  static void truncate(HostedReplica replica, long offset, EpochRequests epochs, long nowMs) {
+  static void truncate(HostedReplica replica, long offset, EpochRequests epochs) {
     LOG.warn(
         "[Partition {}] The source no longer has the records from offset {} to {}; truncating",
         replica.log().id(),
         offset,
         replica.log().logEndOffset() - 1);
     PartitionFollower follower = replica.resignForTruncation();
-    follower.marks().setFailedTruncationMs(nowMs); // until the truncation resets it
     try {
       follower.discardFrom(offset);
     } catch (IOException e) {

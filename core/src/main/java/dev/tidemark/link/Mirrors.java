@@ -10,6 +10,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +46,8 @@ public final class Mirrors implements SourcePoints, MetadataListener {
       LinkQuotas quotas) {
     EpochRequests epochs =
         new EpochRequests(ports.nodeId, ports.brokerEpoch, ports.controller, shard.timers());
-    this.context = new LinkContext(ports.nodeId, shard, fetching, ports.dialers, epochs);
+    this.context =
+        new LinkContext(ports.nodeId, shard, fetching, ports.dialers, epochs, new HashMap<>());
     this.view = view;
     this.gates = gates;
     this.quotas = quotas;

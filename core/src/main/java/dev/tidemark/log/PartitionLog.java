@@ -471,6 +471,11 @@ public final class PartitionLog implements AutoCloseable {
     state.epochs.assignAtEnd(epoch, state.logEndOffset);
   }
 
+  /** The log end offset when the log was last opened or truncated. */
+  public long restoredEndOffset() {
+    return state.compactionProgress.restoredEndOffset();
+  }
+
   /** Undoes {@link #assignEpochStart} if no record has followed. */
   public void removeEmptyEpoch() {
     state.epochs.truncateFromEnd(state.logEndOffset);

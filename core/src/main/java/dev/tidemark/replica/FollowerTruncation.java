@@ -119,8 +119,9 @@ final class FollowerTruncation {
   private boolean isUncommittedCopy(long offset) {
     PartitionLog log = follower.log();
     long first = Math.max(offset, log.logStartOffset());
+    // After a restart, the high watermark is only the checkpoint's.
     return follower.link().isMirror()
-        && first >= Math.max(follower.highWatermark(), follower.marks().openedEndOffset())
+        && first >= Math.max(follower.highWatermark(), log.restoredEndOffset())
         && (first >= log.logEndOffset()
             || log.epochForOffset(first) >= follower.link().firstEpoch());
   }

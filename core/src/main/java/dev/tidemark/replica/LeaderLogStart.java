@@ -1,37 +1,36 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.PartitionLog;
-
 /**
  * Persists a leader's log start offset and propagates it to the followers (KIP-107). Owned by the
  * shard.
  */
 final class LeaderLogStart {
-  private final PartitionLog log;
+  private final PartitionReplica leader;
   private final IsrState isrState;
-  private final ReplicaContext context;
   private final DurableLogStart durable = new DurableLogStart();
 
-  LeaderLogStart(PartitionLog log, IsrState isrState, ReplicaContext context) {
-    this.log = log;
+  LeaderLogStart(PartitionReplica leader, IsrState isrState) {
+    this.leader = leader;
     this.isrState = isrState;
-    this.context = context;
   }
 
   /** Requires followers to report the current log start offset, and prompts them to do so soon. */
   void requireOfFollowers() {
-    isrState.requireLogStart(log.logStartOffset());
+    isrState.requireLogStart(leader.log().logStartOffset());
     for (int replica : isrState.committed()) {
-      if (replica != context.brokerId()) {
-        context.contacts().expectUpdate(replica, log.id(), context.clock().monotonicMs());
+      if (replica != leader.context().brokerId()) {
+        leader
+            .context()
+            .contacts()
+            .expectUpdate(replica, leader.log().id(), leader.context().clock().monotonicMs());
       }
     }
   }
 
   /** Records were deleted; {@code onProgress} runs whenever the low watermark may have moved. */
   void onDeleted(Runnable onProgress) {
-    durable.persist(log, context.checkpoints(), onProgress);
-    if (log.logStartOffset() > isrState.requiredLogStart()) {
+    durable.persist(leader.log(), leader.context().checkpoints(), onProgress);
+    if (leader.log().logStartOffset() > isrState.requiredLogStart()) {
       requireOfFollowers();
       onProgress.run();
     }
@@ -39,9 +38,9 @@ final class LeaderLogStart {
 
   void onFetch(FollowerFetch fetch, long nowMs) {
     if (fetch.logStartOffset() < isrState.requiredLogStart()) {
-      context.contacts().expectUpdate(fetch.replicaId(), log.id(), nowMs);
+      leader.context().contacts().expectUpdate(fetch.replicaId(), leader.log().id(), nowMs);
     } else {
-      context.contacts().onUpdate(fetch.replicaId(), log.id());
+      leader.context().contacts().onUpdate(fetch.replicaId(), leader.log().id());
     }
   }
 

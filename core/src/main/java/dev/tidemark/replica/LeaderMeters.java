@@ -23,6 +23,10 @@ final class LeaderMeters {
     this.waitingSinceMs = epochStartMs;
   }
 
+  long epochStartMs() {
+    return epochStartMs;
+  }
+
   void onAppended(long endOffsetBefore, int bytes) {
     long nowNs = leader.context().clock().monotonicNs();
     long nowMs = nowNs / NANOS_PER_MS;

@@ -22,4 +22,12 @@ public interface LeaderObserver {
 
   /** A follower needs a Fetch response for the partition, even if nothing has changed. */
   default void onResponseRequested(int followerId) {}
+
+  /**
+   * For an observer that fills the log from a source: no record at or above this offset has caused
+   * the source to compact away a record that the log lacks.
+   */
+  default long sourceHorizon() {
+    return 0;
+  }
 }

@@ -57,6 +57,11 @@ final class LeaderObservers implements LeaderObserver {
   }
 
   @Override
+  public long sourceHorizon() {
+    return Arrays.stream(all).mapToLong(LeaderObserver::sourceHorizon).max().orElse(0);
+  }
+
+  @Override
   public void onResponseRequested(int followerId) {
     for (LeaderObserver observer : all) {
       observer.onResponseRequested(followerId);

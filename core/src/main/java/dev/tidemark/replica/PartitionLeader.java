@@ -37,7 +37,6 @@ public final class PartitionLeader extends PartitionReplica {
   private @Nullable LeaderDrain drain;
   private LeaderMeters meters;
   private boolean keepsLaggards;
-  private long epochStartMs;
   private long epochStartOffset;
   private int minInSyncReplicas;
 
@@ -61,7 +60,7 @@ public final class PartitionLeader extends PartitionReplica {
     PartitionLog log = marks.log();
     this.minInSyncReplicas = minInSyncReplicas;
     this.isrState = new IsrState(log.id(), context, new IsrOwner());
-    this.logStart = new LeaderLogStart(log, isrState, context);
+    this.logStart = new LeaderLogStart(this, isrState);
     startEpoch(committed);
     // A mirror's election loses nothing, since the source still has the records.
     if (previousLeader != null
@@ -97,14 +96,13 @@ public final class PartitionLeader extends PartitionReplica {
   private void startEpoch(CommittedPartition committed) {
     setLeaderEpoch(committed.leaderEpoch());
     setLink(committed.link());
-    marks().setSourceHorizon(link().isMirror() ? ReplicaMarks.UNKNOWN_HORIZON : 0);
     if (link().isMirror()) {
       log().removeEmptyEpoch();
     } else {
       log().assignEpochStart(committed.leaderEpoch());
     }
     epochStartOffset = log().logEndOffset();
-    epochStartMs = context().clock().monotonicMs();
+    long epochStartMs = context().clock().monotonicMs();
     meters = new LeaderMeters(this, epochStartMs);
     isrState.transitionToEpoch(committed, epochStartMs);
     logStart.requireOfFollowers();
@@ -224,7 +222,7 @@ public final class PartitionLeader extends PartitionReplica {
   public boolean tookOverWithin(long ms) {
     return leaderEpoch() > 0
         && (loss != null || !isSingleReplica())
-        && context().clock().monotonicMs() - epochStartMs < ms;
+        && context().clock().monotonicMs() - meters.epochStartMs() < ms;
   }
 
   // --- appending ---
@@ -424,6 +422,11 @@ public final class PartitionLeader extends PartitionReplica {
       notifyListeners();
       observers.onHighWatermark(this);
     }
+  }
+
+  /** See {@link LeaderObserver#sourceHorizon}. */
+  public long sourceHorizon() {
+    return observers.sourceHorizon();
   }
 
   boolean isCounted(int brokerId) {

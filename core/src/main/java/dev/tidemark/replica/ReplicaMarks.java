@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * is open. Owned by the replica's shard.
  */
 public final class ReplicaMarks {
-  public static final long UNKNOWN_HORIZON = Long.MAX_VALUE;
-
   private final PartitionLog log;
   private @Nullable PurgeMark purgeMark;
   private @Nullable Purge lastPurge;
@@ -20,9 +18,6 @@ public final class ReplicaMarks {
   private long lostStartOffset = Long.MAX_VALUE;
   private long differenceOffset = Long.MAX_VALUE;
   private long compactionHorizon;
-  private long sourceHorizon;
-  private long openedEndOffset;
-  private @Nullable Long failedTruncationMs;
   private int generation;
   private boolean isEmptied;
 
@@ -33,7 +28,6 @@ public final class ReplicaMarks {
 
   public ReplicaMarks(PartitionLog log) {
     this.log = log;
-    this.openedEndOffset = log.logEndOffset();
   }
 
   PartitionLog log() {
@@ -104,33 +98,6 @@ public final class ReplicaMarks {
     return compactionHorizon;
   }
 
-  /**
-   * For a mirror's leader: the source's {@link #compactionHorizon} in the batches copied so far.
-   */
-  public long sourceHorizon() {
-    return sourceHorizon;
-  }
-
-  public void setSourceHorizon(long offset) {
-    sourceHorizon = offset;
-  }
-
-  /** Records below this offset may have been committed beyond the checkpointed high watermark. */
-  long openedEndOffset() {
-    return openedEndOffset;
-  }
-
-  /**
-   * When a mirror last failed to truncate what its source has lost; null if it has since succeeded.
-   */
-  public @Nullable Long failedTruncationMs() {
-    return failedTruncationMs;
-  }
-
-  public void setFailedTruncationMs(@Nullable Long monotonicMs) {
-    failedTruncationMs = monotonicMs;
-  }
-
   void onCompaction(long highWatermark, Purge purge) {
     compactionHorizon = Math.max(compactionHorizon, highWatermark);
     lastPurge = purge;
@@ -190,8 +157,6 @@ public final class ReplicaMarks {
     if (log.config().compact() && verifiedOffset > log.logEndOffset()) {
       verifiedOffset = 0; // the truncated records may have caused older ones to be compacted away
     }
-    openedEndOffset = Math.min(openedEndOffset, log.logEndOffset());
-    failedTruncationMs = null;
     compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());
     verifiedOffset = Math.min(verifiedOffset, log.logEndOffset());
     if (differenceOffset >= log.logEndOffset()) {

@@ -187,9 +187,10 @@ final class GeneratedHttpRun {
     if (!documented.isEmpty() && !GENERAL_STATUSES.contains(status)) {
       assertThat(documented).as(what).contains("" + status);
     }
-    // This node has no development controls, groups or lost tails, so those handlers only reject.
+    // This node has no development controls, groups, links or lost tails, so those handlers only
+    // reject.
     boolean onlyRejects =
-        request.operation().path().matches("/dashboard/api/(dev/.*|group|lost-records)");
+        request.operation().path().matches("/dashboard/api/(dev/.*|group|link|lost-records)");
     if (status < 400 || (onlyRejects && (status == 404 || status == 503))) {
       reached.add(request.operation());
     }

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-class LinkedClustersTest {
+class LinkedClustersIT {
   private static void write(TidemarkCluster cluster, String value) throws Exception {
     try (var producer =
         new KafkaProducer<>(
