@@ -450,7 +450,8 @@ final class Mirror implements LeaderObserver {
           .context()
           .truncations()
           .put(
-              log.id(), new MirrorTruncation.Attempt(log.logEndOffset(), log.latestEpoch(), nowMs));
+              log.id(),
+              new MirrorTruncation.Attempt(log, log.logEndOffset(), log.latestEpoch(), nowMs));
       MirrorTruncation.truncate(replica, keptEndOffset, source.context().epochs());
     }
   }

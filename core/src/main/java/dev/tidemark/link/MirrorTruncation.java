@@ -17,9 +17,12 @@ final class MirrorTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorTruncation.class);
 
   /** How a log ended when its truncation was started. */
-  record Attempt(long endOffset, int latestEpoch, long atMs) {
-    boolean hasFailed(PartitionLog log) {
-      return log.logEndOffset() == endOffset && log.latestEpoch() == latestEpoch;
+  record Attempt(PartitionLog log, long endOffset, int latestEpoch, long atMs) {
+    /** A move or a reopening, which replaces the log, interrupts a truncation without a failure. */
+    boolean hasFailed(PartitionLog current) {
+      return current.equals(log)
+          && log.logEndOffset() == endOffset
+          && log.latestEpoch() == latestEpoch;
     }
   }
 
