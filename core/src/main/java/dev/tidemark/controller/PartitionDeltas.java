@@ -38,6 +38,7 @@ final class PartitionDeltas {
             .forEach((index, before) -> visitor.visit(new PartitionKey(id, index), before, null));
       }
     }
+    // Not the topic delta's own image: in a snapshot, that is empty although the topic exists.
     for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
       topic
           .partitionChanges()
@@ -45,7 +46,7 @@ final class PartitionDeltas {
               (index, after) ->
                   visitor.visit(
                       new PartitionKey(topic.id(), index),
-                      topic.image().partitions().get(index),
+                      delta.topicsDelta().image().getPartition(topic.id(), index),
                       after));
     }
   }
