@@ -180,8 +180,9 @@ final class LogAppender {
   }
 
   /**
-   * Appends batches from the leader. A partial batch at the end is ignored. With {@code mayWait},
-   * it may throw {@link SegmentRollingException} before it has written any.
+   * Appends batches from the leader. A partial batch at the end is ignored. If it rejects one, the
+   * log is unchanged. With {@code mayWait}, it may throw {@link SegmentRollingException} before it
+   * has written any.
    */
   AppendResult appendReplicated(ByteBuffer records, boolean mayWait)
       throws AppendRejectedException, IOException {
@@ -194,11 +195,16 @@ final class LogAppender {
     boolean runHasGap = false;
     long last = -1;
     int at = start;
+    checkReplicated(records);
     while (isCompleteBatch(records, at)) {
-      checkReplicated(at - start, base < 0 ? state.logEndOffset : last + 1);
       int size = (int) header.sizeInBytes();
       if (base < 0) {
         base = header.baseOffset();
+        if (base < state.logEndOffset) {
+          long logStartOffset = state.logStartOffset;
+          truncation.truncateFullyAndStartAt(base); // changes only file names
+          state.logStartOffset = logStartOffset;
+        }
       }
       if (runBase < 0) {
         runBase = header.baseOffset();
@@ -234,8 +240,16 @@ final class LogAppender {
     return header.sizeInBytes() <= remaining && header.sizeInBytes() >= BatchHeader.SIZE;
   }
 
-  private void checkReplicated(int at, long expectedOffset)
-      throws AppendRejectedException, IOException {
+  private void checkReplicated(ByteBuffer records) throws AppendRejectedException {
+    long expectedOffset = state.logEndOffset;
+    int start = records.position();
+    for (int at = start; isCompleteBatch(records, at); at += (int) header.sizeInBytes()) {
+      checkReplicatedBatch(at - start, expectedOffset);
+      expectedOffset = header.lastOffset() + 1;
+    }
+  }
+
+  private void checkReplicatedBatch(int at, long expectedOffset) throws AppendRejectedException {
     if (header.magic() != BatchHeader.MAGIC_V2
         || !header.crcMatches()
         || header.lastOffsetDelta() < 0) {
@@ -243,14 +257,8 @@ final class LogAppender {
           Errors.CORRUPT_MESSAGE,
           "The leader sent a damaged batch for " + state.id + " at byte " + at + ": " + header);
     }
-    if (header.baseOffset() < expectedOffset) {
-      boolean containsExpected = header.lastOffset() >= expectedOffset;
-      if (at == 0 && containsExpected && isEmpty()) {
-        long logStartOffset = state.logStartOffset;
-        truncation.truncateFullyAndStartAt(header.baseOffset()); // changes only file names
-        state.logStartOffset = logStartOffset;
-        return;
-      }
+    boolean containsLogStart = at == 0 && header.lastOffset() >= expectedOffset && isEmpty();
+    if (header.baseOffset() < expectedOffset && !containsLogStart) {
       throw new AppendRejectedException(
           Errors.OFFSET_OUT_OF_RANGE,
           "The leader sent "

@@ -113,6 +113,41 @@ class LogTruncationTest {
   }
 
   @Test
+  void anEmptyFollowerKeepsItsEndWhenALaterBatchIsDamaged() throws Exception {
+    PartitionLog log = fixture.open();
+    log.truncateFullyAndStartAt(7);
+    ByteBuffer records =
+        withDamagedLast(fixture.replicated(5, 1, "a", "b", "c"), fixture.replicated(8, 1, "d"));
+
+    assertThatThrownBy(() -> log.appendReplicated(records))
+        .isInstanceOf(AppendRejectedException.class);
+
+    assertThat(log.logEndOffset()).isEqualTo(7);
+  }
+
+  @Test
+  void aRejectedAppendOfSeveralSegmentsWritesNone() throws Exception {
+    PartitionLog log = fixture.open();
+    ByteBuffer records =
+        withDamagedLast(
+            fixture.replicated(0, 1, "a"),
+            fixture.replicated(1L << 32, 1, "too far for the first segment"),
+            fixture.replicated(1L << 33, 1, "c"));
+
+    assertThatThrownBy(() -> log.appendReplicated(records))
+        .isInstanceOf(AppendRejectedException.class);
+
+    assertThat(log.logEndOffset()).isZero();
+  }
+
+  private static ByteBuffer withDamagedLast(ByteBuffer... batches) {
+    ByteBuffer all = ByteBuffer.allocate(1024);
+    List.of(batches).forEach(all::put);
+    int last = all.flip().limit() - 1;
+    return all.put(last, (byte) ~all.get(last));
+  }
+
+  @Test
   void aFollowerRejectsABatchBelowItsLogEnd() throws Exception {
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(0, 1, "a", "b"));
