@@ -36,6 +36,9 @@ final class NodeFeatures {
    */
   private static final int MIN_HEAP_BYTES = 100 << 10;
 
+  /** An upper bound of the average, with the other topics' share. */
+  private static final int STORED_BYTES_PER_RECORD = 200;
+
   private static final int PERCENT_LOG_DIRS = 40;
   private static final int PERCENT_OTHERS = 25;
   private static final int PERCENT_DRAWN_CONFIGS = 75;
@@ -196,9 +199,11 @@ final class NodeFeatures {
               .errorCode());
     }
     if (has(Feature.THROTTLED_REPLICATION)) {
+      // Fetches of in-sync followers count against the rate, and a leader may have four followers.
+      int rate = 4 * Math.max(bytesPerSecond, recordsPerSecond * STORED_BYTES_PER_RECORD);
       Map<String, String> rates = new LinkedHashMap<>();
       for (String role : List.of("leader", "follower")) {
-        rates.put(role + ".replication.throttled.rate", String.valueOf(4 * bytesPerSecond));
+        rates.put(role + ".replication.throttled.rate", String.valueOf(rate));
       }
       var request = AdminRequests.alterConfigs(ConfigResource.Type.BROKER, "", rates);
       require(
