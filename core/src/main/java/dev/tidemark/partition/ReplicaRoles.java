@@ -136,10 +136,9 @@ public final class ReplicaRoles {
         state.partitionEpoch,
         replicas,
         isr,
+        state.elr.length == 0 ? List.of() : list(state.elr),
         minIsrCap,
-        commit.isQuorum()
-            ? new CommittedPartition.Quorum(commit.slack(), commit.draining(), list(state.elr))
-            : null,
+        commit.isQuorum() ? new CommittedPartition.Quorum(commit.slack(), commit.draining()) : null,
         LinkConfig.ofTopic(view.image(), id.topic()));
   }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     compare-and-set on it
  * @param replicas the assigned brokers
  * @param isr the in-sync replicas, including the leader
+ * @param elr the eligible leader replicas
  * @param minIsrCap the upper bound of the effective min ISR
  * @param quorum null under the ISR rule
  * @param link the topic's part in a link, which changes only with the leader epoch
@@ -23,19 +24,20 @@ public record CommittedPartition(
     int partitionEpoch,
     List<Integer> replicas,
     List<Integer> isr,
+    List<Integer> elr,
     int minIsrCap,
     @Nullable Quorum quorum,
     TopicLink link) {
 
   /**
-   * The state of quorum commit. Only the ELR changes within a leader epoch.
+   * The settings of quorum commit, which change only with the leader epoch.
    *
    * @param slack how many members of ISR and ELR may lack a committed record
    * @param draining whether the ISR rule must hold as well
    */
-  public record Quorum(int slack, boolean draining, List<Integer> elr) {}
+  public record Quorum(int slack, boolean draining) {}
 
-  /** A partition under the ISR rule. */
+  /** A partition under the ISR rule, without an ELR. */
   public CommittedPartition(
       int leaderId,
       int leaderEpoch,
@@ -43,7 +45,16 @@ public record CommittedPartition(
       List<Integer> replicas,
       List<Integer> isr,
       int minIsrCap) {
-    this(leaderId, leaderEpoch, partitionEpoch, replicas, isr, minIsrCap, null, TopicLink.NONE);
+    this(
+        leaderId,
+        leaderEpoch,
+        partitionEpoch,
+        replicas,
+        isr,
+        List.of(),
+        minIsrCap,
+        null,
+        TopicLink.NONE);
   }
 
   /** A partition to which no replica is being added. */

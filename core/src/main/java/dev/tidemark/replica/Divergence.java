@@ -3,7 +3,6 @@ package dev.tidemark.replica;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.protocol.TopicLink;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +45,7 @@ final class Divergence {
    * then starts again at this log's start, unless it may be elected and no source could refill it.
    */
   private static boolean mayRestart(PartitionLeader leader, FollowerFetch fetch) {
-    TopicLink link = leader.link();
-    return link.isMirror() || (link.isPromoted() && !leader.isCounted(fetch.replicaId()));
+    return leader.link().isMirror() || !leader.mayBeElected(fetch.replicaId());
   }
 
   /**

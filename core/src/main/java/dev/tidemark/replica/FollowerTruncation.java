@@ -109,7 +109,12 @@ final class FollowerTruncation {
     truncateTo(
         offset,
         mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset,
-        !isUncommittedCopy(offset));
+        !isUncommittedCopy(offset) && !isEmptyWithoutEpochs(log));
+  }
+
+  /** Such a log loses nothing when its leader restarts it at a lower offset. */
+  private static boolean isEmptyWithoutEpochs(PartitionLog log) {
+    return log.latestEpoch() < 0 && log.logStartOffset() == log.logEndOffset();
   }
 
   /**

@@ -100,9 +100,9 @@ final class IsrState {
   boolean onMetadata(CommittedPartition state, long nowMs) {
     if (state.partitionEpoch() > metadataPartitionEpoch) {
       updateMinIsrCap(state);
-      if (quorum != null && state.partitionEpoch() == partitionEpoch) {
+      if (state.partitionEpoch() == partitionEpoch) {
         updateElr(state);
-        return true;
+        return quorum != null;
       }
     }
     if (state.partitionEpoch() <= partitionEpoch) {
@@ -173,7 +173,11 @@ final class IsrState {
 
   private void updateElr(CommittedPartition state) {
     if (quorum != null && state.quorum() != null) {
-      quorum.onElr(state.quorum().elr());
+      quorum.onElr(state.elr());
+    }
+    for (ReplicaProgress follower : followers) {
+      int broker = follower.brokerId();
+      follower.setElectable(state.isr().contains(broker) || state.elr().contains(broker));
     }
     markMaximal();
   }
@@ -249,6 +253,12 @@ final class IsrState {
     ReplicaProgress follower = progressOf(brokerId);
     return follower != null
         && (quorum == null ? follower.isInMaximalIsr() : quorum.isCounted(follower));
+  }
+
+  /** Whether the follower may be in the ISR or the ELR, under either commit rule. */
+  boolean mayBeElected(int brokerId) {
+    ReplicaProgress follower = progressOf(brokerId);
+    return follower != null && (follower.isElectable() || isCounted(brokerId));
   }
 
   /** Whether the committed ISR is smaller than the effective min ISR. */

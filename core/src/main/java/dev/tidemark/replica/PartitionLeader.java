@@ -429,6 +429,10 @@ public final class PartitionLeader extends PartitionReplica {
     return observers.sourceHorizon();
   }
 
+  boolean mayBeElected(int brokerId) {
+    return isrState.mayBeElected(brokerId);
+  }
+
   boolean isCounted(int brokerId) {
     return isrState.isCounted(brokerId);
   }

@@ -19,6 +19,7 @@ final class ReplicaProgress {
   private long lastFetchMs = NEVER;
   private long leaderEndAtLastFetch = Long.MAX_VALUE;
   private boolean inMaximalIsr;
+  private boolean electable;
   private boolean awaitsFencing;
   private FollowerProof proof;
 
@@ -35,6 +36,15 @@ final class ReplicaProgress {
 
   FollowerProof proof() {
     return proof;
+  }
+
+  /** Whether the newest metadata has the follower in the ISR or the ELR. */
+  boolean isElectable() {
+    return electable;
+  }
+
+  void setElectable(boolean electable) {
+    this.electable = electable;
   }
 
   FollowerMeter meter() {

@@ -197,6 +197,61 @@ class PartitionFollowerTest {
     assertThat(cluster.readable(2)).containsExactly("x", "y", "z");
   }
 
+  /** Broker 3 is empty at offset 3 and has no epoch. Broker 2 has only offset 0. */
+  private static ReplicaCluster withEmptyFollower() throws Exception {
+    ReplicaCluster cluster = new ReplicaCluster(3, 1).start();
+    cluster.produce(1, LEADER, "a");
+    cluster.catchUp();
+    cluster.fence(2);
+    cluster.fence(3);
+    cluster.produce(1, LEADER, "b", "c");
+    cluster.leader(1).log().advanceLogStartOffset(3, 3);
+    cluster.fetch(3);
+    cluster.fetch(3);
+    assertThat(cluster.follower(3).position().fetchOffset()).isEqualTo(3);
+    assertThat(cluster.follower(3).position().lastFetchedEpoch()).isEqualTo(-1);
+    return cluster;
+  }
+
+  @Test
+  void anEmptyFollowerCopiesWhatAnUncleanLeaderWritesBelowItsEnd() throws Exception {
+    ReplicaCluster cluster = withEmptyFollower();
+    cluster.kill(1);
+    cluster.elect(2);
+    cluster.produce(2, LEADER, "x", "y");
+    cluster.produce(2, LEADER, "z");
+
+    cluster.catchUp();
+
+    assertThat(cluster.readable(3)).containsExactly("a", "x", "y", "z");
+    assertThat(cluster.node(3).lostTails()).isEmpty();
+  }
+
+  @Test
+  void anEmptyFollowerInTheElrKeepsItsEnd() throws Exception {
+    ReplicaCluster cluster = withEmptyFollower();
+    cluster.kill(1);
+    cluster.elect(2);
+    cluster.produce(2, LEADER, "b", "c");
+    CommittedPartition now = cluster.controller.partition;
+    cluster.controller.partition =
+        new CommittedPartition(
+            2,
+            now.leaderEpoch(),
+            now.partitionEpoch() + 1,
+            now.replicas(),
+            now.isr(),
+            List.of(3),
+            3,
+            null,
+            now.link());
+    cluster.publishToAll();
+
+    cluster.fetch(3);
+
+    assertThat(cluster.end(3)).isEqualTo(3);
+  }
+
   @Test
   void aFollowerWithoutEpochsThatIsAheadTruncatesToTheLeadersEnd() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();

@@ -110,6 +110,7 @@ final class MetadataFaults {
                   old.partitionEpoch,
                   Replicas.toList(old.replicas),
                   Replicas.toList(old.isr),
+                  Replicas.toList(old.elr),
                   old.replicas.length,
                   null,
                   link),
