@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Clock;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.TopicLink;
@@ -28,13 +29,11 @@ import org.jspecify.annotations.Nullable;
 final class RejectedSequences {
   static final int CAPACITY = 1_000;
 
-  /**
-   * How long a batch may be in flight to the previous leader: twice the clients' default request
-   * timeout.
-   */
+  /** How long a batch may be in flight: twice the clients' default request timeout. */
   private static final long IN_FLIGHT_MS = 60_000;
 
-  private final Map<Key, Integer> lowest = new LinkedHashMap<>();
+  private final Clock clock;
+  private final Map<Key, Rejection> lowest = new LinkedHashMap<>();
   private final BatchHeader header = new BatchHeader();
 
   /**
@@ -43,6 +42,12 @@ final class RejectedSequences {
    * @param topic the name or the id, whichever the producer's requests use
    */
   private record Key(Object topic, int partition, long producerId, short epoch) {}
+
+  private record Rejection(int sequence, long atMs) {}
+
+  RejectedSequences(Clock clock) {
+    this.clock = clock;
+  }
 
   /** Records a rejected batch that may be retried. */
   void onRejected(Object topic, int partition, @Nullable ByteBuffer records, int at) {
@@ -80,8 +85,12 @@ final class RejectedSequences {
     return () -> remember(key, 0);
   }
 
+  /** An old rejection gives way to a new one, since its retry may have gone to another leader. */
   private void remember(Key key, int sequence) {
-    lowest.merge(key, sequence, Math::min);
+    lowest.merge(
+        key,
+        new Rejection(sequence, clock.monotonicMs()),
+        (old, next) -> old.sequence < next.sequence && ageMs(old) < IN_FLIGHT_MS ? old : next);
     if (lowest.size() > CAPACITY) {
       lowest.remove(lowest.keySet().iterator().next());
     }
@@ -99,7 +108,7 @@ final class RejectedSequences {
         || leader.log().producers().contains(header.producerId())) {
       return null;
     }
-    int rejectedSequence = lowest.getOrDefault(key(topic, partition), Integer.MAX_VALUE);
+    int rejectedSequence = lowestRejected(key(topic, partition), leader);
     if (rejectedSequence < header.baseSequence()) {
       return new AppendRejectedException(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
@@ -118,6 +127,21 @@ final class RejectedSequences {
               + " has changed and has no earlier batch of this producer; retry in sequence order.");
     }
     return null;
+  }
+
+  /**
+   * Returns {@link Integer#MAX_VALUE} if no batch awaits its retry. A rejection from before the
+   * election is forgotten: another leader may have accepted the retry, and then the producer would
+   * never send that batch again.
+   */
+  private int lowestRejected(Key key, PartitionLeader leader) {
+    Rejection rejection =
+        lowest.computeIfPresent(key, (same, old) -> leader.tookOverWithin(ageMs(old)) ? null : old);
+    return rejection == null ? Integer.MAX_VALUE : rejection.sequence;
+  }
+
+  private long ageMs(Rejection rejection) {
+    return clock.monotonicMs() - rejection.atMs;
   }
 
   /** Records that a batch was appended or was a duplicate. */

@@ -36,7 +36,7 @@ public final class ShardPartitions {
   private final Shard shard;
   private final Partitions partitions;
   private final RemoteAppends remoteAppends;
-  private final RejectedSequences sequences = new RejectedSequences();
+  private final RejectedSequences sequences;
   private final ConsumerReads reads;
   private final ReplicaFetchSessions followers;
   private final OffsetLookups offsets;
@@ -56,6 +56,7 @@ public final class ShardPartitions {
       Supplier<ReplicaFetchSession> newFollowerSession) {
     this.shard = shard;
     this.partitions = partitions;
+    this.sequences = new RejectedSequences(shard.clock());
     this.remoteAppends = new RemoteAppends(this::append, shard.clock());
     this.reads = new ConsumerReads(shard, partitions, selector, gates);
     this.followers = new ReplicaFetchSessions(newFollowerSession);

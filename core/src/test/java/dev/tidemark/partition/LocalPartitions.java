@@ -27,12 +27,17 @@ import org.apache.kafka.common.Uuid;
 public final class LocalPartitions {
   public static final Uuid TOPIC = new Uuid(1, 2);
 
-  private final VirtualClock clock = new VirtualClock(1_000_000);
+  final VirtualClock clock = new VirtualClock(1_000_000);
   public final FakeShard shard = new FakeShard(clock, 1);
   final PageCache cache = new PageCache();
   final Partitions partitions = new Partitions(new MetadataView());
 
   public PartitionLeader open(int partition, int leaderEpoch) throws IOException {
+    return open(partition, leaderEpoch, List.of(1));
+  }
+
+  /** The other replicas are out of sync. */
+  PartitionLeader open(int partition, int leaderEpoch, List<Integer> replicas) throws IOException {
     LogId id = new LogId("events", partition, TOPIC);
     PartitionLog log =
         PartitionLog.open(
@@ -47,7 +52,7 @@ public final class LocalPartitions {
             0,
             SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock),
             RoleListener.NONE);
-    opened.apply(new CommittedPartition(1, leaderEpoch, 0, List.of(1), List.of(1)), 1);
+    opened.apply(new CommittedPartition(1, leaderEpoch, 0, replicas, List.of(1)), 1);
     partitions.host(opened);
     return Objects.requireNonNull(opened.leader());
   }

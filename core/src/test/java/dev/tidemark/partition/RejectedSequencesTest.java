@@ -3,11 +3,34 @@ package dev.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
+import dev.tidemark.replica.PartitionLeader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class RejectedSequencesTest {
-  private final RejectedSequences refused = new RejectedSequences();
+  private final LocalPartitions local = new LocalPartitions();
+  private final RejectedSequences refused = new RejectedSequences(local.clock);
+
+  @Test
+  void aRejectionFromBeforeTheElectionCostsOneRetry() throws IOException {
+    ByteBuffer acceptedElsewhere = Batches.of(1, 0, 2, 1, "v");
+    refused.onRejected("t", 0, acceptedElsewhere, 0);
+    local.clock.advanceMs(1_000);
+    PartitionLeader leader = local.open(0, 3, List.of(1, 2));
+
+    ByteBuffer later = Batches.of(1, 0, 15, 1, "v");
+    assertThat(refused.checkOrder("t", 0, later, 0, leader).error())
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    refused.onRejected("t", 0, later, 0);
+    local.clock.advanceMs(1_000);
+
+    assertThat(refused.checkOrder("t", 0, Batches.of(1, 0, 16, 1, "v"), 0, leader).error())
+        .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(refused.checkOrder("t", 0, later, 0, leader)).isNull();
+  }
 
   @Test
   void entriesAreBoundedAndRemovedWhenTheirBatchIsAppended() {

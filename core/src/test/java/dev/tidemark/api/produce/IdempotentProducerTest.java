@@ -230,6 +230,16 @@ class IdempotentProducerTest {
   }
 
   @Test
+  void anOldRejectionDoesNotLockOutAProducerWhoseRetryWentElsewhere() {
+    assertRejected(client().send(TOPIC, batch(2)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    broker.advanceMs(60_000);
+    assertRejected(client().send(TOPIC, batch(15)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    client().create(TOPIC);
+    assertRejected(client().send(TOPIC, batch(16)), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertAcknowledged(client().send(TOPIC, batch(15)), 0);
+  }
+
+  @Test
   void aNewProducerWithoutRejectedBatchesMayStartAtAnySequence() {
     assertRejected(client().send(TOPIC, batch(5)), Errors.UNKNOWN_TOPIC_OR_PARTITION);
     client().create(TOPIC);
