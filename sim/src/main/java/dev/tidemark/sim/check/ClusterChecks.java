@@ -380,7 +380,6 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   public void beforeProcessEnd(ClusterNode node, boolean losesPower) {
     NodeTracker tracker = trackerOf(node);
     responses.forget(node.host());
-    recovered.onEnd(node.id(), losesPower);
     for (ReplicaTracker one : tracker.replicas) {
       one.model.closedEndOffsets.put(node.id(), one.log.logEndOffset());
       PartitionRegistration state = metadata.partition(one.log.id());
@@ -414,6 +413,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
 
   @Override
   public void afterPowerLoss(ClusterNode node) {
+    recovered.onPowerLoss(node.id());
     voters.afterPowerLoss(node);
   }
 

@@ -44,21 +44,19 @@ final class RecoveredLogs {
       long truncatedFrom,
       boolean lostPower) {}
 
-  /** Called when a node's process ends, even if it had not opened its logs yet. */
-  void onEnd(int nodeId, boolean losesPower) {
-    if (losesPower) {
-      ended.replaceAll(
-          (replicaId, before) ->
-              replicaId.nodeId == nodeId
-                  ? new LogBeforeCrash(
-                      before.batches,
-                      before.startOffset,
-                      before.syncedEndOffset,
-                      before.safeEndOffset,
-                      before.truncatedFrom,
-                      true)
-                  : before);
-    }
+  /** Called when a machine loses power, even if its process had ended or not opened its logs. */
+  void onPowerLoss(int nodeId) {
+    ended.replaceAll(
+        (replicaId, before) ->
+            replicaId.nodeId == nodeId
+                ? new LogBeforeCrash(
+                    before.batches,
+                    before.startOffset,
+                    before.syncedEndOffset,
+                    before.safeEndOffset,
+                    before.truncatedFrom,
+                    true)
+                : before);
   }
 
   /** Called for each log that is open when the process ends. */
