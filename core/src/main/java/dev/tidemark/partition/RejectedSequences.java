@@ -129,15 +129,22 @@ final class RejectedSequences {
     return null;
   }
 
-  /**
-   * Returns {@link Integer#MAX_VALUE} if no batch awaits its retry. A rejection from before the
-   * election is forgotten: another leader may have accepted the retry, and then the producer would
-   * never send that batch again.
-   */
+  /** Returns {@link Integer#MAX_VALUE} if no batch awaits its retry. */
   private int lowestRejected(Key key, PartitionLeader leader) {
     Rejection rejection =
-        lowest.computeIfPresent(key, (same, old) -> leader.tookOverWithin(ageMs(old)) ? null : old);
+        lowest.computeIfPresent(key, (same, old) -> isObsolete(old, leader) ? null : old);
     return rejection == null ? Integer.MAX_VALUE : rejection.sequence;
+  }
+
+  /**
+   * An earlier leader may have accepted the retry, and the producer may have expired since. It
+   * would then never send that batch again. A recent rejection outlasts an election, since the
+   * batches behind it may still arrive, even twice.
+   */
+  private boolean isObsolete(Rejection rejection, PartitionLeader leader) {
+    long ageMs = ageMs(rejection);
+    return ageMs >= Math.min(IN_FLIGHT_MS, leader.log().config().producerIdExpirationMs())
+        && leader.tookOverWithin(ageMs);
   }
 
   private long ageMs(Rejection rejection) {

@@ -15,10 +15,23 @@ class RejectedSequencesTest {
   private final RejectedSequences refused = new RejectedSequences(local.clock);
 
   @Test
-  void aRejectionFromBeforeTheElectionCostsOneRetry() throws IOException {
+  void aRecentRejectionOutlastsAnElection() throws IOException {
+    refused.onRejected("t", 0, Batches.of(1, 0, 0, 1, "v"), 0);
+    local.clock.advanceMs(1);
+    PartitionLeader leader = local.open(0, 3, List.of(1, 2));
+
+    ByteBuffer second = Batches.of(1, 0, 1, 1, "v");
+    for (int copy = 0; copy < 2; copy++) {
+      assertThat(refused.checkOrder("t", 0, second, 0, leader)).isNotNull();
+      refused.onRejected("t", 0, second, 0);
+    }
+  }
+
+  @Test
+  void anOldRejectionFromBeforeTheElectionCostsOneRetry() throws IOException {
     ByteBuffer acceptedElsewhere = Batches.of(1, 0, 2, 1, "v");
     refused.onRejected("t", 0, acceptedElsewhere, 0);
-    local.clock.advanceMs(1_000);
+    local.clock.advanceMs(60_000);
     PartitionLeader leader = local.open(0, 3, List.of(1, 2));
 
     ByteBuffer later = Batches.of(1, 0, 15, 1, "v");
