@@ -89,6 +89,12 @@ public final class DigestScan {
       return Optional.of(RangeDigest.of(Status.UNAVAILABLE));
     }
     try {
+      // The replica's own record of its cleaner's progress ends when the log is reopened.
+      if (records != null
+          && segmentIndex < 0
+          && CompactionHorizon.read(log.dir, log.epochs, log.logEndOffset) > query.horizon()) {
+        return Optional.of(RangeDigest.of(Status.UNAVAILABLE));
+      }
       scan(log, bytesRead + STEP_BYTES);
     } catch (IOException e) {
       Status status =

@@ -134,6 +134,21 @@ class DigestScanTest {
     }
   }
 
+  @Test
+  void aReopenedLogHasNoLiveRecordsForAHorizonThatItsCleanerHasPassed() throws Exception {
+    Replica replica = new Replica(true);
+    replica.append(Batches.keyed(7, 0, 0, true, 1, "a", "aborted"));
+    replica.append(Batches.marker(7, 0, false, 0, 1));
+    replica.compact();
+    replica.log.close();
+    replica.log = replica.fixture.open();
+
+    DigestQuery beforeTheMarker = new DigestQuery(Kind.LIVE_RECORDS, 0, 1, 1, 1, 0, 0);
+    assertThat(new DigestScan(replica.log, 0, beforeTheMarker).step().orElseThrow().status())
+        .isEqualTo(RangeDigest.Status.UNAVAILABLE);
+    assertThat(replica.digest(Kind.LIVE_RECORDS).status()).isEqualTo(RangeDigest.Status.OK);
+  }
+
   @ParameterizedTest
   @EnumSource(Kind.class)
   void aMissingEntryOfTheAbortedIndexChangesTheDigest(Kind kind) throws Exception {
