@@ -118,7 +118,9 @@ final class ReplicaTracker {
     // replicas have its records.
     boolean isCopiedAgain =
         end < endOffset && log.sizeInBytes() == 0 && endOffset < checks.purgedEndOffset(log.id());
+    boolean hadRecords = startOffset < endOffset;
     if (end < endOffset
+        && hadRecords
         && (end == 0 || end > log.logStartOffset())
         && !isCopiedAgain
         && !isRefilled) {
