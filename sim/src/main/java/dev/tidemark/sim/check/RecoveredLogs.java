@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * whole log must remain; after a power loss, a prefix that includes all synced batches.
  */
 final class RecoveredLogs {
+
+  private static final Pattern UNREADABLE =
+      Pattern.compile("it is damaged at .*read failed: .*input/output error.*");
 
   private final Violations violations;
   private final Map<ReplicaId, LogBeforeCrash> ended = new HashMap<>();
@@ -35,6 +39,8 @@ final class RecoveredLogs {
    * A log as the process last saw it.
    *
    * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
+   * @param wasUnreadable whether the scrubber gave it up after injected read errors. It is then
+   *     copied again, like a replica with bad sectors.
    */
   private record LogBeforeCrash(
       List<BatchCursor.BatchId> batches,
@@ -42,6 +48,7 @@ final class RecoveredLogs {
       long syncedEndOffset,
       long safeEndOffset,
       long truncatedFrom,
+      boolean wasUnreadable,
       boolean lostPower) {}
 
   /** Called when a machine loses power, even if its process had ended or not opened its logs. */
@@ -55,6 +62,7 @@ final class RecoveredLogs {
                     before.syncedEndOffset,
                     before.safeEndOffset,
                     before.truncatedFrom,
+                    before.wasUnreadable,
                     true)
                 : before);
   }
@@ -90,6 +98,7 @@ final class RecoveredLogs {
               isBeingEmptied ? 0 : log.durableEndOffset(),
               replica.safeEndOffset(),
               mayUndo ? replica.endBeforeTruncation : -1,
+              UNREADABLE.matcher(String.valueOf(log.failure())).matches(),
               losesPower));
     }
   }
@@ -199,7 +208,8 @@ final class RecoveredLogs {
     boolean isEnough =
         (before.lostPower || lostPages) ? end >= before.syncedEndOffset : count == had.size();
     recordLost(log.id(), end, before.batches, node.id());
-    if (!isPrefix || !isEnough) {
+    boolean isCopiedAgain = before.wasUnreadable && log.sizeInBytes() == 0;
+    if (!isPrefix || !(isEnough || isCopiedAgain)) {
       violations.add(
           Invariant.WHOLE_PREFIX,
           "%s on node %d had %s, synced up to %d, and has %s after a %s"
