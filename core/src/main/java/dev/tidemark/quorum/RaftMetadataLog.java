@@ -98,7 +98,7 @@ public final class RaftMetadataLog implements MetadataLog {
       started.start(dir);
     } catch (IOException | RuntimeException e) {
       node = null;
-      log.close(false);
+      started.abandon(e);
       throw e;
     }
   }

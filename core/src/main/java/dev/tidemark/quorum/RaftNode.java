@@ -248,13 +248,20 @@ final class RaftNode {
 
   private void fail(RuntimeException cause) {
     if (!isClosed) {
+      abandon(cause);
+      eventListener.onFailed(cause);
+    }
+  }
+
+  /** Stops without a sync or an event, so that no request or timer drives this node again. */
+  void abandon(Exception cause) {
+    if (!isClosed) {
       stop();
       try {
         log.close(false);
       } catch (IOException e) {
         cause.addSuppressed(e);
       }
-      eventListener.onFailed(cause);
     }
   }
 

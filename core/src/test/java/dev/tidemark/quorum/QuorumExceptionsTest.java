@@ -41,6 +41,29 @@ class QuorumExceptionsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void aVoterWhoseReopeningHasThrownRejoinsAtTheNextAttempt(int site) throws IOException {
+    QuorumCluster cluster = new QuorumCluster(1, 3, 0);
+    cluster.startAll();
+    QuorumMember leader = cluster.awaitActive();
+    cluster.scheduler.runForMs(1_000);
+    QuorumMember voter = cluster.member(leader.id() % 3 + 1);
+    ExceptionTrap write = ExceptionTrap.within("RaftLogStore", PortCall.FILE);
+    voter.machine().setTrap(write, (shard, failure) -> uncaught.add(failure));
+    assertThat(cluster.append(leader, "a", 1_000)).isTrue();
+    assertThat(cluster.scheduler.runUntil(() -> write.thrown() != null, 1_000)).isTrue();
+
+    ExceptionTrap reopening = ExceptionTrap.inPackage("quorum", PortCall.TIMER, site);
+    voter.machine().setTrap(reopening, (shard, failure) -> uncaught.add(failure));
+    assertThat(cluster.scheduler.runUntil(() -> reopening.thrown() != null, 5_000)).isTrue();
+
+    assertThat(cluster.append(leader, "b", 1_000)).isTrue();
+    assertThat(!uncaught.isEmpty() || cluster.awaitTopics(List.of("a", "b")))
+        .as("it stops or catches up after %s", reopening.thrown())
+        .isTrue();
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aLeaderThatLosesATimerInAPeersRequestStopsOrStillResigns(int site) throws IOException {
     QuorumCluster cluster = new QuorumCluster(1, 2, 0);
