@@ -14,10 +14,10 @@ final class OffsetSearch {
   /**
    * Prepares a search.
    *
-   * @param checksOrder whether to throw {@link CorruptLogException} if a base offset contradicts
-   *     the neighboring batches, or a gap follows a damaged batch. Without the check, a reader
-   *     would skip records or get the wrong ones. A repair passes false, since it must search past
-   *     the damage.
+   * @param checksOrder whether to throw {@link CorruptLogException} if an offset contradicts the
+   *     neighboring batches, or a gap follows a damaged batch. Without the check, a reader would
+   *     skip records or get the wrong ones. A repair passes false, since it must search past the
+   *     damage.
    */
   OffsetSearch(Segment segment, long offset, boolean checksOrder) {
     this.segment = segment;
@@ -59,7 +59,9 @@ final class OffsetSearch {
       }
       requireInOrder(baseOffset >= expectedOffset, position);
       if (lastOffset >= offset) {
-        if (checksOrder && baseOffset > expectedOffset && scanner.next()) {
+        // A raised base offset looks like a gap, and a raised last offset like a longer batch.
+        boolean mayBeRaised = baseOffset > expectedOffset || baseOffset < offset;
+        if (checksOrder && mayBeRaised && scanner.next()) {
           requireInOrder(scanner.header().baseOffset() > lastOffset, position);
         }
         return baseOffset > offset ? afterGap(previous, position) : position;

@@ -67,6 +67,18 @@ class DamagedHeaderTest {
     assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
+  /** A consumer that does not check CRCs would skip all offsets that the batch claims. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aBatchWithARaisedLastOffsetIsNotServedForLaterOffsets(int offset) throws Exception {
+    PartitionLog log = recover(0);
+    int lastByteOfLastOffsetDelta = 26;
+    overwrite(0, lastByteOfLastOffsetDelta, (byte) 99);
+
+    assertThatThrownBy(() -> log.read(offset, 1 << 20, true, log.logEndOffset()))
+        .isInstanceOf(CorruptLogException.class);
+  }
+
   @Test
   void anInterruptedWriteLeavesNoMarker() throws Exception {
     fixture.truncateFile(FileNames.of(PER_SEGMENT, FileNames.LOG), PER_SEGMENT * batchBytes - 1);
