@@ -20,7 +20,8 @@ import java.util.List;
 public final class FileDirectory implements Directory {
   private static final String TEMPORARY_SUFFIX = ".tmp";
 
-  private final Path path;
+  /** Only the text is kept, since a {@link Path} would double it for every partition. */
+  private final String path;
 
   /**
    * The top directory, from which this one was obtained through {@link #directory}; this directory
@@ -37,34 +38,38 @@ public final class FileDirectory implements Directory {
   }
 
   FileDirectory(Path path, OpenFiles openFiles) {
-    this.path = path.toAbsolutePath().normalize();
-    this.root = this.path;
+    this.root = path.toAbsolutePath().normalize();
+    this.path = root.toString();
     this.openFiles = openFiles;
   }
 
   private FileDirectory(FileDirectory parent, String name) {
-    this.path = parent.resolve(name);
+    this.path = parent.resolve(name).toString();
     this.root = parent.root;
     this.openFiles = parent.openFiles;
   }
 
   @Override
   public String path() {
-    return path.toString();
+    return path;
+  }
+
+  private Path location() {
+    return root.getFileSystem().getPath(path);
   }
 
   @Override
   public List<String> list() throws IOException {
     try {
-      return openFiles.retrying(path, this::readNames);
+      return openFiles.retrying(location(), this::readNames);
     } catch (IOException e) {
-      throw FileOperationException.of("list", path, e);
+      throw FileOperationException.of("list", location(), e);
     }
   }
 
   private List<String> readNames() throws IOException {
     List<String> names = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(location())) {
       for (Path entry : entries) {
         names.add(entry.getFileName().toString());
       }
@@ -91,9 +96,9 @@ public final class FileDirectory implements Directory {
   @Override
   public void create() throws IOException {
     try {
-      openFiles.retrying(path, () -> FileAccess.createDirectories(path));
+      openFiles.retrying(location(), () -> FileAccess.createDirectories(location()));
     } catch (IOException e) {
-      throw FileOperationException.of("create the directory", path, e);
+      throw FileOperationException.of("create the directory", location(), e);
     }
   }
 
@@ -146,7 +151,7 @@ public final class FileDirectory implements Directory {
   public byte[] readAll(String name) throws IOException {
     Path file = resolve(name);
     try {
-      return openFiles.retrying(path, () -> Files.readAllBytes(file));
+      return openFiles.retrying(location(), () -> Files.readAllBytes(file));
     } catch (IOException e) {
       throw FileOperationException.of("read", file, e);
     }
@@ -226,24 +231,24 @@ public final class FileDirectory implements Directory {
   @Override
   public void sync() throws IOException {
     try {
-      openFiles.syncDirectory(path);
+      openFiles.syncDirectory(location());
     } catch (IOException e) {
-      throw FileOperationException.of("sync the directory", path, e);
+      throw FileOperationException.of("sync the directory", location(), e);
     }
   }
 
   @Override
   public long totalBytes() throws IOException {
     try {
-      return Files.getFileStore(path).getTotalSpace();
+      return Files.getFileStore(location()).getTotalSpace();
     } catch (IOException e) {
-      throw FileOperationException.of("examine the volume of", path, e);
+      throw FileOperationException.of("examine the volume of", location(), e);
     }
   }
 
   @Override
   public boolean syncAll() {
-    return openFiles.syncAll(path);
+    return openFiles.syncAll(location());
   }
 
   @Override
@@ -251,12 +256,12 @@ public final class FileDirectory implements Directory {
     try {
       // Prefer java.io.File, which needs no descriptor. It reports a failure only as a size of 0,
       // so then ask the file store.
-      File volume = path.toFile();
+      File volume = location().toFile();
       return volume.getTotalSpace() > 0
           ? volume.getUsableSpace()
-          : Files.getFileStore(path).getUsableSpace();
+          : Files.getFileStore(location()).getUsableSpace();
     } catch (IOException e) {
-      throw FileOperationException.of("examine the volume of", path, e);
+      throw FileOperationException.of("examine the volume of", location(), e);
     }
   }
 
@@ -265,6 +270,6 @@ public final class FileDirectory implements Directory {
       throw new IllegalArgumentException(
           "'" + name + "' is not a valid name for an entry of " + path);
     }
-    return path.resolve(name);
+    return location().resolve(name);
   }
 }
