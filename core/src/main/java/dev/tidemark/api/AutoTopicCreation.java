@@ -4,10 +4,12 @@ import dev.tidemark.config.InternalTopicConfig;
 import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.shard.Join;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -33,11 +35,14 @@ public final class AutoTopicCreation {
   /** The most topics that one request may auto-create. */
   public static final int MAX_TOPICS = 1000;
 
+  private static final int MAX_FAILURE_CHARS = 300;
+
   private final TopicCreator creator;
   private final SpaceForPartitions freeSpace;
   private final MetadataView view;
   private final Map<String, List<Join>> waiting = new HashMap<>();
   private final Map<String, String> properties;
+  private final Map<String, String> failures = new LinkedHashMap<>();
   private String lastFailure = "";
 
   public AutoTopicCreation(
@@ -90,7 +95,20 @@ public final class AutoTopicCreation {
     }
   }
 
-  private CreatableTopic defaultTopic(String name) {
+  /** Why the topic's latest creation failed; null if it did not, or was long ago. */
+  public @Nullable String failureOf(String name) {
+    return failures.get(name);
+  }
+
+  private void rememberFailure(String name, @Nullable String message) {
+    failures.put(name, ErrorText.shorten(String.valueOf(message), MAX_FAILURE_CHARS));
+    if (failures.size() > MAX_TOPICS) {
+      failures.remove(failures.keySet().iterator().next());
+    }
+  }
+
+  /** A topic with this broker's default layout. */
+  public CreatableTopic defaultTopic(String name) {
     // Configs set on this broker take precedence; -1 selects the controller's default.
     CreatableTopic topic =
         new CreatableTopic()
@@ -116,6 +134,7 @@ public final class AutoTopicCreation {
     return switch (name) {
       case Topic.GROUP_METADATA_TOPIC_NAME -> InternalTopicConfig.offsets(properties);
       case Topic.TRANSACTION_STATE_TOPIC_NAME -> InternalTopicConfig.transactions(properties);
+      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> InternalTopicConfig.shareState(properties);
       default -> null;
     };
   }
@@ -148,7 +167,9 @@ public final class AutoTopicCreation {
       for (CreatableTopicResult topic : result.topics()) {
         Errors error = Errors.forCode(topic.errorCode());
         InternalTopicConfig internal = internalConfig(topic.name());
+        failures.remove(topic.name());
         if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
+          rememberFailure(topic.name(), topic.errorMessage());
           logFailure(
               "Could not auto-create topic %s: %s (%s)"
                   .formatted(topic.name(), topic.errorMessage(), error));
@@ -165,6 +186,7 @@ public final class AutoTopicCreation {
     @Override
     public void fail(Throwable cause) {
       LOG.warn("Could not auto-create topics {}: {}", names, cause.getMessage());
+      names.forEach(name -> rememberFailure(name, cause.getMessage()));
       names.forEach(AutoTopicCreation.this::finish);
     }
   }

@@ -13,6 +13,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
@@ -105,6 +107,61 @@ public final class CurrentLeaders {
   }
 
   /** A partition's leader and leader epoch. */
+
+  /** Sets the leader of each partition that has another one; -1 if it is unknown. */
+  public void addTo(Request request, ShareFetchResponseData response) {
+    LeaderLookup lookup = new LeaderLookup(request.client().listenerName());
+    for (var topic : response.responses()) {
+      for (var one : topic.partitions()) {
+        if (one.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
+          Leader leader = lookup.leader(one.errorCode(), "", topic.topicId(), one.partitionIndex());
+          one.currentLeader()
+              .setLeaderId(leader == null ? -1 : leader.node().id())
+              .setLeaderEpoch(leader == null ? -1 : leader.epoch());
+        }
+      }
+    }
+    lookup
+        .nodes()
+        .forEach(
+            node ->
+                response
+                    .nodeEndpoints()
+                    .add(
+                        new ShareFetchResponseData.NodeEndpoint()
+                            .setNodeId(node.id())
+                            .setHost(node.host())
+                            .setPort(node.port())
+                            .setRack(node.rack())));
+  }
+
+  /** Sets the leader of each partition that has another one; -1 if it is unknown. */
+  public void addTo(Request request, ShareAcknowledgeResponseData response) {
+    LeaderLookup lookup = new LeaderLookup(request.client().listenerName());
+    for (var topic : response.responses()) {
+      for (var one : topic.partitions()) {
+        if (one.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
+          Leader leader = lookup.leader(one.errorCode(), "", topic.topicId(), one.partitionIndex());
+          one.currentLeader()
+              .setLeaderId(leader == null ? -1 : leader.node().id())
+              .setLeaderEpoch(leader == null ? -1 : leader.epoch());
+        }
+      }
+    }
+    lookup
+        .nodes()
+        .forEach(
+            node ->
+                response
+                    .nodeEndpoints()
+                    .add(
+                        new ShareAcknowledgeResponseData.NodeEndpoint()
+                            .setNodeId(node.id())
+                            .setHost(node.host())
+                            .setPort(node.port())
+                            .setRack(node.rack())));
+  }
+
   private record Leader(Node node, int epoch) {}
 
   /** Looks up the leaders for one response, and collects their distinct brokers. */

@@ -150,9 +150,7 @@ public final class ConfigParser {
         throw new InvalidConfigException(String.valueOf(e.getMessage()));
       }
       texts.put(name, text.trim());
-      if (!BrokerKeys.isForGroups(name)
-          || name.startsWith("group.share.")
-          || name.startsWith("group.streams.")) {
+      if (!BrokerKeys.isForGroups(name)) {
         warnings.add(name + " is a key of Kafka that has no effect in Tidemark; it is ignored.");
       }
       return;

@@ -1,7 +1,7 @@
 package dev.tidemark.config;
 
 /**
- * Divides the heap among the kinds of state that clients and configs can grow. An eighth remains
+ * Divides the heap among the kinds of state that clients and configs can grow. A sixteenth remains
  * for metadata, partitions and requests.
  *
  * @param maxBytes the size of the heap
@@ -20,6 +20,11 @@ public record HeapBudget(long maxBytes) {
 
   public long groupBytes() {
     return maxBytes / 4;
+  }
+
+  /** The limit on share sessions and on the state of records in flight, across all shards. */
+  public long shareBytes() {
+    return maxBytes / 16;
   }
 
   public long transactionalIdBytes() {

@@ -6,8 +6,7 @@ import java.util.TreeMap;
 import org.apache.kafka.image.MetadataImage;
 
 /**
- * The layout and configs with which {@code __consumer_offsets} or {@code __transaction_state} is
- * created.
+ * The layout and configs with which a coordinator's topic is created.
  *
  * @param explicitReplicationFactor -1 if server.properties sets none
  * @param configs the topic's own configs
@@ -41,6 +40,26 @@ public record InternalTopicConfig(
     return new InternalTopicConfig(
         number(properties, TransactionConfigs.LOG_PARTITIONS.name(), NUM_PARTITIONS),
         number(properties, TransactionConfigs.LOG_REPLICATION_FACTOR.name(), -1),
+        configs);
+  }
+
+  /** {@code properties} are the validated values of server.properties. */
+  public static InternalTopicConfig shareState(Map<String, String> properties) {
+    String prefix = "share.coordinator.state.topic.";
+    Map<String, String> configs =
+        compacted(
+            "producer",
+            Math.max(
+                MIN_SEGMENT_BYTES, number(properties, prefix + "segment.bytes", SEGMENT_BYTES)));
+    // A record updates earlier ones, so only the coordinator knows which can be deleted.
+    configs.put("cleanup.policy", "delete");
+    configs.put("retention.ms", "-1");
+    configs.put("retention.bytes", "-1");
+    configs.put("unclean.leader.election.enable", "false");
+    configs.put("min.insync.replicas", Integer.toString(number(properties, prefix + "min.isr", 2)));
+    return new InternalTopicConfig(
+        number(properties, prefix + "num.partitions", NUM_PARTITIONS),
+        number(properties, prefix + "replication.factor", -1),
         configs);
   }
 

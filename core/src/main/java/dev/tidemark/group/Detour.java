@@ -38,7 +38,7 @@ public final class Detour {
    * Runs {@code callback} on the shard once {@code future} completes. A future swallows what its
    * callbacks throw, so an exception is thrown again from an event, where the node reports it.
    */
-  static <T> void whenComplete(
+  public static <T> void whenComplete(
       Shard shard, CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
     var unused =
         future.whenComplete(

@@ -1,31 +1,27 @@
 package dev.tidemark.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
-import dev.tidemark.env.Background;
-import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.RequestText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
-import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
@@ -37,7 +33,6 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -49,9 +44,8 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.authorizer.Authorizer;
-import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +60,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupCoordination implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCoordination.class);
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
-  private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
+  private static final int MAX_LIST_CHARS = 1_000;
 
   /** A marker takes about 6 µs for each offset that it applies. */
   private static final int MAX_MARKER_OFFSETS_ON_SHARD = 1_000;
@@ -75,16 +69,21 @@ public final class GroupCoordination implements MetadataListener {
   private final MetadataView view;
   private final Shard shard;
   private final ShardEvents events;
-  private final OffsetsWriter writer;
+  private final CoordinatorPartitions led;
   private final int nodeId;
   private final GroupHeapUsage heapUsage;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
   private final Optional<Plugin<Authorizer>> authorizer;
-  private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
-  private final List<Runnable> awaitingStart = new ArrayList<>();
-  private @Nullable ShardGroupCoordinator coordinator;
+  private final Supplier<ShareState> newShareState;
+  private final BackgroundStart<ShardGroupCoordinator> lazy;
   private boolean stopped;
+
+  /** The coordinator's access to the state and the lag of share partitions. */
+  public interface ShareState extends Persister, PartitionMetadataClient {
+    @Override
+    void close();
+  }
 
   /**
    * Does not create the coordinator yet.
@@ -94,6 +93,7 @@ public final class GroupCoordination implements MetadataListener {
    * @param maxHeapBytes new groups are rejected once the existing groups use this much heap
    * @param authorizer restricts a regular-expression subscription to the topics that the member may
    *     describe
+   * @param newShareState called in the background
    */
   public GroupCoordination(
       OffsetsPartitions partitions,
@@ -103,14 +103,17 @@ public final class GroupCoordination implements MetadataListener {
       Map<String, String> properties,
       ToIntFunction<String> maxMessageBytes,
       long maxHeapBytes,
-      Optional<Plugin<Authorizer>> authorizer) {
+      Optional<Plugin<Authorizer>> authorizer,
+      Supplier<ShareState> newShareState) {
     this.authorizer = authorizer;
     this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes);
     this.partitions = partitions;
     this.view = view;
     this.shard = shard;
-    this.events = new ShardEvents(shard, new DetourListener());
-    this.writer = new OffsetsWriter(partitions, maxMessageBytes);
+    this.led = new CoordinatorPartitions(OFFSETS, nodeId, partitions, view, shard, maxMessageBytes);
+    this.events = led.events();
+    this.newShareState = newShareState;
+    this.lazy = new BackgroundStart<>(shard, this::create, this::start);
     this.nodeId = nodeId;
     this.properties = new TreeMap<>(properties);
     this.maxMessageBytes = maxMessageBytes;
@@ -121,32 +124,7 @@ public final class GroupCoordination implements MetadataListener {
    * in the order of the calls.
    */
   public void whenStarted(Runnable action) {
-    if (coordinator != null || stopped) {
-      action.run();
-      return;
-    }
-    if (awaitingStart.isEmpty()) {
-      shard
-          .background()
-          .run(
-              Background.GROUP_EVENTS,
-              this::create,
-              Reply.of(this::onCreated, failure -> onCreated(null)));
-    }
-    awaitingStart.add(action);
-  }
-
-  /**
-   * Starts the coordinator and runs the waiting actions. If the creation failed, each action
-   * retries it on the shard, and so receives the error itself.
-   */
-  private void onCreated(@Nullable ShardGroupCoordinator created) {
-    List<Runnable> actions = List.copyOf(awaitingStart);
-    awaitingStart.clear();
-    if (created != null && coordinator == null && !stopped) {
-      start(created);
-    }
-    actions.forEach(Runnable::run);
+    lazy.whenStarted(action);
   }
 
   /**
@@ -154,19 +132,7 @@ public final class GroupCoordination implements MetadataListener {
    * shard may block while it creates the coordinator.
    */
   public GroupCoordinator coordinator() {
-    return started().coordinator();
-  }
-
-  private ShardGroupCoordinator started() {
-    ShardGroupCoordinator instance = coordinator;
-    if (instance == null) {
-      if (stopped) {
-        throw new IllegalStateException("The group coordinator is stopped");
-      }
-      instance = create();
-      start(instance);
-    }
-    return instance;
+    return lazy.get().coordinator();
   }
 
   /**
@@ -220,7 +186,7 @@ public final class GroupCoordination implements MetadataListener {
    */
   public CompletableFuture<ConsumerGroupHeartbeatResponseData> joinConsumerGroup(
       RequestContext context, ConsumerGroupHeartbeatRequestData request) {
-    ShardGroupCoordinator current = started();
+    ShardGroupCoordinator current = lazy.get();
     return events.divert(
         () -> current.coordinator().consumerGroupHeartbeat(context, request),
         join ->
@@ -231,7 +197,7 @@ public final class GroupCoordination implements MetadataListener {
   /** Deletes the given groups and their offsets. A group that is not empty is not deleted. */
   public CompletableFuture<DeletableGroupResultCollection> deleteGroups(
       RequestContext context, List<String> groupIds) {
-    return new GroupDeletion(started(), heapUsage, shard, context, groupIds).start();
+    return new GroupDeletion(lazy.get(), heapUsage, shard, context, groupIds).start();
   }
 
   /** Throws a retriable error if the group is new and the groups' share of the heap is full. */
@@ -246,9 +212,10 @@ public final class GroupCoordination implements MetadataListener {
 
   /** Fails all pending group requests, and rejects later ones. */
   public void stop() {
-    onCreated(null);
+    lazy.stop();
     stopped = true;
-    writer.fenceAll();
+    ShardGroupCoordinator coordinator = lazy.peek();
+    led.stop();
     if (coordinator != null) {
       coordinator.coordinator().shutdown();
     }
@@ -259,22 +226,24 @@ public final class GroupCoordination implements MetadataListener {
    * once the partition has a new leader epoch.
    */
   public void onOffline(String topic, int partition) {
-    ShardGroupCoordinator current = coordinator;
-    if (current != null && !stopped && topic.equals(OFFSETS) && elected.remove(partition) != null) {
-      resign(current.coordinator(), partition);
-    }
+    led.onOffline(topic, partition);
   }
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
+    ShardGroupCoordinator coordinator = lazy.peek();
     if (coordinator != null && !stopped) {
       applyMetadata(coordinator, delta, image);
     }
     if (topics != null && !topics.deletedTopicIds().isEmpty() && mayHaveGroups()) {
       // Start the coordinator if necessary, because offsets stored without a topic id could not be
       // recognized as stale later.
-      whenStarted(() -> deleteOffsets(started(), topics));
+      whenStarted(
+          () -> {
+            ShardGroupCoordinator unused = lazy.get();
+            led.onTopicsDeleted(topics);
+          });
     }
   }
 
@@ -288,7 +257,7 @@ public final class GroupCoordination implements MetadataListener {
     if (delta.topicsDelta() == null) {
       current.onMetadataUpdate(delta, image);
     } else {
-      applyLeadership(instance, image);
+      led.applyLeadership(image);
       // This can be slow: each offsets partition visits every changed topic and the groups that
       // subscribe to it.
       events.withDetours(() -> current.onMetadataUpdate(delta, image));
@@ -330,24 +299,6 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
-  private void deleteOffsets(ShardGroupCoordinator current, TopicsDelta topics) {
-    List<DeletedTopic> deleted =
-        topics.deletedTopicIds().stream()
-            .sorted()
-            .map(id -> topics.image().getTopic(id))
-            .filter(Objects::nonNull)
-            .map(topic -> new DeletedTopic(topic.id(), topic.name()))
-            .toList();
-    elected.forEach(
-        (id, leadership) -> {
-          if (leadership.isLoading()) {
-            leadership.defer(deleted);
-          } else {
-            current.deleteOffsets(new TopicPartition(OFFSETS, id), deleted);
-          }
-        });
-  }
-
   /**
    * Creates the coordinator. Touches none of the shard's state, so it can run in the background.
    */
@@ -364,34 +315,20 @@ public final class GroupCoordination implements MetadataListener {
             new ShardExecutor(shard),
             new NoRuntimeMetrics(),
             new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics(time)));
+    ShareState shareState = newShareState.get();
     ShardGroupCoordinator.Ports ports =
         new ShardGroupCoordinator.Ports(
-            writer,
-            new OffsetsLoader(
-                partitions, shard, events, heapUsage.countingSerde(), view, new LoadListener()),
+            led.writer(),
+            led.newLoader(heapUsage.countingSerde()),
             heapUsage.countingSerde(),
-            new NoOpStatePersister(),
-            noPartitionMetadata(),
+            shareState,
+            shareState,
             authorizer);
     return ShardGroupCoordinator.create(nodeId, config, groupConfigs, environment, ports);
   }
 
-  /** A stub, since only share groups need the latest offsets of partitions. */
-  private static PartitionMetadataClient noPartitionMetadata() {
-    return new PartitionMetadataClient() {
-      @Override
-      public Map<TopicPartition, CompletableFuture<PartitionMetadataClient.OffsetResponse>>
-          listLatestOffsets(Set<TopicPartition> requested) {
-        return Map.of();
-      }
-
-      @Override
-      public void close() {}
-    };
-  }
-
   private void start(ShardGroupCoordinator created) {
-    coordinator = created;
+
     GroupCoordinator instance = created.coordinator();
     MetadataImage image = view.image();
     TopicImage topic = image.topics().getTopic(OFFSETS);
@@ -403,13 +340,10 @@ public final class GroupCoordination implements MetadataListener {
         .keySet()
         .forEach(resource -> applyConfig(instance, image, resource));
     instance.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
-    applyLeadership(instance, image);
+    led.start(new Running(created));
   }
 
-  /**
-   * Passes on only the configs of consumer groups. No other kind of group runs here, and Kafka
-   * would keep their list values parsed, at many times their size.
-   */
+  /** Leaves out a very long list, which Kafka would keep parsed, at many times its size. */
   private static void applyConfig(
       GroupCoordinator instance, MetadataImage image, ConfigResource resource) {
     if (resource.type() == ConfigResource.Type.GROUP) {
@@ -419,151 +353,58 @@ public final class GroupCoordination implements MetadataListener {
           .configMapForResource(resource)
           .forEach(
               (key, value) -> {
-                if (key.startsWith("consumer.")) {
+                if (value.length() <= MAX_LIST_CHARS || !value.contains(",")) {
                   configs.setProperty(key, value.trim()); // validation trims the values too
+                } else {
+                  LOG.warn(
+                      "{} of group {} is ignored: it exceeds {} characters",
+                      key,
+                      resource.name(),
+                      MAX_LIST_CHARS);
                 }
               });
       instance.updateGroupConfig(resource.name(), configs);
     }
   }
 
-  private void applyLeadership(GroupCoordinator instance, MetadataImage image) {
-    TopicImage topic = image.topics().getTopic(OFFSETS);
-    Map<Integer, Integer> led = new TreeMap<>();
-    if (topic != null) {
-      topic.partitions().forEach((id, partition) -> addIfLed(led, id, partition));
-    }
-    for (int id : elected.keySet().stream().filter(id -> !led.containsKey(id)).toList()) {
-      elected.remove(id);
-      resign(instance, id);
-    }
-    led.forEach(
-        (id, epoch) -> {
-          OffsetsLeadership leadership =
-              elected.computeIfAbsent(id, key -> new OffsetsLeadership());
-          if (leadership.updateEpoch(epoch)) {
-            load(instance, id, leadership);
-          }
-        });
-  }
+  private final class Running implements CoordinatorPartitions.Coordinator {
+    private final ShardGroupCoordinator current;
 
-  /**
-   * Skips the load if the leadership ends while its event is queued. It would otherwise run for the
-   * next leadership, beside that one's own load, and the runtime would serve the partition as soon
-   * as either has finished.
-   */
-  private void load(GroupCoordinator instance, int partition, OffsetsLeadership leadership) {
-    events.divert(
-        () -> {
-          instance.onElection(partition, leadership.leaderEpoch());
-          return leadership;
-        },
-        load ->
-            events.afterQueued(
-                load.key(),
-                () -> {
-                  if (leadership.equals(elected.get(partition))) {
-                    ShardEvents.run(load);
-                  }
-                }));
-  }
-
-  /**
-   * Retries a failed load. Resigns first, because Kafka's coordinator runtime otherwise reloads a
-   * partition only for a higher leader epoch.
-   */
-  private void reload(int partition, OffsetsLeadership failed) {
-    OffsetsLeadership next = new OffsetsLeadership();
-    next.updateEpoch(failed.leaderEpoch());
-    next.defer(failed.finishLoading());
-    elected.put(partition, next);
-    resign(coordinator(), partition);
-    load(coordinator(), partition, next);
-  }
-
-  private void resign(GroupCoordinator instance, int partition) {
-    TopicPartition resigned = new TopicPartition(OFFSETS, partition);
-    writer.fence(resigned);
-    instance.onResignation(partition, OptionalInt.empty());
-    // The events before the unload still count their records.
-    events.afterQueued(
-        resigned, () -> heapUsage.removeIf(group -> instance.partitionFor(group) == partition));
-  }
-
-  private void addIfLed(Map<Integer, Integer> led, int id, PartitionRegistration partition) {
-    if (partition.leader == nodeId) {
-      led.put(id, partition.leaderEpoch);
-    }
-  }
-
-  private final class DetourListener implements ShardEvents.Listener {
-    @Override
-    public boolean awaitRoll(TopicPartition partition, Runnable action) {
-      return partitions.awaitRoll(partition, action);
+    Running(ShardGroupCoordinator current) {
+      this.current = current;
     }
 
     @Override
-    public void beforeDetour(TopicPartition partition) {
-      writer.beforeDetour(partition);
+    public void onElection(int partition, int leaderEpoch) {
+      current.coordinator().onElection(partition, leaderEpoch);
     }
 
     @Override
-    public void onDetourFailed(TopicPartition partition, Throwable cause) {
-      int id = partition.partition();
-      OffsetsLeadership failed = elected.get(id);
-      if (failed != null && !stopped) {
-        LOG.warn(
-            "Reloading the groups of {} after a failed change: {}", partition, cause.toString());
-        reload(id, failed);
-      }
-    }
-  }
-
-  private final class LoadListener implements OffsetsLoader.Listener {
-    @Override
-    public @Nullable OffsetsLeadership leadership(int partition) {
-      return stopped ? null : elected.get(partition);
+    public void onResignation(int partition) {
+      GroupCoordinator instance = current.coordinator();
+      instance.onResignation(partition, OptionalInt.empty());
+      // The events before the unload still count their records.
+      events.afterQueued(
+          new TopicPartition(OFFSETS, partition),
+          () -> heapUsage.removeIf(group -> instance.partitionFor(group) == partition));
     }
 
     @Override
-    public void onLoaded(
-        TopicPartition partition, long endOffset, List<CoordinatorRecord> tombstones) {
-      OffsetsLeadership leadership = leadership(partition.partition());
-      if (coordinator != null && leadership != null) {
-        writer.open(partition, endOffset);
-        coordinator.appendTombstones(partition, tombstones);
-        coordinator.deleteOffsets(partition, leadership.finishLoading());
-        reloadUnlessActive(coordinator.probe(partition), partition.partition(), leadership);
-      }
-    }
-
-    /** Kafka's runtime only logs an exception that occurs while it activates a loaded partition. */
-    private void reloadUnlessActive(
-        CompletableFuture<Boolean> probe, int partition, OffsetsLeadership loaded) {
-      int epoch = loaded.leaderEpoch();
-      Detour.whenComplete(
-          shard,
-          probe,
-          (isActive, failure) -> {
-            if (failure instanceof NotCoordinatorException) {
-              shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> retry(partition, loaded, epoch));
-            }
-          });
+    public CompletableFuture<Boolean> probe(TopicPartition partition) {
+      return current.probe(partition);
     }
 
     @Override
-    public void onFailed(int partition) {
-      OffsetsLeadership failed = leadership(partition);
-      if (failed != null) {
-        int epoch = failed.leaderEpoch();
-        shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> retry(partition, failed, epoch));
-      }
+    public void removeStale(TopicPartition partition, StaleOffsets stale) {
+      current.appendTombstones(partition, stale.tombstones());
+      current.deleteSharePartitions(partition, stale.sharedTopics());
     }
 
-    private void retry(int partition, OffsetsLeadership failed, int epoch) {
-      if (failed.equals(leadership(partition)) && failed.leaderEpoch() == epoch) {
-        reload(partition, failed);
-      }
+    @Override
+    public void onTopicsDeleted(TopicPartition partition, List<DeletedTopic> deleted) {
+      current.deleteOffsets(partition, deleted);
+      current.deleteSharePartitions(
+          partition, deleted.stream().map(DeletedTopic::id).collect(Collectors.toSet()));
     }
   }
 }

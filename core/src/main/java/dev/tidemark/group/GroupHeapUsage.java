@@ -1,6 +1,7 @@
 package dev.tidemark.group;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.tidemark.env.Clock;
 import java.nio.ByteBuffer;
@@ -8,14 +9,21 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +37,22 @@ final class GroupHeapUsage {
   private static final int GROUP_BYTES = 2_048;
   private static final int TOPIC_BYTES = 512;
   private static final int OFFSET_BYTES = 140;
+
+  /** Includes the state that a share coordinator, here or elsewhere, keeps for the partition. */
+  private static final int SHARE_PARTITION_BYTES = 1_024;
+
+  /** The heap that a topology takes for each byte of its record. */
+  private static final int TOPOLOGY_EXPANSION = 10;
+
   private static final long WARNING_INTERVAL_MS = 60_000;
 
   private final Clock clock;
   private final long maxBytes;
   private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
+
+  /** The size of a Streams group's topology, or of a share group's partitions. */
+  private final Map<String, Long> extraBytes = new HashMap<>();
+
   private long usedBytes;
   private long nextWarningMs = Long.MIN_VALUE;
 
@@ -112,6 +131,20 @@ final class GroupHeapUsage {
       countGroup(key.group(), value != null);
     } else if (record.key() instanceof ConsumerGroupMetadataKey key) {
       countGroup(key.groupId(), value != null);
+    } else if (record.key() instanceof ShareGroupMetadataKey key) {
+      countGroup(key.groupId(), value != null);
+    } else if (record.key() instanceof StreamsGroupMetadataKey key) {
+      countGroup(key.groupId(), value != null);
+    } else if (record.key() instanceof StreamsGroupTopologyKey key) {
+      countExtra(
+          key.groupId(),
+          value == null
+              ? 0
+              : (long) TOPOLOGY_EXPANSION * value.size(new ObjectSerializationCache(), (short) 0));
+    } else if (record.key() instanceof ShareGroupStatePartitionMetadataKey key) {
+      countExtra(
+          key.groupId(),
+          value instanceof ShareGroupStatePartitionMetadataValue state ? bytesOf(state) : 0);
     }
   }
 
@@ -123,6 +156,20 @@ final class GroupHeapUsage {
     Map<String, TopicOffsets> topics = add(groupId);
     if (!exists && topics.isEmpty()) {
       remove(groupId);
+    }
+  }
+
+  private static long bytesOf(ShareGroupStatePartitionMetadataValue state) {
+    return Stream.concat(state.initializingTopics().stream(), state.initializedTopics().stream())
+        .mapToLong(topic -> TOPIC_BYTES + (long) topic.partitions().size() * SHARE_PARTITION_BYTES)
+        .sum();
+  }
+
+  private void countExtra(String groupId, long bytes) {
+    usedBytes += bytes - requireNonNullElse(extraBytes.remove(groupId), 0L);
+    if (bytes > 0) {
+      Map<String, TopicOffsets> unused = add(groupId);
+      extraBytes.put(groupId, bytes);
     }
   }
 
@@ -152,6 +199,7 @@ final class GroupHeapUsage {
   }
 
   private void remove(String groupId) {
+    countExtra(groupId, 0);
     Map<String, TopicOffsets> topics = requireNonNull(groups.remove(groupId));
     usedBytes -=
         GROUP_BYTES

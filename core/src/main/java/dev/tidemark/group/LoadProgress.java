@@ -1,6 +1,7 @@
 package dev.tidemark.group;
 
 import dev.tidemark.env.Clock;
+import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,12 +11,14 @@ final class LoadProgress {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.group.LoadCount");
 
   private final Clock clock;
+  private final String topic;
   private int inProgress;
   private int partitions;
   private long records;
   private long startMs;
 
-  LoadProgress(Clock clock) {
+  LoadProgress(Clock clock, String topic) {
+    this.topic = topic.equals(Topic.GROUP_METADATA_TOPIC_NAME) ? "the offsets topic" : topic;
     this.clock = clock;
   }
 
@@ -35,8 +38,9 @@ final class LoadProgress {
     inProgress--;
     if (inProgress == 0) {
       LOG.info(
-          "Loaded the groups of {} partitions of the offsets topic, {} records, in {}ms",
+          "Loaded the groups of {} partitions of {}, {} records, in {}ms",
           partitions,
+          topic,
           records,
           clock.monotonicMs() - startMs);
     }

@@ -4,7 +4,6 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -24,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replays an offsets partition into the coordinator. The shard reads it in chunks, and each is
+ * Replays a partition of a coordinator's topic into it. The shard reads it in chunks, and each is
  * replayed on a {@link Detour}, because a single batch may hold a whole large group.
  */
 final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
@@ -55,7 +54,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
      * Called when a partition has loaded. Operations that this method schedules run before any
      * request reaches the partition.
      */
-    void onLoaded(TopicPartition partition, long endOffset, List<CoordinatorRecord> tombstones);
+    void onLoaded(TopicPartition partition, long endOffset, StaleOffsets stale);
 
     void onFailed(int partition);
   }
@@ -75,14 +74,15 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       ShardEvents events,
       Deserializer<CoordinatorRecord> deserializer,
       MetadataView view,
-      Listener listener) {
+      Listener listener,
+      String topic) {
     this.view = view;
     this.listener = listener;
     this.partitions = partitions;
     this.shard = shard;
     this.events = events;
     this.deserializer = deserializer;
-    this.progress = new LoadProgress(shard.clock());
+    this.progress = new LoadProgress(shard.clock(), topic);
   }
 
   @Override
@@ -280,7 +280,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         return;
       }
       future.complete(new LoadSummary(startedMs, shard.clock().wallMs(), 0, records, bytes));
-      listener.onLoaded(partition, writtenOffset, stale.tombstones());
+      listener.onLoaded(partition, writtenOffset, stale);
     }
   }
 }

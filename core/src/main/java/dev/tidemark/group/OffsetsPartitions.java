@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of {@code __consumer_offsets} that this broker leads, as the group coordinator
- * uses them. Owned by the data shard.
+ * The partitions of {@code __consumer_offsets} and {@code __share_group_state} that this broker
+ * leads, as their coordinators use them. Owned by the data shard.
  */
 public interface OffsetsPartitions {
   /**
@@ -71,6 +71,9 @@ public interface OffsetsPartitions {
    * which is often immediately.
    */
   void prefetch(TopicPartition partition, long startOffset, int maxBytes, Runnable action);
+
+  /** Raises the log start offset, if this broker is the leader. Throws Kafka's exceptions. */
+  void deleteRecords(TopicPartition partition, long startOffset);
 
   /** The log start offset, or -1 if this broker is not the leader. */
   long logStartOffset(TopicPartition partition);

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
@@ -212,7 +213,18 @@ final class OffsetsWriter implements PartitionWriter {
 
   @Override
   public CompletableFuture<Void> deleteRecords(TopicPartition partition, long offset) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("Only share groups delete records"));
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    Detour.onShard(
+        () -> {
+          try {
+            if (writable.containsKey(partition)) {
+              partitions.deleteRecords(partition, offset);
+            }
+            done.complete(null);
+          } catch (ApiException e) {
+            done.completeExceptionally(e);
+          }
+        });
+    return done;
   }
 }

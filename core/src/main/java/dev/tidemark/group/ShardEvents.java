@@ -57,7 +57,12 @@ final class ShardEvents implements CoordinatorEventProcessor {
               "fetch-all-offsets",
               "delete-offsets",
               "delete-groups",
-              "list-groups")
+              "list-groups",
+              "write-share-group-state",
+              "read-update-leader-epoch-state",
+              "read-share-group-state-summary",
+              "initialize-share-group-state",
+              "delete-share-group-state")
           .map(name -> "(name=" + name + ")")
           .toList();
 

@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import org.apache.kafka.common.utils.Time;
 
 /** Adapts a shard's clock to Kafka's {@link Time}. Sleeping is not supported. */
-record ShardTime(Clock clock) implements Time {
+public record ShardTime(Clock clock) implements Time {
   @Override
   public long milliseconds() {
     return clock.wallMs();

@@ -3,10 +3,13 @@ package dev.tidemark.group;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StaleOffsets {
   private final Set<OffsetCommitKey> stale = new LinkedHashSet<>();
+  private final Set<Uuid> sharedTopics = new TreeSet<>();
 
   /** Returns the record to replay: a tombstone in place of a stale offset. */
   CoordinatorRecord filter(CoordinatorRecord record, TopicsImage topics) {
@@ -31,6 +35,13 @@ final class StaleOffsets {
         return CoordinatorRecord.tombstone(key);
       }
       stale.remove(key);
+    } else if (record.key() instanceof ShareSnapshotKey key) {
+      addIfDeleted(key.topicId(), topics);
+    } else if (record.value() != null
+        && record.value().message() instanceof ShareGroupStatePartitionMetadataValue value) {
+      value.initializingTopics().forEach(topic -> addIfDeleted(topic.topicId(), topics));
+      value.initializedTopics().forEach(topic -> addIfDeleted(topic.topicId(), topics));
+      value.deletingTopics().forEach(topic -> addIfDeleted(topic.topicId(), topics));
     }
     return record;
   }
@@ -46,5 +57,16 @@ final class StaleOffsets {
   /** The tombstones to append to the log for the stale offsets. */
   List<CoordinatorRecord> tombstones() {
     return stale.stream().map(CoordinatorRecord::tombstone).toList();
+  }
+
+  private void addIfDeleted(Uuid topicId, TopicsImage topics) {
+    if (topics.getTopic(topicId) == null) {
+      sharedTopics.add(topicId);
+    }
+  }
+
+  /** The deleted topics in which a share group may still have state. */
+  Set<Uuid> sharedTopics() {
+    return sharedTopics;
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.metadata;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
@@ -47,9 +48,12 @@ public final class BrokerKeys {
     return KEYS.get(name);
   }
 
-  /** True for the keys that the group coordinator reads. */
+  /** True for the keys that the group and share coordinators read. Neither loads plugins. */
   public static boolean isForGroups(String name) {
-    return name.startsWith("group.") || name.startsWith("offset");
+    boolean namesPlugin = name.endsWith(".class") || name.endsWith(".class.name");
+    return !namesPlugin
+        && Stream.of("group.", "offset", "share.coordinator.", "errors.deadletterqueue.")
+            .anyMatch(name::startsWith);
   }
 
   /**

@@ -4,11 +4,14 @@ import dev.tidemark.protocol.TopicLink;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.GroupVersion;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.server.common.ShareVersion;
+import org.apache.kafka.server.common.StreamsVersion;
 
 /** The features that this release supports, and the levels that a cluster has finalized. */
 public final class ClusterFeatures {
@@ -61,17 +64,42 @@ public final class ClusterFeatures {
 
   /** Whether the new consumer group protocol (KIP-848) is enabled. */
   public static boolean hasConsumerGroups(MetadataImage image) {
-    short level =
-        image.features().finalizedVersions().getOrDefault(Feature.GROUP_VERSION.featureName(), OFF);
-    return level >= GroupVersion.GV_1.featureLevel();
+    return level(image, Feature.GROUP_VERSION.featureName()) >= GroupVersion.GV_1.featureLevel();
+  }
+
+  /** Whether share groups (KIP-932) are enabled. */
+  public static boolean hasShareGroups(MetadataImage image) {
+    return level(image, Feature.SHARE_VERSION.featureName()) >= ShareVersion.SV_1.featureLevel();
+  }
+
+  /** Whether share groups may have dead-letter queues (KIP-1191). */
+  public static boolean hasDeadLetterQueues(MetadataImage image) {
+    return level(image, Feature.SHARE_VERSION.featureName()) >= ShareVersion.SV_2.featureLevel();
+  }
+
+  /** Whether Streams groups (KIP-1071) are enabled. */
+  public static boolean hasStreamsGroups(MetadataImage image) {
+    return level(image, Feature.STREAMS_VERSION.featureName())
+        >= StreamsVersion.SV_1.featureLevel();
+  }
+
+  /** Whether all brokers can run the coordinator that an internal topic belongs to. */
+  public static boolean supportsInternalTopic(MetadataImage image, String topic) {
+    return switch (topic) {
+      case Topic.GROUP_METADATA_TOPIC_NAME -> true;
+      case Topic.TRANSACTION_STATE_TOPIC_NAME -> supportsTransactions(image);
+      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> hasShareGroups(image);
+      default -> false;
+    };
+  }
+
+  private static short level(MetadataImage image, String feature) {
+    return image.features().finalizedVersions().getOrDefault(feature, OFF);
   }
 
   /** The finalized level of {@code transaction.version} (KIP-890). */
   public static short transactionVersion(MetadataImage image) {
-    return image
-        .features()
-        .finalizedVersions()
-        .getOrDefault(Feature.TRANSACTION_VERSION.featureName(), OFF);
+    return level(image, Feature.TRANSACTION_VERSION.featureName());
   }
 
   /**
@@ -95,10 +123,7 @@ public final class ClusterFeatures {
   }
 
   private static short tidemarkLevel(MetadataImage image) {
-    return image
-        .features()
-        .finalizedVersions()
-        .getOrDefault(MetadataBootstrap.TIDEMARK_FEATURE, OFF);
+    return level(image, MetadataBootstrap.TIDEMARK_FEATURE);
   }
 
   /** The level of tidemark.version that adds one of Tidemark's topic or link configs. */

@@ -33,7 +33,9 @@ public final class MetadataBootstrap {
       List.of(
           Feature.GROUP_VERSION,
           Feature.TRANSACTION_VERSION,
-          Feature.ELIGIBLE_LEADER_REPLICAS_VERSION);
+          Feature.ELIGIBLE_LEADER_REPLICAS_VERSION,
+          Feature.SHARE_VERSION,
+          Feature.STREAMS_VERSION);
 
   private MetadataBootstrap() {}
 

@@ -15,6 +15,8 @@ import dev.tidemark.quota.ClientQuotas;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.network.ClientInformation;
@@ -75,7 +77,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean suspended;
   private @Nullable LargeFrame reading; // being parsed in the background
   private @Nullable String closeReason; // set while the last started requests finish
-  private Runnable whenEnded = () -> {};
+  private Map<ApiKeys, Runnable> whenEnded = Map.of();
+  private boolean hasEnded;
 
   /** {@code saslListener} is required if the connection's protocol has SASL. */
   public ClientConnection(
@@ -133,8 +136,15 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   @Override
-  public void whenEnded(Runnable action) {
-    whenEnded = action;
+  public void whenEnded(ApiKeys api, Runnable action) {
+    if (hasEnded) {
+      action.run();
+      return;
+    }
+    if (whenEnded.isEmpty()) {
+      whenEnded = new TreeMap<>();
+    }
+    whenEnded.put(api, action);
   }
 
   @Override
@@ -533,6 +543,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       started.forEach(Request::abandon);
       started.clear();
     }
-    whenEnded.run();
+    hasEnded = true;
+    whenEnded.values().forEach(Runnable::run);
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionQuota {
   private static final Pattern BROKER_CLIENT_ID =
-      Pattern.compile("broker-\\d+-(fetcher|transactions)");
+      Pattern.compile("broker-\\d+-(fetcher|transactions|shares)");
 
   private final @Nullable ClientQuotas quotas;
   private final Connection connection;

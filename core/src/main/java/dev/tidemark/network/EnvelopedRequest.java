@@ -6,6 +6,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The owner of a forwarded request. It wraps the request's response in the Envelope response. */
@@ -88,7 +89,7 @@ final class EnvelopedRequest implements RequestOwner {
   }
 
   @Override
-  public void whenEnded(Runnable action) {
+  public void whenEnded(ApiKeys api, Runnable action) {
     // No forwardable API uses this callback.
   }
 

@@ -488,9 +488,12 @@ public final class Request {
     onAbandoned = action;
   }
 
-  /** Sets the action to run once when the connection ends, replacing any previous one. */
+  /**
+   * Sets the action to run once when the connection ends, or at once if it has ended. Replaces any
+   * previous action of the same API.
+   */
   public void whenConnectionEnds(Runnable action) {
-    owner.whenEnded(action);
+    owner.whenEnded(api(), action);
   }
 
   void respondWithFrame(@Nullable OutboundFrame response) {

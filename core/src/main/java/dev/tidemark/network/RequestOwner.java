@@ -1,6 +1,7 @@
 package dev.tidemark.network;
 
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The source of a request and the destination of its response. Used on the request's shard. */
@@ -51,8 +52,11 @@ interface RequestOwner {
   /** Logs why a request failed; the connection limits the number of such lines. */
   void logFailure(Request request, Throwable cause);
 
-  /** Sets the action to run once when the connection ends, replacing any previous one. */
-  void whenEnded(Runnable action);
+  /**
+   * Sets the action to run once when the connection ends, or at once if it has ended. Replaces any
+   * previous action of the same API.
+   */
+  void whenEnded(ApiKeys api, Runnable action);
 
   /** Called when a request's suspension ends. */
   void onSuspensionEnded();

@@ -3,6 +3,7 @@ package dev.tidemark.network;
 import dev.tidemark.env.Shard;
 import java.util.function.Consumer;
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -102,8 +103,8 @@ final class ShardHandoff implements RequestOwner {
   }
 
   @Override
-  public void whenEnded(Runnable action) {
-    throw new IllegalStateException(original.api() + " must be handled on its connection's shard");
+  public void whenEnded(ApiKeys api, Runnable action) {
+    onOrigin(source -> source.whenConnectionEnds(() -> target.execute(action)));
   }
 
   @Override

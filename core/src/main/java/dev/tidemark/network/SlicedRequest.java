@@ -288,7 +288,7 @@ final class SlicedRequest implements RequestOwner {
   }
 
   @Override
-  public void whenEnded(Runnable action) {
+  public void whenEnded(ApiKeys api, Runnable action) {
     whole.whenConnectionEnds(action);
   }
 }

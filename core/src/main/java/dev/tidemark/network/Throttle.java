@@ -14,6 +14,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -107,6 +109,8 @@ final class Throttle {
     if (request.body().data() instanceof FetchRequestData fetch) {
       fetch.setMaxBytes(Math.min(fetch.maxBytes(), quotas.maxFetchBytes(quota)));
       fetch.setMinBytes(Math.min(fetch.minBytes(), fetch.maxBytes()));
+    } else if (request.body().data() instanceof ShareFetchRequestData fetch) {
+      fetch.setMaxBytes(Math.min(fetch.maxBytes(), quotas.maxFetchBytes(quota)));
     } else {
       mute(quotas.charge(quota, request.sizeInBytes()));
     }
@@ -146,7 +150,9 @@ final class Throttle {
   /** Charges a response, and returns it with its throttle time. */
   ApiMessage onResponse(Request request, ApiMessage response) {
     chargeTime(request);
-    Quota quota = response instanceof FetchResponseData ? byteQuota(request) : null;
+    boolean hasRecords =
+        response instanceof FetchResponseData || response instanceof ShareFetchResponseData;
+    Quota quota = hasRecords ? byteQuota(request) : null;
     if (quota != null) {
       mute(quotas.charge(quota, response.size(new ObjectSerializationCache(), request.version())));
     }
@@ -155,6 +161,9 @@ final class Throttle {
       return response;
     }
     if (response instanceof FetchResponseData fetch) {
+      return fetch.setThrottleTimeMs(throttleMs);
+    }
+    if (response instanceof ShareFetchResponseData fetch) {
       return fetch.setThrottleTimeMs(throttleMs);
     }
     if (response instanceof ProduceResponseData produce) {
@@ -180,6 +189,9 @@ final class Throttle {
       return FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
           ? null
           : quota(QuotaType.FETCH, request);
+    }
+    if (request.api() == ApiKeys.SHARE_FETCH) {
+      return quota(QuotaType.FETCH, request);
     }
     return request.api() == ApiKeys.PRODUCE ? quota(QuotaType.PRODUCE, request) : null;
   }

@@ -40,6 +40,9 @@ import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.replication.SharedThrottles;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.share.ShareContext;
+import dev.tidemark.share.SharePartitions;
+import dev.tidemark.share.ShareStats;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -65,6 +68,8 @@ final class DataShard {
   private final ShardMonitor monitor;
   private final PartitionRouter router;
   private final RecordAccess records;
+  private final ShareStats shareStats;
+  private @Nullable SharePartitions sharePartitions;
   private @Nullable Wired wired;
 
   /**
@@ -126,6 +131,8 @@ final class DataShard {
     }
     this.registry = new HandlerRegistry(authorization);
     this.monitor = new ShardMonitor(config.nodeId(), shard, partitions.share(), partitions);
+    this.shareStats =
+        new ShareStats(ShareGroups.partitionBytes(config, shards.placement().count()));
     this.router = new PartitionRouter(shards.map(other -> other.wired().partitions));
     this.records = new RecordAccess(config.nodeId(), router, view, shards.map(DataShard::records));
   }
@@ -273,7 +280,23 @@ final class DataShard {
         storage().logs(),
         controller,
         monitor,
+        shareStats,
         () -> Transactions.lateBeforeMs(config, shard));
+  }
+
+  SharePartitions sharePartitions() {
+    if (sharePartitions == null) {
+      sharePartitions =
+          new SharePartitions(
+              new ShareContext(
+                  shard,
+                  view,
+                  partitions,
+                  router,
+                  shards.with(any -> node.services.get().shareGroups().services()),
+                  shareStats));
+    }
+    return sharePartitions;
   }
 
   HostedLostTails lostTails() {

@@ -38,6 +38,7 @@ import dev.tidemark.api.group.ListGroupsHandler;
 import dev.tidemark.api.group.OffsetCommitHandler;
 import dev.tidemark.api.group.OffsetDeleteHandler;
 import dev.tidemark.api.group.OffsetFetchHandler;
+import dev.tidemark.api.group.StreamsGroupHandlers;
 import dev.tidemark.api.group.SyncGroupHandler;
 import dev.tidemark.api.group.TxnOffsetCommitHandler;
 import dev.tidemark.api.transaction.MarkerWriter;
@@ -46,6 +47,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.LogLevels;
 import dev.tidemark.env.Shard;
 import dev.tidemark.group.GroupCoordination;
+import dev.tidemark.group.OffsetsPartitions;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.metadata.MetadataView;
@@ -61,10 +63,10 @@ import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.Partitions;
+import dev.tidemark.peer.InterBroker;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.scrub.CheckHandler;
 import dev.tidemark.shard.ShardCalls;
-import dev.tidemark.transaction.InterBroker;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
 import java.util.Objects;
@@ -84,11 +86,13 @@ final class Handlers {
   private final MetadataView view;
   private final Partitions partitions;
   private final GroupCoordination groups;
+  private final ShareGroups shareGroups;
   private final ReplicationMonitor monitor;
   private final LoggerConfigs loggers;
   private final OfflinePartitions offline;
   private @Nullable AutoTopicCreation creation;
   private @Nullable Transactions transactions;
+  private @Nullable InterBroker peers;
 
   Handlers(BrokerConfig config, List<DataShard> all, LogLevels logLevels) {
     DataShard first = all.get(0);
@@ -101,16 +105,27 @@ final class Handlers {
     this.partitions = first.partitions();
     this.offline =
         new BrokerOfflinePartitions(all.stream().map(DataShard::partitions).toList(), shards);
+    OffsetsPartitions hosted =
+        new HostedOffsetsPartitions(partitions, data, () -> transactions().verifier());
+    this.shareGroups =
+        new ShareGroups(
+            config,
+            first,
+            hosted,
+            this::maxMessageBytes,
+            () -> Objects.requireNonNull(peers, "the broker has not started"),
+            this::topicCreation);
     this.groups =
         new GroupCoordination(
-            new HostedOffsetsPartitions(partitions, data, () -> transactions().verifier()),
+            hosted,
             view,
             data.inApplicationTime(),
             config.nodeId(),
             config.texts(),
             this::maxMessageBytes,
             config.heap().groupBytes(),
-            authorization == null ? Optional.empty() : Optional.of(authorization.plugin()));
+            authorization == null ? Optional.empty() : Optional.of(authorization.plugin()),
+            shareGroups::newGroupState);
     this.monitor = new ReplicationMonitor(config.nodeId(), shards.map(DataShard::monitor), groups);
   }
 
@@ -120,6 +135,10 @@ final class Handlers {
 
   Transactions transactions() {
     return Objects.requireNonNull(transactions, "the broker has not started");
+  }
+
+  ShareGroups shareGroups() {
+    return shareGroups;
   }
 
   ReplicationMonitor monitor() {
@@ -142,7 +161,7 @@ final class Handlers {
         new FreeSpaceCheck(config.nodeId(), logs::logDirStatuses, logs::suspectLogDirs);
     ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
     producerIds.prefetch(); // so that the first producer need not wait for a sync
-    InterBroker peers =
+    peers =
         new InterBroker(
             config.nodeId(),
             membership::brokerEpoch,
@@ -162,6 +181,7 @@ final class Handlers {
         registry, view::image, controller.localCalls(), controller::forwardToActive);
     SecurityHandlers.registerDelegationTokens(registry);
     registerGroups(registry, first.lease());
+    shareGroups.register(groups);
   }
 
   /** Registers the APIs for log directories and lost tails. */
@@ -293,16 +313,29 @@ final class Handlers {
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
             ApiRule.CONSUMER_GROUP_DESCRIBE,
             new ConsumerGroupDescribeHandler(groups, view));
+    StreamsGroupHandlers streams =
+        new StreamsGroupHandlers(groups, view, topicCreation(), all::permissionsOf);
+    registry
+        .coordinatorRead(
+            ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiRule.STREAMS_GROUP_HEARTBEAT, streams::heartbeat)
+        .coordinatorRead(
+            ApiKeys.STREAMS_GROUP_DESCRIBE, ApiRule.STREAMS_GROUP_DESCRIBE, streams::describe)
+        .coordinatorWrite(
+            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+            ApiRule.GROUP_MEMBER,
+            streams::updateTopologyDescription);
   }
 
-  /** Notifies the group coordinator that a partition is offline until its next leader epoch. */
+  /** Notifies the coordinators that a partition is offline until its next leader epoch. */
   void wentOffline(LogId id) {
     groups.onOffline(id.topic(), id.partition());
+    shareGroups.wentOffline(id);
   }
 
   /** Stops the coordinators and completes their waiting requests. */
   void stop() {
     groups.stop();
+    shareGroups.stop();
     if (transactions != null) {
       transactions.stop();
     }

@@ -31,8 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the group coordinator access to the offsets partitions that this broker leads. Owned by the
- * data shard.
+ * Gives the group and share coordinators access to the partitions of their topics that this broker
+ * leads. Owned by the data shard.
  */
 final class HostedOffsetsPartitions implements OffsetsPartitions {
   private final Partitions partitions;
@@ -151,6 +151,20 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
       action.run();
     } else {
       Prefetch.before(leader.log(), startOffset, maxBytes, shard.background(), action);
+    }
+  }
+
+  @Override
+  public void deleteRecords(TopicPartition partition, long startOffset) {
+    PartitionLeader leader = find(partition);
+    try {
+      if (leader != null) {
+        leader.deleteRecordsBelow(startOffset);
+      }
+    } catch (LogOffsetOutOfRangeException e) {
+      throw Errors.OFFSET_OUT_OF_RANGE.exception(e.getMessage());
+    } catch (IOException e) {
+      throw new KafkaStorageException("Failed to delete records of " + partition, e);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.TopicStats;
+import dev.tidemark.share.ShareStats;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class NodeMetrics {
   private final HostedLogs logs;
   private final @Nullable ControllerMetrics controller;
   private final ShardMonitor replication;
+  private final ShareStats shares;
   private final LongSupplier lateTransactionsBeforeMs;
 
   NodeMetrics(
@@ -40,7 +42,9 @@ public final class NodeMetrics {
       HostedLogs logs,
       @Nullable ControllerMetrics controller,
       ShardMonitor replication,
+      ShareStats shares,
       LongSupplier lateTransactionsBeforeMs) {
+    this.shares = shares;
     this.lateTransactionsBeforeMs = lateTransactionsBeforeMs;
     this.replication = replication;
     this.logs = logs;
@@ -68,6 +72,7 @@ public final class NodeMetrics {
     visitTopicStats(visitor, NO_LABELS, partitions.stats());
     requests.visit(visitor);
     replication.visit(visitor);
+    shares.visit(visitor);
   }
 
   /** Counts the hosted replicas, and the states of the partitions led here. */

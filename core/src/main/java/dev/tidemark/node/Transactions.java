@@ -17,7 +17,7 @@ import dev.tidemark.config.TransactionConfigs;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.Partitions;
-import dev.tidemark.transaction.InterBroker;
+import dev.tidemark.peer.InterBroker;
 import dev.tidemark.transaction.MarkerSender;
 import dev.tidemark.transaction.ProducerIds;
 import dev.tidemark.transaction.TransactionConfig;

@@ -52,6 +52,8 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
           FIND_COORDINATOR,
           DESCRIBE_GROUPS,
           CONSUMER_GROUP_DESCRIBE,
+          SHARE_GROUP_DESCRIBE,
+          STREAMS_GROUP_DESCRIBE,
           DELETE_GROUPS,
           DELETE_TOPICS,
           DESCRIBE_TRANSACTIONS,
@@ -73,12 +75,17 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
       case OFFSET_COMMIT, TXN_OFFSET_COMMIT ->
           new RequestShape(2, COMMITTED_PER_SLICE, DEFAULT_MAX_ENTRIES);
       case CONSUMER_GROUP_HEARTBEAT,
+          SHARE_GROUP_HEARTBEAT,
+          STREAMS_GROUP_HEARTBEAT,
           SYNC_GROUP,
           LEAVE_GROUP,
           WRITE_TXN_MARKERS,
           DESCRIBE_TOPIC_PARTITIONS,
           DESCRIBE_LOG_DIRS ->
           new RequestShape(0, PARTITIONS);
+      // A consumer may acknowledge each record of a batch separately, and a leader stores that.
+      case SHARE_FETCH, SHARE_ACKNOWLEDGE, WRITE_SHARE_GROUP_STATE ->
+          new RequestShape(0, RepeatedKeys.MAX_ENTRIES);
       // A broker names all partitions that it hosts. FetchHandler has a limit for consumers.
       case FETCH, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS ->
           new RequestShape(0, CountedReadable.MAX_FIELDS);

@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +89,13 @@ public final class RequestedKeys {
       data.setGroups(names(data.groups()));
     } else if (request instanceof ConsumerGroupDescribeRequestData data) {
       data.setGroupIds(names(data.groupIds()));
+    } else if (request instanceof ShareGroupDescribeRequestData data) {
+      data.setGroupIds(names(data.groupIds()));
+    } else if (request instanceof StreamsGroupDescribeRequestData data) {
+      data.setGroupIds(names(data.groupIds()));
+    } else if (request instanceof DescribeShareGroupOffsetsRequestData data) {
+      Set<String> seen = new HashSet<>(); // one entry can stand for all partitions of a group
+      data.groups().removeIf(one -> one.topics() == null && !seen.add(one.groupId()));
     } else if (request instanceof DescribeTransactionsRequestData data) {
       data.setTransactionalIds(names(data.transactionalIds()));
     } else if (request instanceof FindCoordinatorRequestData data) {

@@ -1,6 +1,8 @@
 package dev.tidemark.transaction;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.peer.BrokerQueues;
+import dev.tidemark.peer.InterBroker;
 import dev.tidemark.protocol.MarkerFields;
 import dev.tidemark.protocol.TransactionMarker;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -45,7 +48,7 @@ public final class MarkerSender {
       InterBroker peers, BiConsumer<TransactionMarker, Consumer<Errors>> localWriter) {
     this.peers = peers;
     this.localWriter = localWriter;
-    this.queues = new BrokerQueues<>(peers, REQUEST_VERSION, new Requests());
+    this.queues = new BrokerQueues<>(peers, "transactions", new Requests());
   }
 
   /** Runs {@code done} in a later event, once every partition has committed its marker. */
@@ -166,6 +169,11 @@ public final class MarkerSender {
     @Override
     public Key key(Attempt attempt) {
       return new Key(attempt.marker().producerId(), attempt.marker().partition());
+    }
+
+    @Override
+    public short version(ApiKeys api) {
+      return REQUEST_VERSION;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.tidemark.transaction;
 
+import dev.tidemark.peer.BrokerQueues;
+import dev.tidemark.peer.InterBroker;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitio
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
@@ -54,7 +57,7 @@ public final class TransactionVerifier implements WriteVerifier {
   public TransactionVerifier(InterBroker peers, TransactionCoordinator local) {
     this.peers = peers;
     this.local = local;
-    this.queues = new BrokerQueues<>(peers, REQUEST_VERSION, new Requests());
+    this.queues = new BrokerQueues<>(peers, "transactions", new Requests());
   }
 
   @Override
@@ -131,6 +134,11 @@ public final class TransactionVerifier implements WriteVerifier {
     @Override
     public String key(Query query) {
       return query.transaction().transactionalId();
+    }
+
+    @Override
+    public short version(ApiKeys api) {
+      return REQUEST_VERSION;
     }
 
     @Override

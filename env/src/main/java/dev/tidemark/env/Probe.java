@@ -120,6 +120,10 @@ public enum Probe {
   QUORUM_TRUNCATES,
   /** A coordinator has appended a new epoch for a transactional id. */
   TXN_INIT_APPENDED,
+  /** A share partition repeats a call to its share coordinator. */
+  SHARE_STATE_RETRIED,
+  /** A share group's next records have been deleted. */
+  SHARE_RECORDS_DELETED,
   /** A coordinator has appended a transaction's new partitions. */
   TXN_PARTITIONS_APPENDED,
   /** A coordinator has appended the decision to commit or abort. */

@@ -1,6 +1,7 @@
 package dev.tidemark.api.access;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.api.Topologies;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.FilteredField;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -32,7 +35,7 @@ public enum ApiRule implements AccessRule.OnManyTopics {
   DESCRIBE_BROKERS,
   DESCRIBE_CONTROLLERS,
   FIND_COORDINATOR,
-  /** JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
+  /** JoinGroup, SyncGroup, Heartbeat, LeaveGroup and StreamsGroupTopologyDescriptionUpdate. */
   GROUP_MEMBER,
   CONSUMER_GROUP_HEARTBEAT,
   LIST_GROUPS,
@@ -43,6 +46,15 @@ public enum ApiRule implements AccessRule.OnManyTopics {
   TXN_OFFSET_COMMIT,
   OFFSET_FETCH,
   OFFSET_DELETE,
+  SHARE_GROUP_HEARTBEAT,
+  SHARE_GROUP_DESCRIBE,
+  /** ShareFetch and ShareAcknowledge. The handler checks the topics, which may be in a session. */
+  SHARE_SESSION,
+  DESCRIBE_SHARE_GROUP_OFFSETS,
+  ALTER_SHARE_GROUP_OFFSETS,
+  DELETE_SHARE_GROUP_OFFSETS,
+  STREAMS_GROUP_HEARTBEAT,
+  STREAMS_GROUP_DESCRIBE,
   INIT_PRODUCER_ID,
   ADD_PARTITIONS_TO_TXN,
   ADD_OFFSETS_TO_TXN,
@@ -64,6 +76,13 @@ public enum ApiRule implements AccessRule.OnManyTopics {
     ApiMessage data = request.body().data();
     if (data instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
       return Objects.requireNonNullElse(heartbeat.subscribedTopicNames(), List.of());
+    }
+    if (data instanceof ShareGroupHeartbeatRequestData heartbeat) {
+      return Objects.requireNonNullElse(heartbeat.subscribedTopicNames(), List.of());
+    }
+    if (data instanceof StreamsGroupHeartbeatRequestData heartbeat
+        && heartbeat.topology() != null) {
+      return Topologies.topicsOf(heartbeat.topology());
     }
     if (data instanceof DescribeTopicPartitionsRequestData page && !page.topics().isEmpty()) {
       return Filter.map(page.topics(), topic -> topic.name());
@@ -97,6 +116,14 @@ public enum ApiRule implements AccessRule.OnManyTopics {
       case TXN_OFFSET_COMMIT -> OffsetRules.commitInTransaction(request, caller);
       case OFFSET_FETCH -> OffsetRules.fetch(request, caller);
       case OFFSET_DELETE -> OffsetRules.delete(request, caller);
+      case SHARE_GROUP_HEARTBEAT -> ShareRules.heartbeat(request, caller);
+      case SHARE_GROUP_DESCRIBE -> ShareRules.describe(request, caller);
+      case SHARE_SESSION -> ShareRules.session(request, caller);
+      case DESCRIBE_SHARE_GROUP_OFFSETS -> ShareRules.describeOffsets(request, caller);
+      case ALTER_SHARE_GROUP_OFFSETS -> ShareRules.alterOffsets(request, caller);
+      case DELETE_SHARE_GROUP_OFFSETS -> ShareRules.deleteOffsets(request, caller);
+      case STREAMS_GROUP_HEARTBEAT -> StreamsRules.heartbeat(request, caller);
+      case STREAMS_GROUP_DESCRIBE -> StreamsRules.describe(request, caller);
       case INIT_PRODUCER_ID -> TxnRules.initProducerId(request, caller);
       case ADD_PARTITIONS_TO_TXN -> TxnRules.addPartitions(request, caller);
       case ADD_OFFSETS_TO_TXN -> TxnRules.addOffsets(request, caller);

@@ -13,6 +13,7 @@ import dev.tidemark.protocol.FilteredField;
 import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.RequestedKeys;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
@@ -167,6 +168,9 @@ final class DiscoveryRules {
 
   static boolean findCoordinator(Request request, Permissions caller) {
     FindCoordinatorRequestData data = request.data(FindCoordinatorRequestData.class);
+    if (data.keyType() == CoordinatorType.SHARE.id()) { // only brokers call share coordinators
+      return AccessRule.cluster(AclOperation.CLUSTER_ACTION).admit(request, caller);
+    }
     ResourceType type =
         data.keyType() == CoordinatorType.TRANSACTION.id()
             ? ResourceType.TRANSACTIONAL_ID

@@ -24,9 +24,11 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.jspecify.annotations.Nullable;
 
 /** The rules of the group membership and group administration APIs. */
 final class GroupRules {
@@ -39,6 +41,8 @@ final class GroupRules {
           case SYNC_GROUP -> request.data(SyncGroupRequestData.class).groupId();
           case HEARTBEAT -> request.data(HeartbeatRequestData.class).groupId();
           case LEAVE_GROUP -> request.data(LeaveGroupRequestData.class).groupId();
+          case STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE ->
+              request.data(StreamsGroupTopologyDescriptionUpdateRequestData.class).groupId();
           default -> throw new IllegalArgumentException(request.api() + " has another rule");
         };
     return Filter.require(request, caller.check(READ, GROUP, group));
@@ -50,10 +54,15 @@ final class GroupRules {
    */
   static boolean consumerGroupHeartbeat(Request request, Permissions caller) {
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
-    if (!Filter.require(request, caller.check(READ, GROUP, data.groupId()))) {
+    return subscriber(request, caller, data.groupId(), data.subscribedTopicNames());
+  }
+
+  /** A member needs Read on its group, and Describe on the topics that it names, if any. */
+  static boolean subscriber(
+      Request request, Permissions caller, String group, @Nullable List<String> topics) {
+    if (!Filter.require(request, caller.check(READ, GROUP, group))) {
       return false;
     }
-    List<String> topics = data.subscribedTopicNames();
     return topics == null
         || topics.stream().allMatch(topic -> caller.allows(DESCRIBE, TOPIC, topic))
         || Filter.require(request, Errors.TOPIC_AUTHORIZATION_FAILED);

@@ -139,10 +139,7 @@ public final class MetadataHandler implements RequestHandler {
    * as an ordinary topic.
    */
   private boolean mayBeCreated(String name) {
-    return !Topic.isInternal(name)
-        || name.equals(Topic.GROUP_METADATA_TOPIC_NAME)
-        || (name.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
-            && ClusterFeatures.supportsTransactions(nodes.image()));
+    return !Topic.isInternal(name) || ClusterFeatures.supportsInternalTopic(nodes.image(), name);
   }
 
   private List<String> missing(MetadataRequestData data) {

@@ -8,6 +8,7 @@ import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.List;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -18,14 +19,16 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.server.share.SharePartitionKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * FindCoordinator: the leader of the partition that owns a group or transactional id. Supports
- * batched keys (KIP-699).
+ * FindCoordinator: the leader of the partition that owns a group, a transactional id or a share
+ * partition. Supports batched keys (KIP-699).
  */
 public final class FindCoordinatorHandler implements RequestHandler {
   private static final short FIRST_BATCHED_VERSION = 4;
+  private static final short FIRST_SHARE_VERSION = 6;
 
   private final ClusterNodes nodes;
   private final AutoTopicCreation creation;
@@ -41,6 +44,9 @@ public final class FindCoordinatorHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     FindCoordinatorRequestData data = request.data(FindCoordinatorRequestData.class);
+    if (data.keyType() == CoordinatorType.SHARE.id() && request.version() < FIRST_SHARE_VERSION) {
+      throw new InvalidRequestException("Share coordinators need version 6 of FindCoordinator.");
+    }
     String topic = topicOf(data.keyType());
     if (topic != null && mayCreate(topic)) {
       creation.create(List.of(topic), () -> request.runContinuation(() -> respond(request, data)));
@@ -53,20 +59,28 @@ public final class FindCoordinatorHandler implements RequestHandler {
     if (keyType == CoordinatorType.GROUP.id()) {
       return Topic.GROUP_METADATA_TOPIC_NAME;
     }
+    if (keyType == CoordinatorType.SHARE.id()) {
+      return Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+    }
     return keyType == CoordinatorType.TRANSACTION.id() ? Topic.TRANSACTION_STATE_TOPIC_NAME : null;
   }
 
   private boolean mayCreate(String topic) {
-    return topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
-        || ClusterFeatures.supportsTransactions(nodes.image());
+    return ClusterFeatures.supportsInternalTopic(nodes.image(), topic);
   }
 
   private String missingTopicReason(String topic) {
+    boolean isShared = topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+    if (isShared && !mayCreate(topic)) {
+      return "Share groups need share.version 1. Upgrade all nodes, then run 'tidemark feature upgrade'.";
+    }
     if (!mayCreate(topic)) {
       return "Transactions need every registered broker to be newer than 0.1.0 (commit 57ce7a5). Upgrade or unregister the others.";
     }
     String prefix =
-        topic.equals(Topic.GROUP_METADATA_TOPIC_NAME) ? "offsets.topic" : "transaction.state.log";
+        topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
+            ? "offsets.topic"
+            : isShared ? "share.coordinator.state.topic" : "transaction.state.log";
     return "%s could not be created. It needs as many registered brokers as %s.replication.factor; the broker's log has the cause."
         .formatted(topic, prefix);
   }
@@ -108,11 +122,19 @@ public final class FindCoordinatorHandler implements RequestHandler {
       return errorResult(
           key, Errors.INVALID_REQUEST, "There are no coordinators of type " + keyType);
     }
+    String placed = key;
+    if (keyType == CoordinatorType.SHARE.id()) {
+      try {
+        placed = SharePartitionKey.getInstance(key).asCoordinatorKey();
+      } catch (IllegalArgumentException e) {
+        return errorResult(key, Errors.INVALID_REQUEST, "The key must be group:topicId:partition.");
+      }
+    }
     TopicImage topic = nodes.image().topics().getTopic(name);
     if (topic == null) {
       return errorResult(key, Errors.COORDINATOR_NOT_AVAILABLE, missingTopicReason(name));
     }
-    int id = Utils.abs(key.hashCode()) % topic.partitions().size();
+    int id = Utils.abs(placed.hashCode()) % topic.partitions().size();
     PartitionRegistration partition = topic.partitions().get(id);
     Node node = partition == null ? null : nodes.alive(partition.leader, listener);
     if (node == null) {

@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
@@ -199,8 +202,9 @@ public final class ShardGroupCoordinator {
   }
 
   /**
-   * Deletes empty groups, and returns each group's result. Kafka's own method first looks for share
-   * groups, and logs an error for each group whose partition is not available.
+   * Deletes empty groups, and returns each group's result. Only share groups go through Kafka's own
+   * method, which deletes their state first but logs an error for each group whose partition is not
+   * available.
    */
   public CompletableFuture<List<DeletableGroupResult>> deleteGroups(
       RequestContext context, List<String> groupIds) {
@@ -216,7 +220,13 @@ public final class ShardGroupCoordinator {
                         .scheduleWriteOperation(
                             "delete-groups",
                             partitionOf(ids.get(0)),
-                            shard -> shard.deleteGroups(context, ids))
+                            shard ->
+                                shard.deleteGroups(
+                                    context,
+                                    ids.stream()
+                                        .filter(id -> !ShardInternals.isShareGroup(shard, id))
+                                        .toList()))
+                        .thenCompose(others -> deleteShareGroups(context, ids, others))
                         .exceptionally(
                             failure ->
                                 DeleteGroupsRequest.getErrorResultCollection(
@@ -229,6 +239,21 @@ public final class ShardGroupCoordinator {
                     .flatMap(part -> part.join().stream())
                     .map(DeletableGroupResult::duplicate)
                     .toList());
+  }
+
+  private CompletableFuture<DeletableGroupResultCollection> deleteShareGroups(
+      RequestContext context, List<String> groupIds, DeletableGroupResultCollection results) {
+    List<String> remaining = groupIds.stream().filter(id -> results.find(id) == null).toList();
+    if (remaining.isEmpty()) {
+      return CompletableFuture.completedFuture(results);
+    }
+    return service
+        .deleteGroups(context, remaining, BufferSupplier.NO_CACHING)
+        .thenApply(
+            shareGroups -> {
+              shareGroups.forEach(one -> results.add(one.duplicate()));
+              return results;
+            });
   }
 
   /** Deletes up to {@code maxOffsets} of a group, if the whole group could be deleted now. */
@@ -264,6 +289,13 @@ public final class ShardGroupCoordinator {
       TopicPartition partition, List<GroupCoordinatorShard.DeletedTopic> deleted) {
     if (!deleted.isEmpty()) {
       scheduleDeletion(partition, shard -> shard.onTopicsDeleted(deleted));
+    }
+  }
+
+  /** Schedules the removal of deleted topics from the share groups of one loaded partition. */
+  public void deleteSharePartitions(TopicPartition partition, Set<Uuid> topicIds) {
+    if (!topicIds.isEmpty()) {
+      scheduleDeletion(partition, shard -> shard.maybeCleanupShareGroupState(topicIds));
     }
   }
 

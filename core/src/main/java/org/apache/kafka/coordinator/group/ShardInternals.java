@@ -51,6 +51,15 @@ final class ShardInternals {
         .anyMatch(member -> selected.map(member.supportedProtocols()::find).isEmpty());
   }
 
+  static boolean isShareGroup(GroupCoordinatorShard shard, String groupId) {
+    try {
+      return ((GroupMetadataManager) GROUPS.get(shard)).group(groupId).type()
+          == Group.GroupType.SHARE;
+    } catch (GroupIdNotFoundException e) {
+      return false;
+    }
+  }
+
   /**
    * Returns tombstones for the group's offsets without applying them. Throws as DeleteGroups does
    * if the group may not be deleted.

@@ -1,4 +1,4 @@
-package dev.tidemark.transaction;
+package dev.tidemark.peer;
 
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.protocol.PeerConnection;
@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the queued items
  */
-final class BrokerQueues<T> implements MetadataListener {
+public final class BrokerQueues<T> implements MetadataListener {
   private static final long REQUEST_TIMEOUT_MS = 10_000;
   private static final int MAX_BATCH = 1_000;
 
   /** Turns a batch into a request, and its response into results. */
-  interface Codec<T> {
+  public interface Codec<T> {
     ApiMessage request(List<T> batch);
+
+    short version(ApiKeys api);
 
     /**
      * Handles the response to a batch. {@code response} is null if no response arrived; the request
@@ -41,22 +43,28 @@ final class BrokerQueues<T> implements MetadataListener {
 
     /** Two items with the same key never share a request. */
     Object key(T item);
+
+    /** Whether {@code item} may be in the request that starts with {@code first}. */
+    default boolean canShareRequest(T first, T item) {
+      return true;
+    }
   }
 
   private final InterBroker peers;
-  private final short version;
+  private final String clientId;
   private final Codec<T> codec;
   private final Map<Integer, Destination> destinations = new TreeMap<>();
   private boolean stopped;
 
-  BrokerQueues(InterBroker peers, short version, Codec<T> codec) {
+  /** {@code purpose} is the last part of the client id. */
+  public BrokerQueues(InterBroker peers, String purpose, Codec<T> codec) {
     this.peers = peers;
-    this.version = version;
+    this.clientId = "broker-" + peers.nodeId() + "-" + purpose;
     this.codec = codec;
     peers.view().addListener(this);
   }
 
-  void add(int brokerId, T item) {
+  public void add(int brokerId, T item) {
     Destination destination = destinations.computeIfAbsent(brokerId, Destination::new);
     destination.queued.add(item);
     if (!destination.busy) {
@@ -79,7 +87,7 @@ final class BrokerQueues<T> implements MetadataListener {
     }
   }
 
-  void stop() {
+  public void stop() {
     stopped = true;
     List.copyOf(destinations.values()).forEach(Destination::closeIfOutdated);
   }
@@ -125,13 +133,14 @@ final class BrokerQueues<T> implements MetadataListener {
       }
       if (connection == null) {
         connectedTo = to;
-        String clientId = "broker-" + peers.nodeId() + "-transactions";
+
         connection =
             new PeerConnection(
                 peers.dialer(), peers.shard().timers(), clientId, to.host(), to.port());
       }
       ApiMessage request = codec.request(inFlight);
-      connection.send(ApiKeys.forId(request.apiKey()), version, request, REQUEST_TIMEOUT_MS, this);
+      ApiKeys api = ApiKeys.forId(request.apiKey());
+      connection.send(api, codec.version(api), request, REQUEST_TIMEOUT_MS, this);
     }
 
     private List<T> takeBatch() {
@@ -139,7 +148,8 @@ final class BrokerQueues<T> implements MetadataListener {
       Set<Object> keys = new HashSet<>();
       for (Iterator<T> items = queued.iterator(); items.hasNext() && batch.size() < MAX_BATCH; ) {
         T item = items.next();
-        if (keys.add(codec.key(item))) {
+        if (keys.add(codec.key(item))
+            && (batch.isEmpty() || codec.canShareRequest(batch.get(0), item))) {
           batch.add(item);
           items.remove();
         }

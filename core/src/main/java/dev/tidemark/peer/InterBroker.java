@@ -1,4 +1,4 @@
-package dev.tidemark.transaction;
+package dev.tidemark.peer;
 
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;

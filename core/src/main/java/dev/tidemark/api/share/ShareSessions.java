@@ -1,0 +1,153 @@
+package dev.tidemark.api.share;
+
+import dev.tidemark.api.share.ShareSession.Member;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.share.SharePartitions;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ShareSessionLimitReachedException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A broker's share sessions. A session ends with its connection, which releases the member's
+ * records. All are on shard 0, so that a member's session on a new connection replaces its old one.
+ */
+public final class ShareSessions {
+  private static final int SESSION_BYTES = 512;
+  private static final int PARTITION_BYTES = 160;
+
+  /** Bounds the work of each ShareFetch request. */
+  private static final int MAX_PARTITIONS = 10_000;
+
+  private final ShardCalls<SharePartitions> shards;
+  private final MetadataView view;
+  private final int maxSessions;
+  private final long maxBytes;
+  private final Map<Member, ShareSession> sessions = new HashMap<>();
+  private final Map<String, Set<ShareSession>> byConnection = new HashMap<>();
+  private long usedBytes;
+
+  public ShareSessions(
+      ShardCalls<SharePartitions> shards, MetadataView view, int maxSessions, long maxBytes) {
+    this.shards = shards;
+    this.view = view;
+    this.maxSessions = maxSessions;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Replaces the member's session, whose locks stay. Throws if a limit is reached. */
+  ShareSession open(Member member, String connectionId, Set<PartitionId> partitions) {
+    ShareSession old = sessions.get(member);
+    if (old != null) {
+      remove(old);
+      old.partitions().stream()
+          .filter(one -> !partitions.contains(one))
+          .forEach(one -> leave(member, one, false));
+    }
+    try {
+      if (sessions.size() >= maxSessions) {
+        throw limitReached(
+            "The broker has %d share sessions. Raise group.share.max.share.sessions."
+                .formatted(maxSessions));
+      }
+      checkCapacity(partitions.size(), bytesOf(member, partitions.size()));
+    } catch (ShareSessionLimitReachedException e) {
+      if (old != null) {
+        old.partitions().forEach(one -> leave(member, one, false));
+      }
+      throw e;
+    }
+    ShareSession session = new ShareSession(member, connectionId);
+    partitions.forEach(session::add);
+    sessions.put(member, session);
+    byConnection.computeIfAbsent(connectionId, id -> new LinkedHashSet<>()).add(session);
+    usedBytes += bytesOf(member, partitions.size());
+    return session;
+  }
+
+  /** Throws if the member has no session. */
+  ShareSession get(Member member) {
+    ShareSession session = sessions.get(member);
+    if (session == null) {
+      throw Errors.SHARE_SESSION_NOT_FOUND.exception();
+    }
+    return session;
+  }
+
+  /** Adds partitions to a session. Throws if a limit is reached. */
+  void add(ShareSession session, Set<PartitionId> partitions) {
+    int added =
+        (int) partitions.stream().filter(one -> !session.partitions().contains(one)).count();
+    if (added > 0) {
+      checkCapacity(session.partitions().size() + added, (long) added * PARTITION_BYTES);
+      partitions.forEach(session::add);
+      usedBytes += (long) added * PARTITION_BYTES;
+    }
+  }
+
+  /** Removes a partition from a session. The member keeps its locks there. */
+  void forget(ShareSession session, PartitionId partition) {
+    if (isOpen(session) && session.partitions().remove(partition)) {
+      usedBytes -= PARTITION_BYTES;
+      leave(session.member(), partition, false);
+    }
+  }
+
+  private void checkCapacity(int partitions, long addedBytes) {
+    if (partitions > MAX_PARTITIONS) {
+      throw limitReached(
+          "A share session may have %d partitions. Use more consumers.".formatted(MAX_PARTITIONS));
+    }
+    if (usedBytes + addedBytes > maxBytes) {
+      throw limitReached(
+          "Share sessions take their whole share of the broker's heap. Stop some share consumers, or raise -Xmx in TIDEMARK_HEAP_OPTS.");
+    }
+  }
+
+  private static ShareSessionLimitReachedException limitReached(String message) {
+    return new ShareSessionLimitReachedException(message);
+  }
+
+  private static long bytesOf(Member member, int partitions) {
+    return SESSION_BYTES + 2L * member.group().length() + (long) partitions * PARTITION_BYTES;
+  }
+
+  /** Ends a session and releases its member's records. */
+  void close(ShareSession session) {
+    if (isOpen(session)) {
+      remove(session);
+      session.partitions().forEach(one -> leave(session.member(), one, true));
+    }
+  }
+
+  void onDisconnect(String connectionId) {
+    List.copyOf(byConnection.getOrDefault(connectionId, Set.of())).forEach(this::close);
+  }
+
+  private void remove(ShareSession session) {
+    if (sessions.remove(session.member(), session)) {
+      byConnection.computeIfPresent(
+          session.connectionId(), (id, all) -> all.remove(session) && all.isEmpty() ? null : all);
+      usedBytes -= bytesOf(session.member(), session.partitions().size());
+      session.replaceFetch(() -> {});
+    }
+  }
+
+  private void leave(Member member, PartitionId partition, boolean releases) {
+    TopicIdPartition id = partition.in(view.image());
+    if (id != null) { // otherwise its share partition has closed
+      shards.run(
+          shards.placement().ownerOf(id.topic(), id.partition()),
+          owner -> owner.leave(member.group(), member.id(), id, releases));
+    }
+  }
+
+  boolean isOpen(ShareSession session) {
+    return session.equals(sessions.get(session.member()));
+  }
+}

@@ -1,0 +1,318 @@
+package dev.tidemark.group;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.MetadataListener;
+import dev.tidemark.metadata.MetadataView;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData.InitializeStateData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.InitializeStateResult;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.ShareCoordinatorShard;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsDelta;
+import org.apache.kafka.server.share.SharePartitionKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs Kafka's share coordinator (KIP-932) on the data shard. It stores which records each share
+ * group has finished, for the partitions of {@code __share_group_state} that this broker leads.
+ */
+public final class ShareCoordination implements MetadataListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareCoordination.class);
+  private static final String TOPIC = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+
+  private final MetadataView view;
+
+  private final CoordinatorPartitions led;
+  private final CoordinatorRuntime<ShareCoordinatorShard, CoordinatorRecord> runtime;
+  private final ShareCoordinatorService service;
+  private boolean started;
+  private boolean stopped;
+
+  /**
+   * Loads many classes and touches none of the shard's state, so it should run in the background.
+   */
+  public ShareCoordination(
+      OffsetsPartitions partitions,
+      MetadataView view,
+      Shard shard,
+      int nodeId,
+      ShareCoordinatorConfig config,
+      ToIntFunction<String> maxMessageBytes) {
+    this.view = view;
+
+    this.led = new CoordinatorPartitions(TOPIC, nodeId, partitions, view, shard, maxMessageBytes);
+    Time time = new ShardTime(shard.clock());
+    ShardTimer timer = new ShardTimer(shard);
+    String prefix = "[ShareCoordinator id=" + nodeId + "] ";
+    ShareCoordinatorMetrics metrics = new ShareCoordinatorMetrics(new Metrics(time));
+    ShareCoordinatorRecordSerde serde = new ShareCoordinatorRecordSerde();
+    this.runtime =
+        new CoordinatorRuntime.Builder<ShareCoordinatorShard, CoordinatorRecord>()
+            .withTime(time)
+            .withTimer(timer)
+            .withLogPrefix(prefix)
+            .withLogContext(new LogContext(prefix))
+            .withEventProcessor(led.events())
+            .withPartitionWriter(led.writer())
+            .withLoader(led.newLoader(serde))
+            .withCoordinatorShardBuilderSupplier(() -> new ShareCoordinatorShard.Builder(config))
+            .withWriteTimeout(Duration.ofMillis(config.shareCoordinatorWriteTimeoutMs()))
+            .withCoordinatorRuntimeMetrics(new NoRuntimeMetrics())
+            .withCoordinatorMetrics(metrics)
+            .withSerializer(serde)
+            .withCompression(
+                Compression.of(config.shareCoordinatorStateTopicCompressionType()).build())
+            .withAppendLingerMs(config.shareCoordinatorAppendLingerMs())
+            .withExecutorService(new ShardExecutor(shard))
+            .withCachedBufferMaxBytesSupplier(config::shareCoordinatorCachedBufferMaxBytes)
+            .build();
+    this.service =
+        new ShareCoordinatorService(
+            new LogContext(prefix), config, runtime, metrics, time, timer, led.writer());
+  }
+
+  /** The coordinator reads the partition count only once, so it starts when its topic exists. */
+  private void startIfPossible() {
+    TopicImage topic = view.image().topics().getTopic(TOPIC);
+    if (started || stopped || topic == null) {
+      return;
+    }
+    started = true;
+    service.startup(topic.partitions()::size);
+    passOn(view.image());
+    led.start(new Running());
+    view.addListener(this);
+  }
+
+  /** Fails all pending requests, and rejects later ones. */
+  public void stop() {
+    stopped = true;
+    led.stop();
+    if (started) {
+      service.shutdown();
+    }
+  }
+
+  /** See {@link GroupCoordination#onOffline}. */
+  public void onOffline(String topic, int partition) {
+    led.onOffline(topic, partition);
+  }
+
+  /**
+   * Handles a request of one of the five share state APIs. The future may complete within a {@link
+   * Detour}.
+   */
+  public CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
+    startIfPossible();
+    // The coordinator never reads a request's context.
+    if (request instanceof WriteShareGroupStateRequestData write) {
+      return service.writeState(null, write);
+    } else if (request instanceof ReadShareGroupStateRequestData read) {
+      return service.readState(null, read);
+    } else if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
+      return service.readStateSummary(null, summary);
+    } else if (request instanceof DeleteShareGroupStateRequestData delete) {
+      return service.deleteState(null, delete);
+    }
+    return initialize((InitializeShareGroupStateRequestData) request);
+  }
+
+  private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
+      InitializeShareGroupStateRequestData request) {
+    if (!started
+        || stopped
+        || request.groupId().isEmpty()
+        || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty())) {
+      return service.initializeState(null, request); // returns Kafka's error
+    }
+    InitializeShareGroupStateResponseData response = new InitializeShareGroupStateResponseData();
+    CompletableFuture<?> all = CompletableFuture.completedFuture(response);
+    for (var topic : request.topics()) {
+      var ofTopic = new InitializeStateResult().setTopicId(topic.topicId());
+      response.results().add(ofTopic);
+      for (var partition : topic.partitions()) {
+        var result =
+            new InitializeShareGroupStateResponseData.PartitionResult()
+                .setPartition(partition.partition());
+        ofTopic.partitions().add(result);
+        all =
+            CompletableFuture.allOf(
+                all,
+                initialize(request.groupId(), topic.topicId(), partition)
+                    .thenAccept(
+                        error ->
+                            result
+                                .setErrorCode(error.error().code())
+                                .setErrorMessage(error.message())));
+      }
+    }
+    return all.thenApply(done -> response);
+  }
+
+  private CompletableFuture<ApiError> initialize(
+      String group, Uuid topicId, InitializeShareGroupStateRequestData.PartitionData partition) {
+    var one =
+        new InitializeShareGroupStateRequestData()
+            .setGroupId(group)
+            .setTopics(
+                List.of(
+                    new InitializeStateData()
+                        .setTopicId(topicId)
+                        .setPartitions(List.of(partition))));
+    int index =
+        service.partitionFor(SharePartitionKey.getInstance(group, topicId, partition.partition()));
+    return runtime
+        .<InitializeShareGroupStateResponseData>scheduleWriteOperation(
+            "initialize-share-group-state",
+            new TopicPartition(TOPIC, index),
+            shard ->
+                isLateCopy(shard, group, topicId, partition)
+                    ? new CoordinatorResult<>(
+                        List.of(),
+                        InitializeShareGroupStateResponse.toResponseData(
+                            topicId, partition.partition()))
+                    : shard.initializeState(one))
+        .handle(
+            (response, failure) -> {
+              if (failure != null) {
+                return CoordinatorOperationExceptionHelper.handleOperationException(
+                    "initialize-share-group-state", one, failure, ApiError::new, LOG);
+              }
+              var result = response.results().get(0).partitions().get(0);
+              return new ApiError(result.errorCode(), result.errorMessage());
+            });
+  }
+
+  /**
+   * Whether a group's first initialization arrives again after the partition has been used, as a
+   * request that timed out can. Kafka would discard the group's progress.
+   */
+  private static boolean isLateCopy(
+      ShareCoordinatorShard shard,
+      String group,
+      Uuid topicId,
+      InitializeShareGroupStateRequestData.PartitionData partition) {
+    var query =
+        new ReadShareGroupStateSummaryRequestData()
+            .setGroupId(group)
+            .setTopics(
+                List.of(
+                    new ReadStateSummaryData()
+                        .setTopicId(topicId)
+                        .setPartitions(
+                            List.of(
+                                new ReadShareGroupStateSummaryRequestData.PartitionData()
+                                    .setPartition(partition.partition())))));
+    var stored = shard.readStateSummary(query).response().results().get(0).partitions().get(0);
+    return partition.startOffset() < 0
+        && stored.errorCode() == Errors.NONE.code()
+        && stored.startOffset() >= 0
+        && stored.leaderEpoch() >= 0
+        && stored.stateEpoch() == partition.stateEpoch();
+  }
+
+  @Override
+  public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    TopicsDelta topics = delta.topicsDelta();
+    if (stopped || (topics == null && delta.featuresDelta() == null)) {
+      return;
+    }
+    passOn(image);
+    if (topics != null) {
+      led.applyLeadership(image);
+      led.onTopicsDeleted(topics);
+    }
+  }
+
+  /**
+   * Hides deletions from the coordinator, which would block the shard until it has applied them.
+   */
+  private void passOn(MetadataImage image) {
+    service.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
+  }
+
+  private final class Running implements CoordinatorPartitions.Coordinator {
+    @Override
+    public void onElection(int partition, int leaderEpoch) {
+      service.onElection(partition, leaderEpoch);
+    }
+
+    @Override
+    public void onResignation(int partition) {
+      service.onResignation(partition, OptionalInt.empty());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> probe(TopicPartition partition) {
+      return runtime.scheduleReadOperation("probe", partition, (shard, offset) -> true);
+    }
+
+    @Override
+    public void removeStale(TopicPartition partition, StaleOffsets stale) {
+      if (!stale.sharedTopics().isEmpty()) {
+        deleteState(partition, stale.sharedTopics());
+      }
+    }
+
+    @Override
+    public void onTopicsDeleted(TopicPartition partition, List<DeletedTopic> deleted) {
+      deleteState(partition, deleted.stream().map(DeletedTopic::id).collect(Collectors.toSet()));
+    }
+
+    private void deleteState(TopicPartition partition, Set<Uuid> topicIds) {
+      var unused =
+          runtime
+              .<Void>scheduleWriteOperation(
+                  "on-topics-deleted",
+                  partition,
+                  shard ->
+                      new CoordinatorResult<>(
+                          shard.maybeCleanupShareState(topicIds).records(), /* isAtomic= */ false))
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      LOG.warn(
+                          "State of deleted topics may stay in {} until it is loaded again: {}",
+                          partition,
+                          failure.getMessage());
+                    }
+                  });
+    }
+  }
+}

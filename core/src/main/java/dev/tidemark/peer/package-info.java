@@ -1,0 +1,5 @@
+/** Requests from a broker's coordinators to other brokers. */
+@NullMarked
+package dev.tidemark.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,150 @@
+package dev.tidemark.share;
+
+import dev.tidemark.api.AutoTopicCreation;
+import dev.tidemark.api.records.RecordAccess;
+import dev.tidemark.freshness.RecordResult;
+import dev.tidemark.peer.BrokerRequests;
+import dev.tidemark.peer.InterBroker;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes dead letters to their topic's leader, after Kafka's checks of the topic (KIP-1191). Owned
+ * by shard 0.
+ */
+final class DeadLetterTopics {
+  private static final String ENABLE = TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG;
+  private static final short VERSION = 12;
+  private static final short ACKS_ALL = -1;
+  private static final int TIMEOUT_MS = 5_000;
+
+  private final InterBroker peers;
+  private final RecordAccess local;
+  private final AutoTopicCreation creation;
+  private final GroupCoordinatorConfig config;
+  private final BrokerRequests requests;
+
+  DeadLetterTopics(
+      InterBroker peers,
+      RecordAccess local,
+      AutoTopicCreation creation,
+      GroupCoordinatorConfig config) {
+    this.peers = peers;
+    this.local = local;
+    this.creation = creation;
+    this.config = config;
+    this.requests = new BrokerRequests(peers, "shares", VERSION);
+  }
+
+  /** Makes one attempt to write a batch, which may be written even if it fails. */
+  void write(String topic, int sourcePartition, MemoryRecords batch, Consumer<ApiError> done) {
+    TopicImage known = peers.view().image().topics().getTopic(topic);
+    String problem = problemWith(topic, known != null);
+    if (problem != null) {
+      done.accept(new ApiError(Errors.INVALID_CONFIG, problem));
+    } else if (known == null) {
+      creation.create(
+          List.of(topic),
+          this::newTopic,
+          () -> done.accept(new ApiError(Errors.LEADER_NOT_AVAILABLE, creation.failureOf(topic))));
+    } else {
+      int partition = sourcePartition % known.partitions().size();
+      local.write(
+          topic,
+          partition,
+          batch.buffer(),
+          ACKS_ALL,
+          TIMEOUT_MS,
+          result -> {
+            if (result instanceof RecordResult.Redirect redirect) {
+              requests.send(
+                  redirect.leaderId(),
+                  request(topic, partition, batch),
+                  response -> done.accept(errorOf(response)));
+            } else {
+              done.accept(
+                  result instanceof RecordResult.Rejected rejected
+                      ? new ApiError(rejected.error(), rejected.message())
+                      : ApiError.NONE);
+            }
+          });
+    }
+  }
+
+  private @Nullable String problemWith(String topic, boolean exists) {
+    String prefix = config.errorsDLQTopicNamePrefix();
+    if (topic.startsWith("__") || !Topic.isValid(topic)) {
+      return "the name is not valid. Change the group's errors.deadletterqueue.topic.name";
+    }
+    if (prefix != null && !topic.startsWith(prefix)) {
+      return "the name must start with '%s' (errors.deadletterqueue.topic.name.prefix)"
+          .formatted(prefix);
+    }
+    if (!exists) {
+      return config.errorsDLQAutoCreateTopicsEnable()
+          ? null
+          : "the topic does not exist. Create it with " + ENABLE + "=true";
+    }
+    String enabled =
+        peers
+            .view()
+            .image()
+            .configs()
+            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+            .getOrDefault(ENABLE, "");
+    return Boolean.parseBoolean(enabled.trim()) ? null : "the topic needs " + ENABLE + "=true";
+  }
+
+  private CreatableTopic newTopic(String name) {
+    CreatableTopic topic = creation.defaultTopic(name);
+    topic.configs().add(new CreatableTopicConfig().setName(ENABLE).setValue("true"));
+    topic
+        .configs()
+        .add(
+            new CreatableTopicConfig()
+                .setName(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)
+                .setValue("CreateTime"));
+    return topic;
+  }
+
+  private static ProduceRequestData request(String topic, int partition, MemoryRecords batch) {
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName(topic)
+                .setPartitionData(
+                    List.of(new PartitionProduceData().setIndex(partition).setRecords(batch))));
+    return request;
+  }
+
+  private static ApiError errorOf(@Nullable ApiMessage response) {
+    if (!(response instanceof ProduceResponseData produced)) {
+      return new ApiError(Errors.NETWORK_EXCEPTION);
+    }
+    var result = produced.responses().iterator().next().partitionResponses().get(0);
+    return new ApiError(result.errorCode(), result.errorMessage());
+  }
+
+  void stop() {
+    requests.stop();
+  }
+}

@@ -1,0 +1,66 @@
+package dev.tidemark.share;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.shard.ShardCalls;
+import java.util.function.Consumer;
+import org.apache.kafka.server.share.persister.PartitionData;
+
+/**
+ * The events of one share partition. Each runs only while the partition is open, and closes it if
+ * it throws, since its state may then be half changed.
+ */
+final class PartitionEvents {
+  private final ShareContext context;
+  private final Consumer<Runnable> runner;
+
+  PartitionEvents(ShareContext context, Consumer<Runnable> runner) {
+    this.context = context;
+    this.runner = runner;
+  }
+
+  ShareContext context() {
+    return context;
+  }
+
+  void run(Runnable step) {
+    runner.accept(step);
+  }
+
+  /** A callback that passes its result to {@code step} in an event. */
+  <T> Consumer<T> callback(Consumer<T> step) {
+    return result -> run(() -> step.accept(result));
+  }
+
+  void fail(Throwable cause) {
+    run(
+        () -> {
+          throw new IllegalStateException("A share partition failed", cause);
+        });
+  }
+
+  void retry(int failures, Runnable step) {
+    context.shard().timers().schedule(Backoff.delayMs(failures), () -> run(step));
+  }
+
+  <R> void callServices(ShardCalls.Call<ShareServices, R> call, Consumer<R> done) {
+    context.services().call(0, call, callback(done), this::fail);
+  }
+
+  /** Repeats a call to the share coordinator until its result is final. */
+  void callState(StateCall call, Consumer<PartitionData> done) {
+    callState(call, 0, done);
+  }
+
+  private void callState(StateCall call, int failures, Consumer<PartitionData> done) {
+    this.<PartitionData>callServices(
+        (services, result) -> services.state().send(call, result),
+        result -> {
+          if (call.isRetriable(result, context.view().image())) {
+            Probe.SHARE_STATE_RETRIED.reached();
+            retry(failures, () -> callState(call, failures + 1, done));
+          } else {
+            done.accept(result);
+          }
+        });
+  }
+}

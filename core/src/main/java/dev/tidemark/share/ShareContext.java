@@ -1,0 +1,16 @@
+package dev.tidemark.share;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.shard.ShardCalls;
+
+/** What the share partitions of one data shard have in common. */
+public record ShareContext(
+    Shard shard,
+    MetadataView view,
+    Partitions partitions,
+    PartitionRouter router,
+    ShardCalls<ShareServices> services,
+    ShareStats stats) {}

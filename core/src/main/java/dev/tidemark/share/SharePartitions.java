@@ -1,0 +1,206 @@
+package dev.tidemark.share;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.replica.PartitionLeader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The share partitions that one data shard leads. Each exists while members use it or hold its
+ * locks.
+ */
+public final class SharePartitions {
+  private record Key(String group, TopicIdPartition partition) {}
+
+  private final ShareContext context;
+  private final Map<Key, LedSharePartition> open = new LinkedHashMap<>();
+
+  /**
+   * The result of one pass over a fetch's partitions.
+   *
+   * @param partitions only those with records or an error
+   * @param availableBytes what could be acquired, if the pass only counted
+   */
+  record Pass(Map<TopicIdPartition, PartitionData> partitions, long availableBytes) {}
+
+  public SharePartitions(ShareContext context) {
+    this.context = context;
+  }
+
+  /** Locks records, or with {@code onlyCounts} measures them. */
+  Pass acquire(Acquisition wanted, boolean onlyCounts) {
+    Map<TopicIdPartition, PartitionData> results = new LinkedHashMap<>();
+    Acquisition remaining = wanted;
+    long availableBytes = 0;
+    for (LedSharePartition partition : join(wanted, results)) {
+      availableBytes += onlyCounts ? partition.availableBytes() : 0;
+      PartitionData acquired =
+          onlyCounts || remaining.isSatisfied() ? null : partition.acquire(remaining);
+      if (acquired != null) {
+        results.put(partition.id(), acquired);
+        remaining = remaining.less(acquired);
+      }
+    }
+    return new Pass(results, availableBytes);
+  }
+
+  /** Returns the wanted partitions that are served here, and adds the others to {@code errors}. */
+  private List<LedSharePartition> join(
+      Acquisition wanted, Map<TopicIdPartition, PartitionData> errors) {
+    List<LedSharePartition> joined = new ArrayList<>(wanted.partitions().size());
+    for (TopicIdPartition id : wanted.partitions()) {
+      PartitionLeader leader = context.partitions().serving(id.topicId(), id.partition());
+      Key key = new Key(wanted.group(), id);
+      LedSharePartition partition = find(key);
+      ApiError error;
+      if (leader == null || leader.isStopped()) {
+        error = notServed(id);
+      } else if (partition != null) {
+        partition.join(wanted.member(), wanted.settings());
+        error = null;
+      } else if (context.stats().hasTooManyPartitions()) {
+        // One of the few errors after which a consumer keeps polling.
+        error =
+            new ApiError(
+                Errors.REPLICA_NOT_AVAILABLE,
+                "Share partitions take their whole share of the broker's heap. Stop some share consumers, or raise -Xmx in TIDEMARK_HEAP_OPTS.");
+      } else {
+        partition =
+            new LedSharePartition(
+                context, key.group, id, leader, wanted.settings(), () -> open.remove(key));
+        open.put(key, partition);
+        partition.join(wanted.member(), wanted.settings());
+        partition.load();
+        error = partition.failure();
+      }
+      if (error == null) {
+        joined.add(requireNonNull(partition));
+      } else {
+        errors.put(id, failed(error));
+      }
+    }
+    return joined;
+  }
+
+  private @Nullable LedSharePartition find(Key key) {
+    LedSharePartition partition = open.get(key);
+    return partition == null || partition.failure() != null ? null : partition;
+  }
+
+  private ApiError notServed(TopicIdPartition id) {
+    return new ApiError(context.partitions().missing(id.topicId(), id.partition(), -1));
+  }
+
+  static PartitionData failed(ApiError error) {
+    return new PartitionData()
+        .setErrorCode(error.error().code())
+        .setErrorMessage(error.messageWithFallback())
+        .setRecords(MemoryRecords.EMPTY);
+  }
+
+  /**
+   * Calls {@code done} with the errors, if any, once a partition has failed or more is available.
+   *
+   * @param seenBytes what was available before; with 0, any record ends the wait
+   * @return an action that cancels the wait
+   */
+  Runnable watch(
+      Acquisition wanted, long seenBytes, Consumer<Map<TopicIdPartition, PartitionData>> done) {
+    Map<TopicIdPartition, PartitionData> errors = new LinkedHashMap<>();
+    Watch watch = new Watch(join(wanted, errors), seenBytes, done);
+    if (errors.isEmpty()) {
+      watch.start();
+    } else {
+      done.accept(errors);
+    }
+    return watch::cancel;
+  }
+
+  private static final class Watch implements Consumer<LedSharePartition> {
+    private final List<LedSharePartition> partitions;
+    private final long seenBytes;
+    private final Consumer<Map<TopicIdPartition, PartitionData>> done;
+    private boolean ended;
+
+    Watch(
+        List<LedSharePartition> partitions,
+        long seenBytes,
+        Consumer<Map<TopicIdPartition, PartitionData>> done) {
+      this.partitions = partitions;
+      this.seenBytes = seenBytes;
+      this.done = done;
+    }
+
+    void start() {
+      partitions.forEach(partition -> partition.watch(this));
+      // A later event, so that a fetch that passes over aborted records does not recurse.
+      partitions.stream()
+          .filter(LedSharePartition::isReady)
+          .findFirst()
+          .ifPresent(LedSharePartition::wakeUp);
+    }
+
+    @Override
+    public void accept(LedSharePartition changed) {
+      ApiError error = changed.failure();
+      if (!ended
+          && (error != null
+              || seenBytes == 0
+              || partitions.stream().mapToLong(LedSharePartition::availableBytes).sum()
+                  != seenBytes)) {
+        cancel();
+        done.accept(error == null ? Map.of() : Map.of(changed.id(), failed(error)));
+      }
+    }
+
+    void cancel() {
+      ended = true;
+      partitions.forEach(partition -> partition.unwatch(this));
+    }
+  }
+
+  /** Calls {@code done} once the acknowledgements are stored, or have failed. */
+  public void acknowledge(
+      String group,
+      String member,
+      TopicIdPartition id,
+      List<ShareAcknowledgementBatch> batches,
+      Consumer<ApiError> done) {
+    LedSharePartition partition = find(new Key(group, id));
+    if (context.partitions().serving(id.topicId(), id.partition()) == null) {
+      done.accept(notServed(id));
+    } else if (partition == null) {
+      done.accept(new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION)); // as in Kafka
+    } else {
+      partition.acknowledge(member, batches, done);
+    }
+  }
+
+  /** Records that a member's session no longer has a partition, and may end its locks there. */
+  public void leave(String group, String member, TopicIdPartition id, boolean releases) {
+    LedSharePartition partition = find(new Key(group, id));
+    if (partition != null) {
+      partition.leave(member, releases);
+    }
+  }
+
+  /** Ends all locks of a group as if they had timed out. */
+  public void expireLocks(String group) {
+    for (LedSharePartition partition : List.copyOf(open.values())) {
+      if (partition.group().equals(group)) {
+        partition.expireLocksBefore(Long.MAX_VALUE);
+      }
+    }
+  }
+}

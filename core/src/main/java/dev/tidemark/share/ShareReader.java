@@ -1,0 +1,199 @@
+package dev.tidemark.share;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.Prefetch;
+import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.replica.PartitionLeader;
+import java.io.IOException;
+import java.util.List;
+import kafka.server.share.ShardSharePartition;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the records that a share partition delivers next, and locks them. */
+final class ShareReader {
+  /** Bounds the event that passes over aborted or missing records. */
+  private static final int MAX_STEPS = 4;
+
+  private final PartitionEvents events;
+  private final PartitionLeader leader;
+  private final ShardSharePartition state;
+  private final Runnable onLoaded;
+  private int prefetchRounds;
+  private boolean prefetching;
+
+  // The last read that yielded nothing. Repeating it would keep a waiting fetch busy.
+  private long fruitlessOffset = -1;
+  private long fruitlessEnd = -1;
+
+  /** {@code onLoaded} is called when a read no longer has to wait for the disk. */
+  ShareReader(
+      PartitionEvents events,
+      PartitionLeader leader,
+      ShardSharePartition state,
+      Runnable onLoaded) {
+    this.events = events;
+    this.leader = leader;
+    this.state = state;
+    this.onLoaded = onLoaded;
+  }
+
+  /** Makes the next {@link #acquire} read again, whatever the last one found. */
+  void onStateChanged() {
+    fruitlessOffset = -1;
+  }
+
+  private long endOffset(ShareSettings settings) {
+    return settings.readCommitted() ? leader.lastStableOffset() : leader.highWatermark();
+  }
+
+  /** The offset at which a read is worthwhile now, or -1. */
+  private long readableOffset(ShareSettings settings) {
+    long offset = prefetching ? -1 : state.nextOffset();
+    long end = endOffset(settings);
+    if (offset < 0 || offset >= end || (offset == fruitlessOffset && end == fruitlessEnd)) {
+      return -1;
+    }
+    // Every partition may have one batch in flight, so that none starves.
+    boolean addsToWindow = state.inFlightCount() > 0 && !state.isInFlight(offset);
+    return addsToWindow && events.context().stats().hasTooManyInFlight() ? -1 : offset;
+  }
+
+  boolean isReady(ShareSettings settings) {
+    return readableOffset(settings) >= 0;
+  }
+
+  long availableBytes(ShareSettings settings) {
+    long offset = readableOffset(settings);
+    try {
+      return offset < 0 ? 0 : Math.max(1, leader.log().bytesBetween(offset, endOffset(settings)));
+    } catch (IOException e) {
+      return Integer.MAX_VALUE; // ends the wait, and the read reports the error
+    }
+  }
+
+  /** Returns null if no record could be locked. */
+  @Nullable PartitionData acquire(Acquisition wanted)
+      throws IOException, LogOffsetOutOfRangeException {
+    for (int step = 0; step < MAX_STEPS; step++) {
+      long offset = readableOffset(wanted.settings());
+      long end = endOffset(wanted.settings());
+      if (offset < 0) {
+        return null;
+      }
+      if (offset < leader.log().logStartOffset()) {
+        Probe.SHARE_RECORDS_DELETED.reached();
+        state.skip(state.startOffset(), leader.log().logStartOffset());
+      } else if (startPrefetch(offset, wanted.maxBytes(), end)) {
+        return null;
+      } else {
+        PartitionData acquired = acquireAt(offset, end, wanted);
+        if (acquired != null) {
+          return acquired;
+        }
+      }
+      if (state.nextOffset() == offset) {
+        fruitlessOffset = wanted.mayExceed() ? offset : -1;
+        fruitlessEnd = end;
+        return null;
+      }
+    }
+    return null;
+  }
+
+  private boolean startPrefetch(long offset, int maxBytes, long end) {
+    if (prefetchRounds < Prefetch.MAX_ROUNDS) {
+      Prefetch prefetch =
+          Prefetch.plan(maxBytes, reads -> reads.add(leader.log(), offset, maxBytes, end));
+      if (!prefetch.isEmpty()) {
+        prefetchRounds++;
+        prefetching = true;
+        prefetch.start(
+            events.context().shard().background(),
+            () ->
+                events.run(
+                    () -> {
+                      prefetching = false;
+                      onLoaded.run();
+                    }));
+        return true;
+      }
+    }
+    prefetchRounds = 0;
+    return false;
+  }
+
+  private @Nullable PartitionData acquireAt(long offset, long end, Acquisition wanted)
+      throws IOException, LogOffsetOutOfRangeException {
+    boolean isShortOfHeap = events.context().stats().hasTooManyInFlight();
+    int maxRecords =
+        isShortOfHeap ? 1 : Math.min(wanted.maxRecords(), wanted.settings().maxLocks());
+    LogRead read = read(offset, maxRecords, end, wanted);
+    if (read.isEmpty()) {
+      return null;
+    }
+    MemoryRecords records =
+        MemoryRecords.readableRecords(VerifiedReads.batches(leader.log(), read));
+    List<AbortedTransaction> aborted =
+        wanted.settings().readCommitted() ? abortedIn(read) : List.of();
+    RecordBatch first = records.firstBatch();
+    if (first.baseOffset() > offset) {
+      state.skip(offset, first.baseOffset());
+    } else if (first.baseOffset() < state.startOffset() && state.startsAborted(records, aborted)) {
+      state.skip(state.startOffset(), first.nextOffset()); // Kafka's class would throw
+    }
+    if (state.nextOffset() != offset) {
+      return null;
+    }
+    PartitionData acquired =
+        state.acquire(
+            wanted.member(),
+            wanted.mode(),
+            wanted.batchSize(),
+            maxRecords,
+            offset,
+            records,
+            aborted);
+    if (acquired.acquiredRecords().isEmpty()) {
+      state.advance();
+      return null;
+    }
+    leader.countFetch(true, acquired.records().sizeInBytes());
+    return acquired;
+  }
+
+  /** Reads no further than the batch with the last wanted offset, since all of it is copied. */
+  private LogRead read(long offset, int maxRecords, long end, Acquisition wanted)
+      throws IOException, LogOffsetOutOfRangeException {
+    PartitionLog log = leader.log();
+    long limit = Math.min(end, offset + maxRecords);
+    if (limit < end) {
+      long below = nextOffsetOf(log.read(offset, wanted.maxBytes(), false, limit));
+      limit = below >= limit ? limit : nextOffsetOf(log.read(below, 1, true, end));
+    }
+    return log.read(offset, wanted.maxBytes(), wanted.mayExceed(), limit);
+  }
+
+  private static long nextOffsetOf(LogRead read) {
+    if (read.slice() != null) {
+      read.slice().release();
+    }
+    return read.nextOffset();
+  }
+
+  private List<AbortedTransaction> abortedIn(LogRead read) throws IOException {
+    return leader.log().abortedTransactions(read.startOffset(), read.nextOffset()).stream()
+        .map(
+            one ->
+                new AbortedTransaction()
+                    .setProducerId(one.producerId())
+                    .setFirstOffset(one.firstOffset()))
+        .toList();
+  }
+}

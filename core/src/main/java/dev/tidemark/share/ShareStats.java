@@ -1,0 +1,79 @@
+package dev.tidemark.share;
+
+import dev.tidemark.metrics.MetricVisitor;
+import java.util.List;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
+
+/** The measurements of one data shard's share partitions, and their limits on the heap. */
+public final class ShareStats {
+  private static final int PARTITION_BYTES = 4_096;
+
+  /** For an offset with a state and a lock of its own, which any offset in flight may get. */
+  private static final int OFFSET_BYTES = 200;
+
+  private static final List<String> NO_LABELS = List.of();
+
+  private final long maxPartitions;
+  private final long maxInFlight;
+  private final long[] acknowledged = new long[AcknowledgeType.values().length + 1];
+  private long partitions;
+  private long inFlight;
+  private long expiredLocks;
+  private long deadLetters;
+  private long droppedDeadLetters;
+
+  /** A third of {@code maxHeapBytes} is for partitions, and the rest for records in flight. */
+  public ShareStats(long maxHeapBytes) {
+    this.maxPartitions = maxHeapBytes / 3 / PARTITION_BYTES;
+    this.maxInFlight = maxHeapBytes / 3 * 2 / OFFSET_BYTES;
+  }
+
+  boolean hasTooManyPartitions() {
+    return partitions >= maxPartitions;
+  }
+
+  boolean hasTooManyInFlight() {
+    return inFlight >= maxInFlight;
+  }
+
+  void addPartitions(int change) {
+    partitions += change;
+  }
+
+  void addInFlight(long change) {
+    inFlight += change;
+  }
+
+  void countExpiredLocks(long count) {
+    expiredLocks += count;
+  }
+
+  void countDeadLetters(int count, boolean isWritten) {
+    deadLetters += isWritten ? count : 0;
+    droppedDeadLetters += isWritten ? 0 : count;
+  }
+
+  void countAcknowledged(List<ShareAcknowledgementBatch> batches) {
+    for (ShareAcknowledgementBatch batch : batches) {
+      List<Byte> types = batch.acknowledgeTypes();
+      long each = types.size() == 1 ? batch.lastOffset() - batch.firstOffset() + 1 : 1;
+      types.forEach(type -> acknowledged[type] += each);
+    }
+  }
+
+  public void visit(MetricVisitor visitor) {
+    visitor.gauge("tidemark_share_partitions", NO_LABELS, partitions);
+    visitor.gauge("kafka_server_sharepartitionmetrics_inflightmessagecount", NO_LABELS, inFlight);
+    visitor.counter("tidemark_share_expired_locks_total", NO_LABELS, expiredLocks);
+    visitor.counter("tidemark_share_dead_letters_total", List.of("result", "written"), deadLetters);
+    visitor.counter(
+        "tidemark_share_dead_letters_total", List.of("result", "dropped"), droppedDeadLetters);
+    for (AcknowledgeType type : AcknowledgeType.values()) {
+      visitor.counter(
+          "kafka_server_sharegroupmetrics_recordacknowledgements_total",
+          List.of("acktype", type.toString()),
+          acknowledged[type.id]);
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package dev.tidemark.share;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
+import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
+import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
+import org.apache.kafka.server.share.persister.InitializeShareGroupStateResult;
+import org.apache.kafka.server.share.persister.PartitionAllData;
+import org.apache.kafka.server.share.persister.PartitionData;
+import org.apache.kafka.server.share.persister.PartitionFactory;
+import org.apache.kafka.server.share.persister.Persister;
+import org.apache.kafka.server.share.persister.PersisterStateBatch;
+import org.apache.kafka.server.share.persister.ReadShareGroupStateParameters;
+import org.apache.kafka.server.share.persister.ReadShareGroupStateResult;
+import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryParameters;
+import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryResult;
+import org.apache.kafka.server.share.persister.TopicData;
+import org.apache.kafka.server.share.persister.WriteShareGroupStateParameters;
+import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the changes of one share partition. One write is in flight at a time and is repeated until
+ * its result is final; the changes that arrive meanwhile share the next one. So the stored state is
+ * always a prefix of the changes, and Kafka's class never has to roll one back.
+ */
+final class StateWriter implements Persister {
+  private final PartitionEvents events;
+  private final String group;
+  private final Uuid topicId;
+  private final PartitionAllData loaded;
+  private final Consumer<PartitionData> onRejected;
+  private List<PersisterStateBatch> changes = new ArrayList<>();
+  private @Nullable PartitionData latest;
+  private List<Runnable> afterQueued = new ArrayList<>();
+  private @Nullable List<Runnable> afterInFlight;
+
+  /** {@code onRejected} receives the result of a write that can never succeed. */
+  StateWriter(
+      PartitionEvents events,
+      String group,
+      Uuid topicId,
+      PartitionAllData loaded,
+      Consumer<PartitionData> onRejected) {
+    this.events = events;
+    this.group = group;
+    this.topicId = topicId;
+    this.loaded = loaded;
+    this.onRejected = onRejected;
+  }
+
+  @Override
+  public CompletableFuture<ReadShareGroupStateResult> readState(
+      ReadShareGroupStateParameters request) {
+    return CompletableFuture.completedFuture(
+        new ReadShareGroupStateResult.Builder()
+            .setTopicsData(List.of(new TopicData<>(topicId, List.of(loaded))))
+            .build());
+  }
+
+  /** Only queues the change; see {@link #flush}. */
+  @Override
+  public CompletableFuture<WriteShareGroupStateResult> writeState(
+      WriteShareGroupStateParameters request) {
+    PartitionData change =
+        (PartitionData) request.groupTopicPartitionData().topicsData().get(0).partitions().get(0);
+    latest = change;
+    change.stateBatches().forEach(this::add);
+    CompletableFuture<WriteShareGroupStateResult> future = new CompletableFuture<>();
+    afterQueued.add(
+        () ->
+            future.complete(
+                new WriteShareGroupStateResult.Builder()
+                    .setTopicsData(
+                        List.of(
+                            new TopicData<>(
+                                topicId,
+                                List.of(
+                                    PartitionFactory.newPartitionErrorData(
+                                        change.partition(), Errors.NONE.code(), null)))))
+                    .build()));
+    return future;
+  }
+
+  /** Joins neighbors, since a consumer's partial acknowledgement yields one batch per offset. */
+  private void add(PersisterStateBatch batch) {
+    PersisterStateBatch last = changes.isEmpty() ? null : changes.get(changes.size() - 1);
+    if (last != null
+        && last.lastOffset() + 1 == batch.firstOffset()
+        && last.deliveryState() == batch.deliveryState()
+        && last.deliveryCount() == batch.deliveryCount()) {
+      changes.set(
+          changes.size() - 1,
+          new PersisterStateBatch(
+              last.firstOffset(),
+              batch.lastOffset(),
+              batch.deliveryState(),
+              batch.deliveryCount()));
+    } else {
+      changes.add(batch);
+    }
+  }
+
+  /** Runs {@code action} once all changes so far are stored. */
+  void whenStored(Runnable action) {
+    if (latest != null) {
+      afterQueued.add(action);
+    } else if (afterInFlight != null) {
+      afterInFlight.add(action);
+    } else {
+      action.run();
+    }
+  }
+
+  boolean isIdle() {
+    return latest == null && afterInFlight == null;
+  }
+
+  /** Starts a write if there are changes and none is in flight. */
+  void flush() {
+    PartitionData last = latest;
+    if (last == null || afterInFlight != null) {
+      return;
+    }
+    PartitionData write =
+        new PartitionData(
+            last.partition(),
+            last.stateEpoch(),
+            last.startOffset(),
+            last.deliveryCompleteCount(),
+            Errors.NONE.code(),
+            null,
+            last.leaderEpoch(),
+            changes);
+    List<Runnable> waiting = afterQueued;
+    afterInFlight = waiting;
+    afterQueued = new ArrayList<>();
+    changes = new ArrayList<>();
+    latest = null;
+    events.callState(
+        new StateCall(StateCall.Api.WRITE, group, topicId, write),
+        result -> {
+          if (result.errorCode() == Errors.NONE.code()) {
+            afterInFlight = null;
+            waiting.forEach(Runnable::run);
+          } else {
+            onRejected.accept(result);
+          }
+        });
+  }
+
+  @Override
+  public CompletableFuture<InitializeShareGroupStateResult> initializeState(
+      InitializeShareGroupStateParameters request) {
+    throw notForLeaders();
+  }
+
+  @Override
+  public CompletableFuture<DeleteShareGroupStateResult> deleteState(
+      DeleteShareGroupStateParameters request) {
+    throw notForLeaders();
+  }
+
+  @Override
+  public CompletableFuture<ReadShareGroupStateSummaryResult> readSummary(
+      ReadShareGroupStateSummaryParameters request) {
+    throw notForLeaders();
+  }
+
+  private static UnsupportedOperationException notForLeaders() {
+    return new UnsupportedOperationException("Only the group coordinator makes this call");
+  }
+
+  @Override
+  public void stop() {}
+}

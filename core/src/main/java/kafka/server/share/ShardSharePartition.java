@@ -1,0 +1,288 @@
+package kafka.server.share;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
+import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
+import org.apache.kafka.server.share.fetch.InFlightBatch;
+import org.apache.kafka.server.share.fetch.InFlightState;
+import org.apache.kafka.server.share.fetch.ShareAcquiredRecords;
+import org.apache.kafka.server.share.metrics.SharePartitionMetrics;
+import org.apache.kafka.server.share.persister.Persister;
+import org.apache.kafka.server.storage.log.FetchIsolation;
+import org.apache.kafka.server.storage.log.FetchPartitionData;
+import org.apache.kafka.server.util.timer.Timer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Kafka's {@link SharePartition}, which keeps the locks and delivery counts of one share group in
+ * one partition, for use on a shard. This class is in Kafka's package because the constructor is
+ * package-private. Only code that needs such access belongs here.
+ *
+ * <p>Kafka moves the start offset only after a consumer's acknowledgement, and keeps at most a
+ * window of offsets in flight. So it stops for ever once aborted, compacted or deleted records, or
+ * those finished before a failover, fill that window. {@link #advance} and {@link #skip} prevent
+ * that, through private methods.
+ */
+@NullMarked
+public final class ShardSharePartition {
+  private static final MethodHandle BATCHES;
+  private static final MethodHandle ADVANCE;
+  private static final MethodHandle ARCHIVE_MISSING;
+  private static final MethodHandle MOVE_GAP;
+  private static final SharePartitionMetrics NO_METRICS;
+
+  static {
+    try {
+      var lookup = MethodHandles.privateLookupIn(SharePartition.class, MethodHandles.lookup());
+      BATCHES = lookup.findGetter(SharePartition.class, "cachedState", NavigableMap.class);
+      ADVANCE =
+          lookup.findVirtual(
+              SharePartition.class,
+              "maybeUpdateCachedStateAndOffsets",
+              MethodType.methodType(boolean.class));
+      ARCHIVE_MISSING =
+          lookup.findVirtual(
+              SharePartition.class,
+              "maybeArchiveStaleBatches",
+              MethodType.methodType(void.class, long.class, long.class));
+      MOVE_GAP =
+          lookup.findVirtual(
+              SharePartition.class,
+              "maybeUpdatePersisterGapWindowStartOffset",
+              MethodType.methodType(void.class, long.class));
+      NO_METRICS = NoPartitionMetrics.create();
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("This version of Kafka's SharePartition is not supported", e);
+    }
+  }
+
+  private final SharePartition partition;
+
+  /** The records in flight, by first offset. */
+  private final NavigableMap<Long, InFlightBatch> batches;
+
+  /**
+   * What a share partition calls. An exception from one of these would be lost in a future.
+   *
+   * @param persister must complete {@code readState} at once, with a start offset
+   * @param onAvailable called when records may have become available
+   */
+  public record Ports(
+      Time time,
+      Timer locks,
+      Persister persister,
+      ShareGroupConfigProvider configs,
+      ShareGroupDLQManager deadLetters,
+      Runnable onAvailable) {}
+
+  /** Throws if the stored state is invalid. */
+  @SuppressWarnings("unchecked") // the field's declared type
+  public ShardSharePartition(String groupId, TopicIdPartition id, int leaderEpoch, Ports ports) {
+    // The config provider has no use for defaults, and a start offset makes lookups unnecessary.
+    partition =
+        new SharePartition(
+            groupId,
+            id,
+            leaderEpoch,
+            0,
+            0,
+            0,
+            ports.locks,
+            ports.time,
+            ports.persister,
+            null,
+            key -> ports.onAvailable.run(),
+            ports.configs,
+            SharePartition.SharePartitionState.EMPTY,
+            null,
+            NO_METRICS,
+            () -> true,
+            ports.deadLetters);
+    batches = (NavigableMap<Long, InFlightBatch>) invoke(BATCHES);
+    Void unused = partition.maybeInitialize().getNow(null);
+  }
+
+  /** Loads the classes, which takes too long for a shard. */
+  public static void load() {
+    // The static initializer does the work.
+  }
+
+  private Object invoke(MethodHandle method, Object... arguments) {
+    try {
+      return method.bindTo(partition).invokeWithArguments(arguments);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** The first offset that the group has not finished. */
+  public long startOffset() {
+    return partition.startOffset();
+  }
+
+  /** Whether the offset has been delivered before, or comes before one that has. */
+  public boolean isInFlight(long offset) {
+    return !batches.isEmpty() && offset <= partition.endOffset();
+  }
+
+  /** The number of offsets from the start offset to the last delivered one. */
+  public long inFlightCount() {
+    return batches.isEmpty() ? 0 : partition.endOffset() - startOffset() + 1;
+  }
+
+  /** The first offset that may be delivered, or -1 while the window is full. */
+  public long nextOffset() {
+    return partition.canAcquireRecords() ? partition.nextFetchOffset() : -1;
+  }
+
+  /** Moves the start offset over finished records. */
+  public void advance() {
+    if (gapStart() >= 0) {
+      moveGapTo(gapStart());
+    }
+    if (partition.canMoveStartOffset()) {
+      Object unused = invoke(ADVANCE);
+    }
+  }
+
+  /**
+   * The start of the offsets that the stored state did not cover and that are still unread, or -1.
+   */
+  private long gapStart() {
+    SharePartition.GapWindow gap = partition.persisterReadResultGapWindow();
+    return gap == null || gap.endOffset() != partition.endOffset() ? -1 : gap.gapStartOffset();
+  }
+
+  private void moveGapTo(long offset) {
+    long uncovered = offset;
+    for (var batch = batchAt(uncovered); batch != null; batch = batchAt(uncovered)) {
+      uncovered = batch.lastOffset() + 1;
+    }
+    if (uncovered != gapStart()) {
+      Object unused = invoke(MOVE_GAP, uncovered);
+    }
+  }
+
+  private @Nullable InFlightBatch batchAt(long offset) {
+    var floor = batches.floorEntry(offset);
+    return floor == null || floor.getValue().lastOffset() < offset ? null : floor.getValue();
+  }
+
+  /** Finishes a range of offsets that have no record to deliver. Locked ones stay locked. */
+  public void skip(long fromOffset, long toOffsetExclusive) {
+    if (gapStart() >= 0 && gapStart() >= fromOffset && gapStart() < toOffsetExclusive) {
+      moveGapTo(toOffsetExclusive);
+    }
+    if (fromOffset > startOffset()) {
+      Object unused = invoke(ARCHIVE_MISSING, fromOffset, toOffsetExclusive);
+    } else if (toOffsetExclusive > startOffset()) {
+      moveStartTo(toOffsetExclusive);
+    }
+    advance();
+  }
+
+  private void moveStartTo(long offset) {
+    long start = offset;
+    Long nextBatch = batches.higherKey(offset);
+    if (batchAt(offset) == null
+        && nextBatch != null) { // Kafka cannot leave an offset between batches
+      start = gapStart() < 0 ? nextBatch : Math.max(offset, Math.min(nextBatch, gapStart()));
+    }
+    partition.updateCacheAndOffsets(start);
+    while (!batches.isEmpty() && batches.firstEntry().getValue().lastOffset() < start) {
+      InFlightBatch passed = batches.pollFirstEntry().getValue();
+      if (passed.offsetState() == null) {
+        passed.archiveBatch();
+      } else {
+        passed.offsetState().values().forEach(InFlightState::archive);
+      }
+    }
+  }
+
+  /** Whether the first of the batches belongs to an aborted transaction. */
+  public boolean startsAborted(MemoryRecords records, List<AbortedTransaction> aborted) {
+    return !aborted.isEmpty()
+        && !partition
+            .fetchAbortedTransactionRecordBatches(List.of(records.firstBatch()), aborted)
+            .isEmpty();
+  }
+
+  /**
+   * Locks records for a member.
+   *
+   * @param records read at {@code offset}, which is the {@link #nextOffset}
+   * @param aborted the transactions whose records are finished without being delivered
+   */
+  public ShareFetchResponseData.PartitionData acquire(
+      String memberId,
+      ShareAcquireMode mode,
+      int batchSize,
+      int maxRecords,
+      long offset,
+      MemoryRecords records,
+      List<AbortedTransaction> aborted) {
+    FetchPartitionData read =
+        new FetchPartitionData(
+            Errors.NONE,
+            -1,
+            -1,
+            records,
+            Optional.empty(),
+            OptionalLong.empty(),
+            Optional.of(aborted),
+            OptionalInt.empty(),
+            false);
+    ShareAcquiredRecords acquired =
+        partition.acquire(
+            memberId, mode, batchSize, maxRecords, offset, read, FetchIsolation.TXN_COMMITTED);
+    return new ShareFetchResponseData.PartitionData()
+        .setAcquiredRecords(acquired.acquiredRecords())
+        .setRecords(
+            acquired.acquiredRecords().isEmpty()
+                ? MemoryRecords.EMPTY
+                : ShareFetchUtils.maybeSliceFetchRecords(records, acquired));
+  }
+
+  /** Completes once the acknowledgements are stored. Either all take effect, or none. */
+  public CompletableFuture<Void> acknowledge(
+      String memberId, List<ShareAcknowledgementBatch> acks) {
+    long start = startOffset();
+    if (batches.floorKey(start) == null
+        && acks.stream().anyMatch(ack -> ack.firstOffset() < start && ack.lastOffset() >= start)) {
+      // Kafka would throw halfway, and leave the earlier batches unusable.
+      return CompletableFuture.failedFuture(
+          Errors.INVALID_RECORD_STATE.exception(
+              "Batch record not found. The request batch offsets are not found in the cache."));
+    }
+    return partition.acknowledge(memberId, acks);
+  }
+
+  /** Releases all records that a member has locked. */
+  public void release(String memberId) {
+    var unused = partition.releaseAcquiredRecords(memberId); // a failed write closes the partition
+  }
+
+  /** Stores the start offset and the number of finished records behind it. */
+  public void storeProgress() {
+    var unused = partition.writeShareGroupState(List.of()); // a failed write closes the partition
+  }
+}
