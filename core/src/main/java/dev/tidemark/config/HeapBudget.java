@@ -14,6 +14,7 @@ public record HeapBudget(long maxBytes) {
 
   private static final int HEAP_BYTES_PER_OPEN_LOG = 64 << 10;
   private static final int MIN_OPEN_LOGS = 2_000;
+  private static final int MIN_SHARE_BYTES = 512 << 10;
 
   /** Bounds the event that closes the files of idle logs. */
   private static final int MAX_OPEN_LOGS = 10_000;
@@ -24,7 +25,7 @@ public record HeapBudget(long maxBytes) {
 
   /** The limit on share sessions and on the state of records in flight, across all shards. */
   public long shareBytes() {
-    return maxBytes / 16;
+    return Math.max(MIN_SHARE_BYTES, maxBytes / 16);
   }
 
   public long transactionalIdBytes() {

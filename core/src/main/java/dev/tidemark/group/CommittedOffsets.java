@@ -1,12 +1,15 @@
 package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Join;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -18,6 +21,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.coordinator.group.Group;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 
 /**
@@ -29,11 +33,16 @@ public final class CommittedOffsets {
   private static final int MAX_GROUPS = 1_000;
   private static final int MAX_OFFSETS = 10_000;
 
+  /** A share group's lag comes from other brokers, for which a scrape waits this long. */
+  private static final long SHARE_WAIT_MS = 2_000;
+
   private final GroupCoordinator coordinator;
   private final Shard shard;
   private final Consumer<List<GroupStatus>> callback;
   private final List<GroupStatus> groups = new ArrayList<>();
+  private final List<ListedGroup> shareGroups = new ArrayList<>();
   private int offsetCount;
+  private boolean done;
 
   private CommittedOffsets(
       GroupCoordinator coordinator, Shard shard, Consumer<List<GroupStatus>> callback) {
@@ -72,10 +81,15 @@ public final class CommittedOffsets {
 
   private void fetchNext(Iterator<ListedGroup> remaining) {
     if (!remaining.hasNext() || offsetCount >= MAX_OFFSETS) {
-      callback.accept(groups);
+      addShareGroups();
       return;
     }
     ListedGroup group = remaining.next();
+    if (group.groupType().equals(Group.GroupType.SHARE.toString())) {
+      shareGroups.add(group);
+      shard.execute(() -> fetchNext(remaining));
+      return;
+    }
     OffsetFetchRequestGroup all =
         new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
     Detour.whenComplete(
@@ -89,8 +103,50 @@ public final class CommittedOffsets {
         });
   }
 
+  private void addShareGroups() {
+    if (!shareGroups.isEmpty()) {
+      shard.timers().schedule(SHARE_WAIT_MS, this::finish);
+    }
+    Join all = Join.of(shareGroups.size(), this::finish);
+    for (ListedGroup group : shareGroups) {
+      var request =
+          new DescribeShareGroupOffsetsRequestGroup().setGroupId(group.groupId()).setTopics(null);
+      Detour.whenComplete(
+          shard,
+          coordinator.describeShareGroupAllOffsets(
+              context(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS), request),
+          (response, failure) -> {
+            if (failure == null) {
+              add(
+                  group,
+                  response.topics().stream()
+                      .flatMap(
+                          topic ->
+                              topic.partitions().stream()
+                                  .filter(one -> one.lag() >= 0)
+                                  .map(
+                                      one ->
+                                          new GroupStatus.Offset(
+                                              topic.topicName(),
+                                              one.partitionIndex(),
+                                              one.startOffset(),
+                                              one.lag()))));
+            }
+            all.arrive();
+          });
+    }
+  }
+
+  private void finish() {
+    if (!done) {
+      done = true;
+      callback.accept(List.copyOf(groups));
+    }
+  }
+
   private void add(ListedGroup group, OffsetFetchResponseGroup response) {
-    List<GroupStatus.Offset> offsets =
+    add(
+        group,
         response.topics().stream()
             .flatMap(
                 topic ->
@@ -98,10 +154,12 @@ public final class CommittedOffsets {
                         .map(
                             one ->
                                 new GroupStatus.Offset(
-                                    topic.name(), one.partitionIndex(), one.committedOffset())))
-            .filter(one -> one.offset() >= 0)
-            .limit(MAX_OFFSETS - offsetCount)
-            .toList();
+                                    topic.name(), one.partitionIndex(), one.committedOffset()))));
+  }
+
+  private void add(ListedGroup group, Stream<GroupStatus.Offset> found) {
+    List<GroupStatus.Offset> offsets =
+        found.filter(one -> one.offset() >= 0).limit(MAX_OFFSETS - offsetCount).toList();
     offsetCount += offsets.size();
     groups.add(new GroupStatus(group.groupId(), group.groupState(), offsets));
   }

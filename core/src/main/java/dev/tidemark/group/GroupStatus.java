@@ -9,5 +9,10 @@ import java.util.List;
  */
 public record GroupStatus(String groupId, String state, List<Offset> offsets) {
   /** A committed offset: the next one that the group reads. */
-  public record Offset(String topic, int partition, long offset) {}
+  public record Offset(String topic, int partition, long offset, long shareLag) {
+    /** A committed offset. Only a share group's start offset comes with a lag. */
+    public Offset(String topic, int partition, long offset) {
+      this(topic, partition, offset, -1);
+    }
+  }
 }

@@ -24,9 +24,11 @@ public record GroupConfigs(
           type + ".assignment.interval.ms",
           coordinator.getOrDefault(type + ".min.assignment.interval.ms", "0"));
     }
+    Map<String, String> share = only(properties, ShareGroupConfig.CONFIG_DEF);
+    share.putAll(coordinator); // some of its limits depend on the coordinator's
     return new GroupConfigs(
         GroupCoordinatorConfig.fromProps(coordinator),
-        ShareGroupConfig.fromProps(only(properties, ShareGroupConfig.CONFIG_DEF)),
+        ShareGroupConfig.fromProps(share),
         new ShareCoordinatorConfig(
             new AbstractConfig(
                 ShareCoordinatorConfig.CONFIG_DEF,

@@ -23,7 +23,6 @@ import dev.tidemark.network.SaslListener;
 import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quota.ClientQuotas;
-import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -204,24 +203,6 @@ public final class Broker {
     if (shard < dataShards.all().size()) {
       dataShards.all().get(shard).monitor().failures().add(failure);
     }
-  }
-
-  /**
-   * Ends all locks of a share group as if they had timed out, and then runs {@code done}. Call on
-   * the data shard, once the broker has started.
-   */
-  public void expireShareLocks(String group, Runnable done) {
-    dataShards
-        .all()
-        .get(0)
-        .shards()
-        .<Boolean>gather(
-            (shard, expired) -> {
-              shard.sharePartitions().expireLocks(group);
-              expired.accept(true);
-            },
-            all -> done.run(),
-            ShardCalls::rethrow);
   }
 
   /** The metrics of one data shard. Use on that shard, once the node has started. */

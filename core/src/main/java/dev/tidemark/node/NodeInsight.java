@@ -7,6 +7,7 @@ import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -115,5 +116,22 @@ public final class NodeInsight {
   /** How many times periodic work has visited a partition. */
   public long maintenanceVisits() {
     return data.all().stream().mapToLong(shard -> shard.storage().maintenanceVisits()).sum();
+  }
+
+  /**
+   * Ends all locks of a share group as if they had timed out, and then runs {@code done}. For the
+   * testkit, on shard 0.
+   */
+  public void expireShareLocks(String group, Runnable done) {
+    data.all()
+        .get(0)
+        .shards()
+        .<Boolean>gather(
+            (shard, expired) -> {
+              shard.sharePartitions().expireLocks(group);
+              expired.accept(true);
+            },
+            all -> done.run(),
+            ShardCalls::rethrow);
   }
 }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
+import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
 /**
  * The timeouts of one share partition's locks. Kafka cancels a task without notice, so canceled
@@ -14,7 +15,8 @@ import org.apache.kafka.server.util.timer.TimerTask;
 final class LockTimer implements Timer {
   private static final int MIN_SWEEP_SIZE = 64;
 
-  private record Lock(long expiryMs, long sequence, TimerTask task) {}
+  /** Kafka counts a task without an entry as canceled. */
+  private record Lock(long expiryMs, long sequence, TimerTaskEntry entry) {}
 
   private final Clock clock;
   private final PriorityQueue<Lock> locks =
@@ -29,16 +31,17 @@ final class LockTimer implements Timer {
 
   @Override
   public void add(TimerTask task) {
-    locks.add(new Lock(clock.monotonicMs() + task.delayMs, added++, task));
+    long expiryMs = clock.monotonicMs() + task.delayMs;
+    locks.add(new Lock(expiryMs, added++, new TimerTaskEntry(task, expiryMs)));
     if (locks.size() >= sweepAt) {
-      locks.removeIf(lock -> lock.task.isCancelled());
+      locks.removeIf(lock -> lock.entry.cancelled());
       sweepAt = 2 * locks.size() + MIN_SWEEP_SIZE;
     }
   }
 
   /** When the next lock expires, on the monotonic clock; {@code Long.MAX_VALUE} without locks. */
   long nextExpiryMs() {
-    while (!locks.isEmpty() && locks.element().task.isCancelled()) {
+    while (!locks.isEmpty() && locks.element().entry.cancelled()) {
       locks.remove();
     }
     return locks.isEmpty() ? Long.MAX_VALUE : locks.element().expiryMs;
@@ -48,7 +51,7 @@ final class LockTimer implements Timer {
   long expireBefore(long timeMs) {
     long count = 0;
     while (nextExpiryMs() < timeMs) {
-      locks.remove().task.run();
+      locks.remove().entry.timerTask.run();
       count++;
     }
     return count;

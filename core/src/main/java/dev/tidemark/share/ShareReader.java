@@ -174,8 +174,8 @@ final class ShareReader {
     PartitionLog log = leader.log();
     long limit = Math.min(end, offset + maxRecords);
     if (limit < end) {
-      long below = nextOffsetOf(log.read(offset, wanted.maxBytes(), false, limit));
-      limit = below >= limit ? limit : nextOffsetOf(log.read(below, 1, true, end));
+      long reached = nextOffsetOf(log.read(offset, wanted.maxBytes(), false, limit));
+      limit = nextOffsetOf(log.read(Math.min(reached, limit - 1), 1, true, end));
     }
     return log.read(offset, wanted.maxBytes(), wanted.mayExceed(), limit);
   }

@@ -35,27 +35,6 @@ final class AbsentApis {
     all.put(
         "No client metrics plugin; Kafka also omits them without one",
         List.of(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, ApiKeys.PUSH_TELEMETRY));
-    all.put(
-        "No share groups",
-        List.of(
-            ApiKeys.SHARE_GROUP_HEARTBEAT,
-            ApiKeys.SHARE_GROUP_DESCRIBE,
-            ApiKeys.SHARE_FETCH,
-            ApiKeys.SHARE_ACKNOWLEDGE,
-            ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
-            ApiKeys.READ_SHARE_GROUP_STATE,
-            ApiKeys.WRITE_SHARE_GROUP_STATE,
-            ApiKeys.DELETE_SHARE_GROUP_STATE,
-            ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-            ApiKeys.DELETE_SHARE_GROUP_OFFSETS));
-    all.put(
-        "No Streams groups; Kafka Streams uses classic groups",
-        List.of(
-            ApiKeys.STREAMS_GROUP_HEARTBEAT,
-            ApiKeys.STREAMS_GROUP_DESCRIBE,
-            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE));
     return all;
   }
 }

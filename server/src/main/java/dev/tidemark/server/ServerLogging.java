@@ -42,6 +42,10 @@ public final class ServerLogging {
       // This class logs a stack trace for each JoinGroup with an unparsable subscription, which any
       // client can send.
       limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);
+      // It logs an error for each fenced write and each fetch of a group without state. The
+      // consumer gets that error.
+      limit("org.apache.kafka.coordinator.share.ShareCoordinatorShard", Level.OFF);
+      limit("kafka.server.share", Level.SEVERE); // it warns of each record's last delivery
       omitWarningTraces("org.apache.kafka.coordinator.group.GroupMetadataManager");
       limitLinkClients();
     }

@@ -60,6 +60,10 @@ public enum Feature {
 
   /** A peer sends the controllers invalid requests. */
   MISCONFIGURED_BROKER,
+  /** Share groups work through the main and the transactional topic, with dead-letter queues. */
+  SHARE_GROUPS,
+  /** Members of a Streams group share the tasks of a topology. */
+  STREAMS_GROUPS,
   /** A second cluster mirrors the topics, and takes one of them over in turns. */
   LINK;
 

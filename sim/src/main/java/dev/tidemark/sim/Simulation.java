@@ -81,6 +81,7 @@ public final class Simulation {
   private final RunParameters parameters;
   private final @Nullable TransactionSetup transactionSetup;
   private final TransactionHistory transactions;
+  private final GroupSetup groups;
   private final Coverage coverage = new Coverage();
   private @Nullable FaultMix mix;
   private @Nullable LinkSetup link;
@@ -157,6 +158,7 @@ public final class Simulation {
     this.transactionSetup =
         TransactionSetup.draw(
             cluster.randomness("transactions"), parameters.hasDefaults(), emphasis);
+    this.groups = new GroupSetup(cluster, parameters.hasDefaults(), layout.partitions());
     this.transactions = new TransactionHistory(violations);
     this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
@@ -177,6 +179,11 @@ public final class Simulation {
   /** Whether the seed has drawn transactional clients. */
   public boolean hasTransactions() {
     return transactionSetup != null;
+  }
+
+  /** Whether the seed has drawn share groups. */
+  public boolean hasShareGroups() {
+    return groups.hasShareGroups();
   }
 
   /** Whether the seed has drawn a second cluster. */
@@ -256,6 +263,9 @@ public final class Simulation {
         new ComparisonSetup(cluster, checks, parameters.hasDefaults() || !comparesReplicas);
     DrawnTopics drawn = new DrawnTopics(cluster, coverage, parameters.hasDefaults());
     nodeConfigs.putAll(drawn.nodeConfigs());
+    nodeConfigs.putAll(groups.nodeConfigs());
+    coverage.addIf(Feature.SHARE_GROUPS, groups.hasShareGroups());
+    coverage.addIf(Feature.STREAMS_GROUPS, groups.hasStreamsGroup());
     nodeConfigs.putAll(comparison.drawConfigs());
     if (!comparesReplicas) {
       nodeConfigs.put("tidemark.replica.compare.interval.ms", "0");
@@ -358,6 +368,7 @@ public final class Simulation {
       new LevelReader(
           cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, checks.reads());
     }
+    groups.start(TOPIC, transactional != null, checks, violations);
     Operator operator =
         coverage.addIf(Feature.OPERATOR, cluster.randomness("operator").chance(PERCENT_OPERATOR))
             ? new Operator(
@@ -379,6 +390,7 @@ public final class Simulation {
     }
     comparison.quiesce();
     drawn.quiesce();
+    groups.quiesce();
     if (transactional != null) {
       transactional.quiesce();
     }
@@ -397,6 +409,7 @@ public final class Simulation {
     if (transactional != null) {
       end.verify(transactional, transactions);
     }
+    groups.verify(end);
     comparison.verify(end);
     checks.checkWholeLogs(true);
     if (link != null) {

@@ -19,14 +19,17 @@ final class NotDrawn {
               "ApiVersions SaslHandshake SaslAuthenticate tidemark\\.(http|ssl|sasl)\\..*",
               "The simulated network has no TLS, SASL or HTTP, and its clients know the versions"),
           Map.entry(
-              "(Share|InitializeShare|ReadShare|WriteShare|DeleteShare|DescribeShare|AlterShare|Streams)\\w* \\w*DelegationToken \\w*Telemetry\\w* UnregisterController ControllerRegistration LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown",
+              "StreamsGroupTopologyDescriptionUpdate \\w*DelegationToken \\w*Telemetry\\w* UnregisterController ControllerRegistration LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown",
               "Tidemark does not serve it, or only rejects it"),
           Map.entry(
-              "Describe(Groups|Acls|Quorum) ListConfigResources",
+              "Describe(Groups|Acls|Quorum) (Share|Streams)GroupDescribe ListConfigResources",
               "It changes nothing, and no model predicts its response"),
           Map.entry(
               "JoinGroup SyncGroup Heartbeat LeaveGroup DeleteGroups OffsetDelete",
               "The only group uses the consumer protocol, and its model assumes that offsets stay"),
+          Map.entry(
+              "(Alter|Delete)ShareGroupOffsets DeleteShareGroupState",
+              "The model of a share group assumes that its state stays; ShareGroupTest covers them"),
           Map.entry("UpdateRaftVoter", "The checkers assume fixed nodes and addresses"),
           Map.entry("tidemark.leader.lease", "Off, it gives up a promise that is checked"),
           Map.entry(

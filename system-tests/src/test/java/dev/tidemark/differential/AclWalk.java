@@ -83,8 +83,13 @@ final class AclWalk implements AutoCloseable {
     all.put("listener.name.controller.plain.sasl.jaas.config", jaas);
     all.put("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER);
     all.put("super.users", "User:admin");
-    all.put("group.consumer.assignment.interval.ms", "0");
-    for (String topic : List.of("offsets.topic", "transaction.state.log")) {
+    for (String type : List.of("consumer", "share", "streams")) {
+      all.put("group." + type + ".assignment.interval.ms", "0");
+    }
+    all.put("group.streams.initial.rebalance.delay.ms", "0");
+    all.put("share.coordinator.state.topic.min.isr", "1");
+    for (String topic :
+        List.of("offsets.topic", "transaction.state.log", "share.coordinator.state.topic")) {
       all.put(topic + ".num.partitions", "1");
       all.put(topic + ".replication.factor", "1");
     }
@@ -136,6 +141,14 @@ final class AclWalk implements AutoCloseable {
           sendRequest(find("consumer-heartbeat.v1"), "admin");
           return sendRequest(find("consumer-describe.v1"), "admin").findValue("topicName") != null;
         });
+    Await.until(
+        "an assignment in group queue",
+        () -> {
+          sendRequest(find("share-heartbeat"), "admin");
+          return sendRequest(find("share-describe"), "admin").findValue("topicName") != null;
+        });
+    sendRequest(find("share-alter"), "admin");
+    sendRequest(find("streams-heartbeat.v1"), "admin");
   }
 
   private AclCase find(String name) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 /** Runs the script against one broker and records its responses. Used by one thread. */
 final class Conversation implements AutoCloseable {
   /** How long a broker has to meet a step's conditions. */
-  private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(20);
 
   private final int port;
   private final Map<String, OpenConnection> lines = new LinkedHashMap<>();

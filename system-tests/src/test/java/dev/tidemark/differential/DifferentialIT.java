@@ -28,17 +28,21 @@ class DifferentialIT {
 
   /** The server.properties that both brokers share. */
   private static final Map<String, String> SHARED =
-      Map.of(
-          "node.id", "1",
-          "transaction.state.log.num.partitions", "1",
-          "default.replication.factor", "1",
-          "offsets.topic.replication.factor", "1",
-          "offsets.topic.num.partitions", "1",
-          "group.initial.rebalance.delay.ms", "0",
-          "transaction.state.log.replication.factor", "1",
-          "transaction.state.log.min.isr", "1",
-          "share.coordinator.state.topic.replication.factor", "1",
-          "share.coordinator.state.topic.min.isr", "1");
+      Map.ofEntries(
+          Map.entry("group.share.assignment.interval.ms", "0"),
+          Map.entry("group.streams.assignment.interval.ms", "0"),
+          Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
+          Map.entry("share.coordinator.state.topic.num.partitions", "1"),
+          Map.entry("node.id", "1"),
+          Map.entry("transaction.state.log.num.partitions", "1"),
+          Map.entry("default.replication.factor", "1"),
+          Map.entry("offsets.topic.replication.factor", "1"),
+          Map.entry("offsets.topic.num.partitions", "1"),
+          Map.entry("group.initial.rebalance.delay.ms", "0"),
+          Map.entry("transaction.state.log.replication.factor", "1"),
+          Map.entry("transaction.state.log.min.isr", "1"),
+          Map.entry("share.coordinator.state.topic.replication.factor", "1"),
+          Map.entry("share.coordinator.state.topic.min.isr", "1"));
 
   @Test
   void everyResponseMatchesKafkasExceptForIntendedDifferences() throws Exception {

@@ -33,6 +33,7 @@ final class Masking {
       Set.of(
           "errorMessage",
           "batchIndexErrorMessage",
+          "acknowledgeErrorMessage",
           "host",
           "clientHost",
           "clientId",

@@ -59,7 +59,13 @@ class RollingUpgradeIT {
           for (NodeUnderTest node : cluster.nodes()) {
             upgrade(cluster, node, load);
           }
+          String queue =
+              "consume "
+                  + FaultRun.TOPIC
+                  + " --share-group workers --max-messages 1 --timeout-ms 30000";
+          assertThat(command(cluster, queue).exitCode()).isNotZero();
           command(cluster, "feature upgrade").requireSuccess();
+          assertThat(command(cluster, queue).requireSuccess().out()).isNotEmpty();
         });
   }
 

@@ -78,6 +78,16 @@ class ExactlyOnceIT {
 
   @Test
   void eachApplicationProcessesEveryRecordExactlyOnce() throws Exception {
+    run("classic");
+  }
+
+  @Test
+  @Tag("nightly")
+  void alsoWithAStreamsGroup() throws Exception {
+    run("streams");
+  }
+
+  private void run(String streamsProtocol) throws Exception {
     Needed.of(Files.exists(PYTHON), "the clients of .ci/install-tools");
     Path work = Installation.get().newDirectory("exactly-once");
     librdkafkaLog = work.resolve("librdkafka.log");
@@ -102,7 +112,11 @@ class ExactlyOnceIT {
                   new StringSerializer());
           var output = committedReader(servers);
           var counting =
-              new CountingStreams(Map.of("bootstrap.servers", servers), "input", "streams", work);
+              new CountingStreams(
+                  Map.of("bootstrap.servers", servers, "group.protocol", streamsProtocol),
+                  "input",
+                  "streams",
+                  work);
           var spring = new SpringCopier(servers, "input", "spring")) {
         writer = input;
         reader = output;

@@ -140,6 +140,8 @@ final class ClusterLayout {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("offsets.topic.num.partitions", "5");
     all.put("group.initial.rebalance.delay.ms", "0");
+    all.put("group.streams.initial.rebalance.delay.ms", "0");
+    all.put("share.coordinator.state.topic.num.partitions", "5");
     // A follower may see a new partition before its leader does, and would then back off for a
     // second.
     all.put("replica.fetch.backoff.ms", "10");

@@ -283,6 +283,11 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(view::traffic);
   }
 
+  /** Returns a handle for a share group, which need not exist yet. */
+  public ShareGroup shareGroup(String groupId) {
+    return new ShareGroup(this, nodes, view, groupId);
+  }
+
   /** Returns a handle for a consumer group, which need not exist yet. */
   public ConsumerGroup group(String groupId) {
     return new ConsumerGroup(this, view, groupId);

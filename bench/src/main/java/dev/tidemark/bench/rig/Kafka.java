@@ -81,11 +81,20 @@ public record Kafka(String classPath, Path logConfig) implements Product {
     String replicas = String.valueOf(spec.nodes());
     String minIsr = String.valueOf(Math.min(2, spec.nodes()));
     return Map.of(
-        "default.replication.factor", replicas,
-        "min.insync.replicas", minIsr,
-        "offsets.topic.replication.factor", replicas,
-        "transaction.state.log.replication.factor", replicas,
-        "transaction.state.log.min.isr", minIsr);
+        "default.replication.factor",
+        replicas,
+        "min.insync.replicas",
+        minIsr,
+        "offsets.topic.replication.factor",
+        replicas,
+        "transaction.state.log.replication.factor",
+        replicas,
+        "transaction.state.log.min.isr",
+        minIsr,
+        "share.coordinator.state.topic.replication.factor",
+        replicas,
+        "share.coordinator.state.topic.min.isr",
+        minIsr);
   }
 
   @Override

@@ -23,6 +23,7 @@ public final class Catalog {
           new Consume("consume", THREE),
           new SyncedWrites(),
           new Transactions(),
+          new ShareQueue(),
           new Freeze(),
           new Failover(),
           new Startup("startup-single", ONE),

@@ -130,6 +130,7 @@ public final class DevRun {
     configs.put("log.dirs", dir.toString());
     configs.put("tidemark.data.shards", "1");
     configs.put("group.initial.rebalance.delay.ms", "0");
+    configs.put("group.streams.initial.rebalance.delay.ms", "0");
     configs.put("tidemark.http.listener", HOST + ":" + httpPort);
     // The network cannot isolate a leader here, and a leader whose followers are held should not
     // resign.

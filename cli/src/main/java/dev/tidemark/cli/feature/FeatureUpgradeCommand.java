@@ -1,19 +1,24 @@
 package dev.tidemark.cli.feature;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.MetadataBootstrap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.server.common.ShareVersion;
+import org.apache.kafka.server.common.StreamsVersion;
 import picocli.CommandLine.Command;
 
 /** {@code tidemark feature upgrade}. */
 @Command(
     name = "upgrade",
     description =
-        "Raises tidemark.version to this release's level. Upgrade all brokers and controllers first.")
+        "Raises tidemark.version, share.version and streams.version to this release's levels. Upgrade all brokers and controllers first.")
 final class FeatureUpgradeCommand extends AdminCommand {
   @Override
   protected boolean needsController() {
@@ -22,10 +27,16 @@ final class FeatureUpgradeCommand extends AdminCommand {
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
-    String feature = MetadataBootstrap.TIDEMARK_FEATURE;
-    FeatureUpdate update =
-        new FeatureUpdate(MetadataBootstrap.TIDEMARK_LEVEL, FeatureUpdate.UpgradeType.UPGRADE);
-    await(admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all());
-    System.out.println(feature + " is at level " + update.maxVersionLevel() + ".");
+    Map<String, Short> levels = MetadataBootstrap.supportedFeatures();
+    for (String feature :
+        List.of(
+            MetadataBootstrap.TIDEMARK_FEATURE,
+            ShareVersion.FEATURE_NAME,
+            StreamsVersion.FEATURE_NAME)) {
+      FeatureUpdate update =
+          new FeatureUpdate(requireNonNull(levels.get(feature)), FeatureUpdate.UpgradeType.UPGRADE);
+      await(admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all());
+      System.out.println(feature + " is at level " + update.maxVersionLevel() + ".");
+    }
   }
 }

@@ -8,7 +8,8 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark group}. */
 @Command(
     name = "group",
-    description = "Lists, describes and deletes consumer groups, and resets their offsets.",
+    description =
+        "Lists, describes and deletes consumer, share and Streams groups, and resets their offsets.",
     subcommands = {
       GroupListCommand.class,
       GroupDescribeCommand.class,

@@ -14,10 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +26,8 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark group describe}, with the same columns as Kafka's own tool. */
 @Command(
     name = "describe",
-    description = "Prints a group's committed offset, lag and consumer for each partition.")
+    description =
+        "Prints a group's offset, lag and consumer for each partition. A share group's offset is its first unfinished record.")
 final class GroupDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -40,11 +39,8 @@ final class GroupDescribeCommand extends AdminCommand {
       TopicPartition partition,
       @Nullable Long current,
       @Nullable Long end,
-      @Nullable MemberDescription member) {
-
-    @Nullable Long lag() {
-      return current == null || end == null ? null : end - current;
-    }
+      @Nullable Long lag,
+      GroupView.@Nullable Member member) {
 
     Map<String, @Nullable Object> document() {
       Map<String, @Nullable Object> document = new LinkedHashMap<>();
@@ -52,8 +48,8 @@ final class GroupDescribeCommand extends AdminCommand {
       document.put("partition", partition.partition());
       document.put("currentOffset", current);
       document.put("logEndOffset", end);
-      document.put("lag", lag());
-      document.put("consumerId", member == null ? null : member.consumerId());
+      document.put("lag", lag);
+      document.put("consumerId", member == null ? null : member.id());
       document.put("host", member == null ? null : member.host());
       document.put("clientId", member == null ? null : member.clientId());
       return document;
@@ -62,13 +58,13 @@ final class GroupDescribeCommand extends AdminCommand {
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
-    ConsumerGroupDescription group = Groups.describe(admin, name);
+    GroupView group = GroupView.fetch(admin, name);
     List<Position> positions = positions(admin, group);
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("group", name);
     document.put("type", group.type().toString());
-    document.put("state", group.groupState().toString());
-    document.put("assignor", group.partitionAssignor());
+    document.put("state", group.state().toString());
+    document.put("assignor", group.assignor());
     document.put("members", group.members().size());
     document.put("partitions", positions.stream().map(Position::document).toList());
     if (Topics.areSomeHidden(bootstrap.calls())) {
@@ -77,7 +73,7 @@ final class GroupDescribeCommand extends AdminCommand {
     output.print(document, () -> printText(group, positions));
   }
 
-  private void printText(ConsumerGroupDescription group, List<Position> positions) {
+  private void printText(GroupView group, List<Position> positions) {
     if (group.members().isEmpty()) {
       System.err.println("Group " + name + " has no active members.");
     }
@@ -101,28 +97,39 @@ final class GroupDescribeCommand extends AdminCommand {
     table.print();
   }
 
-  private List<Position> positions(Admin admin, ConsumerGroupDescription group)
+  private List<Position> positions(Admin admin, GroupView group)
       throws CommandException, InterruptedException {
-    Map<TopicPartition, @Nullable MemberDescription> owners =
+    Map<TopicPartition, List<GroupView.Member>> owners =
         new TreeMap<>(
             Comparator.comparing(TopicPartition::topic)
                 .thenComparingInt(TopicPartition::partition));
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
-    committed.keySet().forEach(partition -> owners.put(partition, null));
-    for (MemberDescription member : group.members()) {
-      member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member));
+    group.offsets().keySet().forEach(partition -> owners.put(partition, new ArrayList<>()));
+    for (GroupView.Member member : group.members()) {
+      member
+          .partitions()
+          .forEach(
+              partition -> owners.computeIfAbsent(partition, key -> new ArrayList<>()).add(member));
     }
     List<Position> positions = new ArrayList<>();
-    for (Map.Entry<TopicPartition, @Nullable MemberDescription> owner : owners.entrySet()) {
-      TopicPartition partition = owner.getKey();
-      OffsetAndMetadata offset = committed.get(partition);
+    for (var owned : owners.entrySet()) {
+      TopicPartition partition = owned.getKey();
+      Long current = group.offsets().get(partition);
+      Long end = endOffset(admin, partition);
+      Long lag = current == null || end == null ? null : end - current;
+      if (group.type() == GroupType.SHARE) {
+        lag = group.shareLags().get(partition);
+      }
+      // Several members of a share group may read a partition; it still gets one row, so that lags
+      // add up.
       positions.add(
           new Position(
               partition,
-              offset == null ? null : offset.offset(),
-              endOffset(admin, partition),
-              owner.getValue()));
+              current,
+              end,
+              lag,
+              owned.getValue().stream()
+                  .min(Comparator.comparing(GroupView.Member::id))
+                  .orElse(null)));
     }
     return positions;
   }

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,6 +63,11 @@ final class GroupResetCommand extends AdminCommand {
       description = "Add this to each committed offset; a negative number goes back.")
   @Nullable Integer shift;
 
+  @Option(
+      names = "--share",
+      description = "Create the group as a share group if it does not exist.")
+  boolean share;
+
   @Option(names = "--dry-run", description = "Print the new offsets, and change nothing.")
   boolean dryRun;
 
@@ -87,6 +94,7 @@ final class GroupResetCommand extends AdminCommand {
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
+    share |= Groups.typeOf(admin, name) == GroupType.SHARE;
     List<Resolved> targets = targets(admin);
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     for (Resolved one : targets) {
@@ -112,8 +120,7 @@ final class GroupResetCommand extends AdminCommand {
     if (topic != null && shift == null) {
       return position.resolve(admin, Topics.partitions(admin, topic, partitions));
     }
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
+    Map<TopicPartition, Long> committed = currentOffsets(admin);
     List<TopicPartition> selected = new ArrayList<>();
     for (TopicPartition one :
         topic == null ? committed.keySet() : Topics.partitions(admin, topic, partitions)) {
@@ -134,10 +141,21 @@ final class GroupResetCommand extends AdminCommand {
     selected.sort(ClusterState.ORDER);
     List<Resolved> targets = new ArrayList<>();
     for (Resolved one : position.resolve(admin, selected)) {
-      OffsetAndMetadata before = committed.get(one.partition());
-      targets.add(shift == null || before == null ? one : one.at(before.offset() + shift));
+      Long before = committed.get(one.partition());
+      targets.add(shift == null || before == null ? one : one.at(before + shift));
     }
     return targets;
+  }
+
+  private Map<TopicPartition, Long> currentOffsets(Admin admin)
+      throws CommandException, InterruptedException {
+    if (!share) {
+      return Groups.committed(admin, name);
+    }
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    Groups.shareOffsets(admin, name)
+        .forEach((partition, info) -> starts.put(partition, info.startOffset()));
+    return starts;
   }
 
   private void printText(List<Resolved> targets) {
@@ -159,9 +177,15 @@ final class GroupResetCommand extends AdminCommand {
   private void commit(Admin admin, Map<TopicPartition, OffsetAndMetadata> offsets)
       throws CommandException, InterruptedException {
     try {
-      await(admin.alterConsumerGroupOffsets(name, offsets).all());
+      Map<TopicPartition, Long> starts = new HashMap<>();
+      offsets.forEach((partition, offset) -> starts.put(partition, offset.offset()));
+      await(
+          share
+              ? admin.alterShareGroupOffsets(name, starts).all()
+              : admin.alterConsumerGroupOffsets(name, offsets).all());
     } catch (CommandException e) {
-      if (e.getCause() instanceof UnknownMemberIdException) {
+      if (e.getCause() instanceof UnknownMemberIdException
+          || e.getCause() instanceof GroupNotEmptyException) {
         throw CommandException.failed(
             "group " + name + " has members; stop its consumers, then reset its offsets");
       }

@@ -108,6 +108,7 @@ final class LinkDescribeCommand extends AdminCommand {
                     + (age == null
                         ? "none copied yet; the link's user needs Describe on the groups."
                         : "as of " + age + " s ago."));
+            System.out.println("Share groups: not copied; see docs/links.md.");
           }
           Stream.concat(
                   state.partitions().stream()

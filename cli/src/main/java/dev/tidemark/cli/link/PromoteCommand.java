@@ -165,6 +165,12 @@ final class PromoteCommand extends TopicsCommand {
               .formatted(Phrases.firstAndCount(gone)));
     }
     Set<String> unused = requireIdleGroups(other, link.groups(), mirrors, allowActiveGroups);
+    List<String> shareGroups = other.offsets().shareGroups(".*");
+    if (!shareGroups.isEmpty()) {
+      System.err.printf(
+          "The state of share groups is not copied (%s). Before their consumers move, set their start offsets here with 'tidemark group reset-offsets --share'.%n",
+          Phrases.firstAndCount(shareGroups));
+    }
     Polling polling = new Polling(timeout);
     SourceFence fence = new SourceFence(other);
     List<TopicFacts> raised = new ArrayList<>();

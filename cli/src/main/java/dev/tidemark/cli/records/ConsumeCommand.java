@@ -17,6 +17,7 @@ import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -71,6 +72,12 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Nullable String group;
 
   @Option(
+      names = "--share-group",
+      paramLabel = "NAME",
+      description = "Read as a member of this share group, and accept each printed record.")
+  @Nullable String shareGroup;
+
+  @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
       description = "Read only this partition.")
@@ -95,6 +102,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException {
     validateArguments();
+    if (shareGroup != null) {
+      return readAsQueue(shareGroup);
+    }
     if (consistent.isRequested()) {
       return readConsistently();
     }
@@ -102,7 +112,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     CountDownLatch closed = new CountDownLatch(1);
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(configs, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      closeOnExit(consumer, closed);
+      closeOnExit(consumer::wakeup, closed);
       try (WaitNotice notice = WaitNotice.start(bootstrap.calls())) {
         subscribeOrAssign(consumer);
         printAll(consumer, new BufferedOutputStream(System.out), notice);
@@ -117,6 +127,42 @@ public final class ConsumeCommand implements Callable<Integer> {
       throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e), e);
     } catch (IOException e) {
       return ExitCodes.OK; // standard output was closed, as by '| head'
+    } finally {
+      closed.countDown();
+    }
+    return ExitCodes.OK;
+  }
+
+  private int readAsQueue(String name) throws CommandException {
+    if (group != null || partition != null || exitAtEnd || consistent.isRequested()) {
+      throw CommandException.usage(
+          "--share-group cannot be combined with --group, --partition, --exit-at-end or a consistency level");
+    }
+    if (start.fromBeginning || start.seeks()) {
+      throw CommandException.usage(
+          "all members of a share group have one position; set it with 'tidemark group reset-offsets NAME --share --topic TOPIC --to earliest'");
+    }
+    if (isolation != null) {
+      throw CommandException.usage(
+          "all members of a share group have one isolation level; set the group config share.isolation.level");
+    }
+    try (Admin admin = Admin.create(bootstrap.clientProperties())) {
+      List<TopicPartition> unused =
+          Topics.partitions(admin, topic, List.of()); // a share consumer would wait for the topic
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return ExitCodes.OK;
+    }
+    ShareGroupRead read = new ShareGroupRead(topic, lines, maxMessages, timeoutMs);
+    CountDownLatch closed = new CountDownLatch(1);
+    try (var consumer = read.newConsumer(name, clientConfigs());
+        WaitNotice notice = WaitNotice.start(bootstrap.calls())) {
+      closeOnExit(consumer::wakeup, closed);
+      read.printAll(consumer, notice);
+    } catch (WakeupException | IOException e) {
+      return ExitCodes.OK; // Ctrl-C, or standard output was closed
+    } catch (KafkaException e) {
+      throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e), e);
     } finally {
       closed.countDown();
     }
@@ -202,12 +248,12 @@ public final class ConsumeCommand implements Callable<Integer> {
    * Leaves the group on exit. Otherwise the member would keep its partitions until its session
    * expires.
    */
-  private static void closeOnExit(KafkaConsumer<byte[], byte[]> consumer, CountDownLatch closed) {
+  private static void closeOnExit(Runnable wakeUp, CountDownLatch closed) {
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
                 () -> {
-                  consumer.wakeup();
+                  wakeUp.run();
                   try {
                     boolean unused = closed.await(LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
                   } catch (InterruptedException e) {
@@ -279,7 +325,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   /** {@code out} writes to {@code System.out}, which does not throw by itself. */
-  private static void flush(OutputStream out) throws IOException {
+  static void flush(OutputStream out) throws IOException {
     out.flush();
     if (System.out.checkError()) {
       throw new IOException("standard output is closed");

@@ -48,7 +48,10 @@ public final class FindCoordinatorHandler implements RequestHandler {
       throw new InvalidRequestException("Share coordinators need version 6 of FindCoordinator.");
     }
     String topic = topicOf(data.keyType());
-    if (topic != null && mayCreate(topic)) {
+    boolean isNeeded =
+        data.keyType() != CoordinatorType.SHARE.id()
+            || data.coordinatorKeys().stream().anyMatch(key -> shareKey(key) != null);
+    if (topic != null && isNeeded && mayCreate(topic)) {
       creation.create(List.of(topic), () -> request.runContinuation(() -> respond(request, data)));
     } else {
       respond(request, data);
@@ -122,13 +125,9 @@ public final class FindCoordinatorHandler implements RequestHandler {
       return errorResult(
           key, Errors.INVALID_REQUEST, "There are no coordinators of type " + keyType);
     }
-    String placed = key;
-    if (keyType == CoordinatorType.SHARE.id()) {
-      try {
-        placed = SharePartitionKey.getInstance(key).asCoordinatorKey();
-      } catch (IllegalArgumentException e) {
-        return errorResult(key, Errors.INVALID_REQUEST, "The key must be group:topicId:partition.");
-      }
+    String placed = keyType == CoordinatorType.SHARE.id() ? shareKey(key) : key;
+    if (placed == null) {
+      return errorResult(key, Errors.INVALID_REQUEST, "The key must be group:topicId:partition.");
     }
     TopicImage topic = nodes.image().topics().getTopic(name);
     if (topic == null) {
@@ -149,6 +148,15 @@ public final class FindCoordinatorHandler implements RequestHandler {
         .setHost(node.host())
         .setPort(node.port())
         .setErrorMessage(Errors.NONE.message());
+  }
+
+  /** The canonical form of a share partition's key; null if it is invalid. */
+  private static @Nullable String shareKey(String key) {
+    try {
+      return SharePartitionKey.getInstance(key).asCoordinatorKey();
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
   }
 
   private static Coordinator errorResult(String key, Errors error, String message) {

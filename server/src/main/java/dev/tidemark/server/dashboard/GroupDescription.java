@@ -26,7 +26,8 @@ record GroupDescription(
     String state,
     String protocol,
     List<Member> members,
-    Map<TopicPartition, Long> committed) {
+    Map<TopicPartition, Long> committed,
+    Map<TopicPartition, Long> shareLags) {
   private static final int OFFSET_FETCH_VERSION = 8;
   private static final int CLASSIC_DESCRIBE_VERSION = 5;
   private static final int CONSUMER_DESCRIBE_VERSION = 0;
@@ -35,6 +36,19 @@ record GroupDescription(
   record Member(String id, String clientId, String host, List<TopicPartition> assignment) {}
 
   /** The topics in which the group has a committed offset or an assigned partition. */
+  /**
+   * Only a share group has lags of its own, since it may have finished records behind its start
+   * offset.
+   */
+  GroupDescription(
+      String id,
+      String state,
+      String protocol,
+      List<Member> members,
+      Map<TopicPartition, Long> committed) {
+    this(id, state, protocol, members, committed, Map.of());
+  }
+
   Stream<String> topics() {
     return Stream.concat(
             committed.keySet().stream(), members.stream().flatMap(one -> one.assignment().stream()))
@@ -63,6 +77,8 @@ record GroupDescription(
       }
       if (!notClassic.isEmpty()) {
         groups.addAll(consumerGroups(coordinator, notClassic, offsets));
+        groups.forEach(found -> notClassic.remove(found.id()));
+        groups.addAll(StreamsAndShareGroups.fetch(coordinator, notClassic, offsets));
       }
     }
     return groups;
@@ -143,7 +159,9 @@ record GroupDescription(
     Map<String, Map<TopicPartition, Long>> all = new HashMap<>();
     for (var group :
         ((OffsetFetchResponseData) coordinator.call(request, OFFSET_FETCH_VERSION)).groups()) {
-      BrokerCalls.check(group.errorCode());
+      if (group.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
+        BrokerCalls.check(group.errorCode());
+      }
       Map<TopicPartition, Long> offsets = new HashMap<>();
       for (var topic : group.topics()) {
         topic.partitions().stream()

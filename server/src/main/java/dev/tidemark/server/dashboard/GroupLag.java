@@ -59,17 +59,21 @@ final class GroupLag {
         .forEach(member -> member.assignment().forEach(one -> owners.put(one, member.id())));
     return topics(group).stream()
         .flatMap(layout::partitionsOf)
-        .map(one -> row(one, group.committed().get(one), owners.get(one)))
+        .map(one -> row(one, group, owners.get(one)))
         .toList();
   }
 
-  private Row row(TopicPartition partition, @Nullable Long committed, @Nullable String memberId) {
+  private Row row(TopicPartition partition, GroupDescription group, @Nullable String memberId) {
+    Long committed = group.committed().get(partition);
     Long start = startOffsets.get(partition);
     Long end = endOffsets.get(partition);
     Long lag =
         start == null || end == null
             ? null
             : Math.max(0, end - Objects.requireNonNullElse(committed, start));
+    if (group.protocol().equals("share")) {
+      lag = group.shareLags().get(partition);
+    }
     return new Row(partition.topic(), partition.partition(), committed, end, lag, memberId);
   }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,13 +34,23 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
  */
 public record GroupOffsets(Admin admin, String side) {
 
+  /** The share groups whose names match an RE2 pattern. A link does not copy their state. */
+  public List<String> shareGroups(String pattern) throws IOException, InterruptedException {
+    return list(pattern, true);
+  }
+
   /** The groups whose names match an RE2 pattern. Share groups have no committed offsets. */
   public List<String> groups(String pattern) throws IOException, InterruptedException {
+    return list(pattern, false);
+  }
+
+  private List<String> list(String pattern, boolean areShareGroups)
+      throws IOException, InterruptedException {
     if (pattern.isEmpty()) {
       return List.of();
     }
     return await("list the groups of " + side, admin.listGroups().all()).stream()
-        .filter(group -> group.type().orElse(GroupType.CLASSIC) != GroupType.SHARE)
+        .filter(group -> group.type().equals(Optional.of(GroupType.SHARE)) == areShareGroups)
         .map(GroupListing::groupId)
         .filter(LinkConfig.compile(pattern))
         .distinct()

@@ -111,6 +111,10 @@ public final class ReplicationMetrics {
       String groupLabel = shorten(group.groupId());
       for (GroupStatus.Offset committed : group.offsets()) {
         Labels labels = labels(committed.topic(), committed.partition()).add("group", groupLabel);
+        if (committed.shareLag() >= 0) {
+          scrape.gauge("tidemark_share_group_lag_offsets", labels, committed.shareLag());
+          continue;
+        }
         scrape.gauge("tidemark_group_committed_offset", labels, committed.offset());
         Long end = highWatermarks.get(new TopicPartition(committed.topic(), committed.partition()));
         if (end != null) {

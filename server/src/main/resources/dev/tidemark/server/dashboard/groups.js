@@ -55,6 +55,7 @@ function detail({ state, protocol, coordinator, lag, members, partitions }) {
     known(lag),
     memberId ? h("code", memberId) : "–",
   ]);
+  const position = protocol === "share" ? "#Start offset" : "#Committed";
   const clients = members.rows.map((one) => [h("code", one.id), one.clientId, one.host, number(one.partitions)]);
   return [
     h(
@@ -66,7 +67,7 @@ function detail({ state, protocol, coordinator, lag, members, partitions }) {
     ),
     card(
       "Lag per partition",
-      table(["Partition", "#Committed", "#High watermark", "#Lag", "Member"], lags, "No partitions to show."),
+      table(["Partition", position, "#High watermark", "#Lag", "Member"], lags, "No partitions to show."),
       pager(partitions, "partitions"),
     ),
     card(

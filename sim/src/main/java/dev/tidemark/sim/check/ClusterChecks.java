@@ -252,6 +252,11 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     return reads;
   }
 
+  /** The model of a partition that exists. */
+  CommittedLog committed(String topic, int partition) {
+    return modelOf(new LogId(topic, partition, image().topics().getTopic(topic).id())).committed;
+  }
+
   private PartitionModel modelOf(LogId id) {
     PartitionModel partitionModel = partitionModels.get(id);
     if (partitionModel == null) {

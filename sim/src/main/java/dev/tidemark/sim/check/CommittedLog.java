@@ -42,6 +42,7 @@ final class CommittedLog {
   private final Map<Long, List<CommittedBatch>> lost = new HashMap<>();
 
   private final Set<Long> forgedOffsets = new HashSet<>();
+  private final ShareSnapshots shareSnapshots = new ShareSnapshots();
   private Consumer<TransactionSpan> onMarker = span -> {};
   private boolean isCompacted;
   private long deleteRetentionMs = Long.MAX_VALUE;
@@ -90,6 +91,9 @@ final class CommittedLog {
           Invariant.LOG_MATCHING,
           "%s: %s have %s, unlike the topic's config"
               .formatted(id, CommittedBatch.describe(batch), batch.timestampType()));
+    }
+    if (id.topic().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME) && !batch.isControlBatch()) {
+      allowDeletionBelow(shareSnapshots.add(batch));
     }
     ControlRecordType marker = AbortFilter.markerType(batch);
     TransactionSpan span = null;

@@ -117,6 +117,22 @@ public enum Invariant {
   ABORTED_LIST,
   /** Consume-transform-produce commits one output for each input that its group has consumed. */
   EXACTLY_ONCE,
+  /**
+   * Within a leader epoch, no record goes to a second member while the first one's lock is live.
+   */
+  ONE_HOLDER,
+  /** A record whose accept or reject has succeeded is not delivered again. */
+  ACCEPTED_STAYS,
+  /** Each record is accepted, in the dead-letter queue, or deleted; dead letters have a cause. */
+  SHARE_COMPLETE,
+  /**
+   * A share group gets only committed records, and under read_committed no aborted or open ones.
+   */
+  SHARE_COMMITTED_ONLY,
+  /** A stored start offset never falls, and delivery counts rise within a leader epoch. */
+  SHARE_MONOTONIC,
+  /** A task of a Streams group moves only after its member has given it up or has expired. */
+  ONE_ACTIVE_TASK,
   /** A mirror commits only what its source has committed. */
   MIRROR_PREFIX,
   /** A mirror's leader epoch is above that of every batch in its log. */

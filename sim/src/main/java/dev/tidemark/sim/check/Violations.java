@@ -48,7 +48,7 @@ public final class Violations {
     return all;
   }
 
-  long nowMs() {
+  public long nowMs() {
     return nowMs.getAsLong();
   }
 }

@@ -302,4 +302,17 @@ final class ClusterClient {
       }
     }
   }
+
+  /** Whether the response that is being handled left its broker under the lease. */
+  boolean wasSentUnderLease() {
+    return network.departure().underLease();
+  }
+
+  /** Closes the connection to a node. No request may be in flight on it. */
+  void disconnect(int nodeId) {
+    PeerConnection connection = connections.remove(nodeId);
+    if (connection != null) {
+      connection.close();
+    }
+  }
 }

@@ -16,10 +16,9 @@ import javax.tools.ToolProvider;
  * @param files the changed files
  * @param scenarios the shipped scenarios that must each fail with the bug; if empty, the simulator
  *     must catch it
- * @param needsTransactions whether seeds without transactions can be skipped
+ * @param topic the name of its file, which says what a seed must draw to be worth running
  */
-record PlantedBug(
-    String name, List<ChangedFile> files, List<String> scenarios, boolean needsTransactions) {
+record PlantedBug(String name, List<ChangedFile> files, List<String> scenarios, String topic) {
 
   private static final String NAME = "# ";
   private static final String SOURCE = "in ";
@@ -54,7 +53,7 @@ record PlantedBug(
                 line.substring(NAME.length()),
                 new ArrayList<>(),
                 new ArrayList<>(),
-                file.endsWith("transactions.txt")));
+                file.getFileName().toString()));
       } else if (line.startsWith(SCENARIO)) {
         lastOf(bugs).scenarios.add(line.substring(SCENARIO.length()));
       } else if (line.startsWith(SOURCE) && line.endsWith(".java")) {

@@ -147,9 +147,7 @@ class PlantedBugsTest {
     for (String scenario : IS_UNAIDED ? List.<String>of() : bug.scenarios()) {
       outcomes.add(classes.play(scenario));
     }
-    return outcomes.isEmpty()
-        ? List.of(classes.run(SEEDS, bug.needsTransactions(), !IS_UNAIDED))
-        : outcomes;
+    return outcomes.isEmpty() ? List.of(classes.run(SEEDS, bug.topic(), !IS_UNAIDED)) : outcomes;
   }
 
   @Test

@@ -21,12 +21,12 @@ final class PlantedClasses extends ClassLoader {
   }
 
   /** Runs {@link PlantedRun} with these classes. */
-  String run(int seeds, boolean needsTransactions, boolean comparesReplicas)
+  String run(int seeds, String topic, boolean comparesReplicas)
       throws ReflectiveOperationException {
     Object run =
         loadClass(PlantedRun.class.getName())
-            .getConstructor(boolean.class, boolean.class)
-            .newInstance(needsTransactions, comparesReplicas);
+            .getConstructor(String.class, boolean.class)
+            .newInstance(topic, comparesReplicas);
     return String.valueOf(((IntFunction<?>) run).apply(seeds));
   }
 

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** Runs simulations until one violates a guarantee. Loaded with the classes of a planted bug. */
-public record PlantedRun(boolean needsTransactions, boolean comparesReplicas)
-    implements IntFunction<String> {
+public record PlantedRun(String topic, boolean comparesReplicas) implements IntFunction<String> {
   static final String CAUGHT = "caught by ";
 
   /** The runs that pass in {@code SimulationTest} without the bug. */
@@ -22,13 +21,19 @@ public record PlantedRun(boolean needsTransactions, boolean comparesReplicas)
   /** Runs seeds 1 to {@code last} and describes the outcome. */
   @Override
   public String apply(int last) {
+    boolean needsTransactions = topic.equals("transactions.txt");
+    boolean needsShareGroups = topic.equals("share.txt");
     for (int seed = 1; seed <= last; seed++) {
       Simulation simulation = simulation(seed, PLAN);
-      if (needsTransactions && !simulation.hasTransactions()) {
+      if ((needsTransactions && !simulation.hasTransactions())
+          || (needsShareGroups && !simulation.hasShareGroups())) {
         continue;
       }
       List<String> violations = simulation.run().violations();
-      if (violations.isEmpty() && !needsTransactions && seed % VOTERS_APART_EVERY == 0) {
+      if (violations.isEmpty()
+          && !needsTransactions
+          && !needsShareGroups
+          && seed % VOTERS_APART_EVERY == 0) {
         violations = simulation(seed / VOTERS_APART_EVERY, VOTERS_APART).run().violations();
       }
       if (!violations.isEmpty()) {

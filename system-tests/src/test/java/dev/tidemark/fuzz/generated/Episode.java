@@ -40,7 +40,7 @@ final class Episode {
 
   /** These wait as long as their own timeouts say, which may be weeks. */
   private static final Set<ApiKeys> MAY_WAIT =
-      Set.of(ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
+      Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
 
   /** Members are in memory before they are stored, up to max.message.bytes each. */
   private static final Set<ApiKeys> JOINS = Set.of(ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
@@ -100,7 +100,7 @@ final class Episode {
   }
 
   static boolean isAbsent(ApiKeys api) {
-    return api.name.matches(".*(Share|Streams|Telemetry|Delegation).*");
+    return api.name.matches(".*(Telemetry|Delegation).*");
   }
 
   int sent() {

@@ -112,7 +112,10 @@ final class Vocabulary {
       case "ResourceName", "ResourceNameFilter" ->
           resource == ConfigResource.Type.BROKER ? List.of("", "1") : TOPICS;
       case "Value" -> List.of(ConfigValues.value(config, fresh, random));
-      case "MemberId" -> List.of("", "", "m" + fresh);
+      case "MemberId" ->
+          field.isIn("Share", "Streams")
+              ? List.of("m-a", "m-a", "m" + fresh)
+              : List.of("", "", "m" + fresh);
       case "ClusterId" -> List.of(VirtualNode.CLUSTER_ID);
       case "ProtocolType" -> List.of("consumer", "connect");
       case "ServerAssignor" -> List.of("uniform", "range");
@@ -125,7 +128,8 @@ final class Vocabulary {
               ? List.of("CONTROLLER")
               : List.of("range", "range", "a");
       case "Path" -> node.logDirs();
-      case "Feature" -> List.of("metadata.version", "group.version", "tidemark.version");
+      case "Feature" ->
+          List.of("metadata.version", "group.version", "share.version", "tidemark.version");
       case "StatesFilter", "StateFilters", "TypesFilter" -> List.of("Empty", "Ongoing", "classic");
       default -> List.of("range", "range", "a");
     };
@@ -177,9 +181,13 @@ final class Vocabulary {
       case "Iterations" -> List.of(4_096);
       case "BrokerEpoch" -> List.of(node.brokerEpoch());
       case "Timestamp" -> List.of(-1, -2, -3, 0);
+      case "MaxRecords", "BatchSize" -> List.of(1, 500);
+      case "AcknowledgeTypes", "DeliveryState" -> List.of(0, 1, 2, 3, 4);
+      case "ShareSessionEpoch" -> List.of(-1, 0, 0, 0, 1, 1, 2);
       case "SessionEpoch", "MemberEpoch", "CurrentLeaderEpoch" -> List.of(-1, 0, 0, 1);
       case "GenerationIdOrMemberEpoch", "ProducerId", "ProducerEpoch" -> List.of(-1, -1, 0);
-      case "IsolationLevel", "KeyType", "ElectionType" -> List.of(0, 1);
+      case "KeyType" -> List.of(0, 1, 2);
+      case "IsolationLevel", "ElectionType", "ShareAcquireMode" -> List.of(0, 1);
       default -> List.of(0, 0, 1, 2);
     };
   }

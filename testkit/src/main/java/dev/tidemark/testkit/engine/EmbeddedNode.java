@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -410,7 +411,46 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void alterClusterConfig(String key, String value) throws IOException {
-    calls().alterClusterConfig(key, value);
+    calls().alterConfig(ConfigResource.Type.BROKER, "", key, value);
+  }
+
+  @Override
+  public void alterGroupConfig(String groupId, String key, String value) throws IOException {
+    calls().alterConfig(ConfigResource.Type.GROUP, groupId, key, value);
+  }
+
+  @Override
+  public boolean hasGroupConfig(String groupId, String key, String value)
+      throws IOException, InterruptedException {
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, groupId);
+    return process.query(
+        insight -> value.equals(insight.applied().configs().configMapForResource(group).get(key)));
+  }
+
+  @Override
+  public void expireShareLocks(String groupId) throws IOException, InterruptedException {
+    CountDownLatch done = new CountDownLatch(1);
+    await(
+        process.query(
+            insight -> {
+              insight.expireShareLocks(groupId, done::countDown);
+              return done;
+            }));
+  }
+
+  @Override
+  public int shareCoordinator(String groupId, String topic, int partition)
+      throws IOException, InterruptedException {
+    Optional<TopicImage> known =
+        process.query(insight -> Optional.ofNullable(insight.applied().topics().getTopic(topic)));
+    return known.isEmpty()
+        ? -1
+        : new GroupCalls(calls()).shareCoordinator(groupId, known.get().id(), partition);
+  }
+
+  @Override
+  public long shareLag(String groupId, String topic, int partition) throws IOException {
+    return new GroupCalls(calls()).shareLag(groupId, topic, partition);
   }
 
   @Override

@@ -5,12 +5,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
@@ -19,6 +26,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /** Sends group requests to one broker, for both the classic and the consumer protocol (KIP-848). */
@@ -185,5 +193,39 @@ final class GroupCalls {
     for (var member : response.members()) {
       NodeCalls.require(failure, member.errorCode(), null);
     }
+  }
+
+  int shareCoordinator(String groupId, Uuid topicId, int partition) throws IOException {
+    var request =
+        new FindCoordinatorRequestData()
+            .setKeyType(CoordinatorType.SHARE.id())
+            .setCoordinatorKeys(List.of(groupId + ":" + topicId + ":" + partition));
+    return ((FindCoordinatorResponseData) calls.send(ApiKeys.FIND_COORDINATOR, (short) 6, request))
+        .coordinators()
+        .get(0)
+        .nodeId();
+  }
+
+  /** Returns -1 if the lag is not known. */
+  long shareLag(String groupId, String topic, int partition) throws IOException {
+    var wanted =
+        new DescribeShareGroupOffsetsRequestTopic()
+            .setTopicName(topic)
+            .setPartitions(List.of(partition));
+    var request =
+        new DescribeShareGroupOffsetsRequestData()
+            .setGroups(
+                List.of(
+                    new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(groupId)
+                        .setTopics(List.of(wanted))));
+    var response =
+        (DescribeShareGroupOffsetsResponseData)
+            calls.send(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, (short) 1, request);
+    return response.groups().get(0).topics().stream()
+        .flatMap(one -> one.partitions().stream())
+        .mapToLong(one -> one.lag())
+        .findFirst()
+        .orElse(-1);
   }
 }

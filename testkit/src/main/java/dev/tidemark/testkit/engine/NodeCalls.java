@@ -68,8 +68,9 @@ final class NodeCalls {
     alter(request, 1, name -> "topic " + name + " cannot be promoted");
   }
 
-  void alterClusterConfig(String key, String value) throws IOException {
-    var request = AdminRequests.alterConfig(ConfigResource.Type.BROKER, "", key, value);
+  void alterConfig(ConfigResource.Type type, String name, String key, String value)
+      throws IOException {
+    var request = AdminRequests.alterConfig(type, name, key, value);
     alter(request, 1, cluster -> key + "=" + value + " was rejected");
   }
 

@@ -162,6 +162,22 @@ public interface EngineNode {
   /** Sets a config for all brokers. */
   void alterClusterConfig(String key, String value) throws IOException;
 
+  void alterGroupConfig(String groupId, String key, String value) throws IOException;
+
+  /** Whether this broker has applied a group's config. */
+  boolean hasGroupConfig(String groupId, String key, String value)
+      throws IOException, InterruptedException;
+
+  /** Ends a share group's locks in the partitions that this broker leads. */
+  void expireShareLocks(String groupId) throws IOException, InterruptedException;
+
+  /** The broker that stores a share group's progress in a partition; -1 if there is none. */
+  int shareCoordinator(String groupId, String topic, int partition)
+      throws IOException, InterruptedException;
+
+  /** A share group's lag, from its group coordinator; -1 if it is not known. */
+  long shareLag(String groupId, String topic, int partition) throws IOException;
+
   /** Drops this broker's lost tails. */
   void dropLostTails() throws IOException;
 

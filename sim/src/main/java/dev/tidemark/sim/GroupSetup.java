@@ -1,0 +1,225 @@
+package dev.tidemark.sim;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.sim.check.ClusterChecks;
+import dev.tidemark.sim.check.Invariant;
+import dev.tidemark.sim.check.ShareHistory;
+import dev.tidemark.sim.check.TaskHistory;
+import dev.tidemark.sim.check.TransactionHistory;
+import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.load.ShareWorker;
+import dev.tidemark.sim.load.StreamsMember;
+import dev.tidemark.sim.load.TopicChanges;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** The share groups and the Streams group of a run, if the seed draws them. */
+final class GroupSetup {
+  private static final int PERCENT_SHARE_GROUPS = 25;
+  private static final int PERCENT_STREAMS_GROUP = 15;
+  private static final int DEFAULT_LOCK_MS = 30_000;
+  private static final int DEFAULT_DELIVERY_LIMIT = 5;
+
+  /** More would exceed the limit on share partitions that the smallest heaps set. */
+  private static final int MAX_PARTITIONS = 5;
+
+  private final SimulatedCluster cluster;
+  private final SeededRandomness randomness;
+  private final boolean hasDefaults;
+  private final boolean hasShareGroups;
+  private final boolean hasStreamsGroup;
+  private final int partitions;
+  private final List<ShareHistory> histories = new ArrayList<>();
+  private final List<Runnable> quiescers = new ArrayList<>();
+  private @Nullable TaskHistory tasks;
+
+  GroupSetup(SimulatedCluster cluster, boolean hasDefaults, int partitions) {
+    this.cluster = cluster;
+    this.randomness = cluster.randomness("groups");
+    this.hasDefaults = hasDefaults;
+    this.partitions = partitions;
+    this.hasShareGroups = randomness.chance(PERCENT_SHARE_GROUPS) && partitions <= MAX_PARTITIONS;
+    this.hasStreamsGroup = randomness.chance(PERCENT_STREAMS_GROUP);
+  }
+
+  boolean hasShareGroups() {
+    return hasShareGroups;
+  }
+
+  boolean hasStreamsGroup() {
+    return hasStreamsGroup;
+  }
+
+  Map<String, String> nodeConfigs() {
+    Map<String, String> configs = new TreeMap<>();
+    if (hasShareGroups) {
+      configs.put("errors.deadletterqueue.auto.create.topics.enable", "true");
+      configs.put("share.coordinator.state.topic.num.partitions", "2");
+    }
+    if (hasShareGroups && !hasDefaults) {
+      configs.put("group.share.min.record.lock.duration.ms", "1000");
+      configs.put("group.share.initialize.retry.interval.ms", "5000");
+      configs.put(
+          "share.coordinator.snapshot.update.records.per.snapshot",
+          String.valueOf(randomness.nextInt(50)));
+      configs.put(
+          "share.coordinator.state.topic.prune.interval.ms",
+          String.valueOf(1_000 + randomness.nextInt(10_000)));
+      configs.put(
+          "share.coordinator.cold.partition.snapshot.interval.ms",
+          String.valueOf(1_000 + randomness.nextInt(10_000)));
+    }
+    if (hasStreamsGroup && !hasDefaults) {
+      configs.put("group.streams.min.session.timeout.ms", "6000");
+      configs.put("group.streams.session.timeout.ms", "6000");
+    }
+    return configs;
+  }
+
+  void start(String topic, boolean hasTransactions, ClusterChecks checks, Violations violations) {
+    if (hasShareGroups) {
+      if (!hasDefaults && randomness.chance(50)) {
+        createStateTopic();
+      }
+      startShareGroup(draw("crew", topic, partitions, false), checks, violations);
+      if (hasTransactions) {
+        startShareGroup(
+            draw(
+                "clerks",
+                TransactionHistory.TOPIC,
+                TransactionHistory.PARTITIONS,
+                randomness.chance(80)),
+            checks,
+            violations);
+      }
+    }
+    if (hasStreamsGroup) {
+      tasks = new TaskHistory(violations);
+      for (int i = 0; i < 3; i++) {
+        quiescers.add(new StreamsMember(cluster, "miller-" + i, topic, tasks, violations)::quiesce);
+      }
+    }
+  }
+
+  /** With short segments, which pruning deletes, and with reassignments. */
+  private void createStateTopic() {
+    String name = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+    cluster.requireTopic(
+        name,
+        1,
+        3,
+        Map.of(
+            "cleanup.policy",
+            "delete",
+            "retention.ms",
+            "-1",
+            "retention.bytes",
+            "-1",
+            "internal.segment.bytes",
+            "20000"));
+    quiescers.add(
+        new TopicChanges(cluster, name, List.of(0), List.of(TopicChanges.Change.REASSIGN))::stop);
+  }
+
+  private ShareHistory.Group draw(String id, String topic, int count, boolean readCommitted) {
+    return new ShareHistory.Group(
+        id,
+        topic,
+        count,
+        hasDefaults ? DEFAULT_LOCK_MS : 1_000 + randomness.nextInt(4_000),
+        hasDefaults ? DEFAULT_DELIVERY_LIMIT : 2 + randomness.nextInt(5),
+        readCommitted);
+  }
+
+  private void startShareGroup(
+      ShareHistory.Group group, ClusterChecks checks, Violations violations) {
+    Map<String, Object> configs = new TreeMap<>();
+    configs.put("share.auto.offset.reset", "earliest");
+    configs.put(
+        "share.isolation.level", group.readCommitted() ? "read_committed" : "read_uncommitted");
+    configs.put("share.record.lock.duration.ms", group.lockMs());
+    configs.put("share.delivery.count.limit", group.deliveryLimit());
+    configs.put(
+        "share.partition.max.record.locks", hasDefaults || randomness.chance(50) ? 2_000 : 100);
+    configs.put("errors.deadletterqueue.topic.name", group.deadLetterTopic());
+    configs.put("errors.deadletterqueue.copy.record.enable", randomness.chance(50));
+    var resource =
+        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.GROUP.id())
+            .setResourceName(group.id());
+    configs.forEach(
+        (key, value) ->
+            resource
+                .configs()
+                .add(
+                    new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(value.toString())));
+    var request = new IncrementalAlterConfigsRequestData();
+    request.resources().add(resource);
+    var result =
+        cluster
+            .call(
+                1,
+                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                1,
+                request,
+                IncrementalAlterConfigsResponseData.class)
+            .responses()
+            .get(0);
+    Errors.forCode(result.errorCode()).maybeThrow();
+    long offset = cluster.metadataEnd(1);
+    cluster.await(
+        "the configs of " + group.id(),
+        () ->
+            cluster.brokers().stream()
+                .allMatch(node -> requireNonNull(node.insight()).applied().offset() >= offset - 1));
+    ShareHistory history = new ShareHistory(checks, violations, group);
+    histories.add(history);
+    for (int i = 0; i < 2; i++) {
+      quiescers.add(new ShareWorker(cluster, i, history)::quiesce);
+    }
+  }
+
+  void quiesce() {
+    quiescers.forEach(Runnable::run);
+  }
+
+  /** Waits for the backlog, however long it is, as long as the groups get on. */
+  void verify(Convergence end) {
+    for (ShareHistory history : histories) {
+      List<Long> ends = history.endOffsets();
+      boolean getsOn = true;
+      while (getsOn && history.firstUnfinished(ends) != null) {
+        long before = history.progress();
+        getsOn =
+            end.await(
+                () ->
+                    "%s: share group %s to finish %s"
+                        .formatted(
+                            Invariant.SHARE_COMPLETE.word(),
+                            history.group().id(),
+                            history.firstUnfinished(ends)),
+                () -> history.firstUnfinished(ends) == null || history.progress() > before);
+      }
+    }
+    TaskHistory running = tasks;
+    if (running != null) {
+      boolean unused =
+          end.await(
+              () -> "a member for each task of the Streams group",
+              () -> running.areAllRunning(partitions));
+    }
+  }
+}
