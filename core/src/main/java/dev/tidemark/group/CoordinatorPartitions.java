@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -31,6 +33,7 @@ final class CoordinatorPartitions {
   // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG = LoggerFactory.getLogger(GroupCoordination.class);
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
+  private static final long ROLLBACK_DELAY_MS = 1_000;
 
   /** One of Kafka's coordinators. Each method only schedules an event of its runtime. */
   interface Coordinator {
@@ -45,6 +48,9 @@ final class CoordinatorPartitions {
     void removeStale(TopicPartition partition, StaleOffsets stale);
 
     void onTopicsDeleted(TopicPartition partition, List<DeletedTopic> deleted);
+
+    /** Called a moment after appends have failed, and the runtime has rolled their changes back. */
+    default void afterRollback(TopicPartition partition) {}
   }
 
   private final String topic;
@@ -55,6 +61,7 @@ final class CoordinatorPartitions {
   private final ShardEvents events;
   private final OffsetsWriter writer;
   private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
+  private final Set<Integer> rolledBack = new HashSet<>();
   private @Nullable Coordinator coordinator;
   private boolean stopped;
 
@@ -71,7 +78,7 @@ final class CoordinatorPartitions {
     this.view = view;
     this.shard = shard;
     this.events = new ShardEvents(shard, new DetourListener());
-    this.writer = new OffsetsWriter(partitions, maxMessageBytes);
+    this.writer = new OffsetsWriter(partitions, maxMessageBytes, this::onAppendRejected);
   }
 
   ShardEvents events() {
@@ -123,6 +130,23 @@ final class CoordinatorPartitions {
             removeDeleted(new TopicPartition(topic, id), deleted);
           }
         });
+  }
+
+  private void onAppendRejected(TopicPartition partition) {
+    int id = partition.partition();
+    if (!rolledBack.contains(id)) {
+      shard
+          .timers()
+          .schedule(
+              ROLLBACK_DELAY_MS,
+              () -> {
+                rolledBack.remove(id);
+                if (!stopped && elected.containsKey(id)) {
+                  coordinator().afterRollback(partition);
+                }
+              });
+      rolledBack.add(id);
+    }
   }
 
   private void removeDeleted(TopicPartition partition, List<DeletedTopic> deleted) {

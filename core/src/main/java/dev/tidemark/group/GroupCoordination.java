@@ -395,6 +395,11 @@ public final class GroupCoordination implements MetadataListener {
     }
 
     @Override
+    public void afterRollback(TopicPartition partition) {
+      current.restoreSessionTimeouts(partition);
+    }
+
+    @Override
     public void removeStale(TopicPartition partition, StaleOffsets stale) {
       current.appendTombstones(partition, stale.tombstones());
       current.deleteSharePartitions(partition, stale.sharedTopics());

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -35,6 +36,7 @@ final class OffsetsWriter implements PartitionWriter {
   private final OffsetsPartitions partitions;
   private final Map<VerificationGuard, TransactionGuard> guards = new LinkedHashMap<>();
   private final ToIntFunction<String> maxMessageBytes;
+  private final Consumer<TopicPartition> onRejected;
   private final Map<Listener, HighWatermarkListener> listeners = new HashMap<>();
   private final Map<TopicPartition, Writable> writable = new ConcurrentHashMap<>();
   private volatile LogConfig config = new LogConfig(Map.of());
@@ -47,8 +49,15 @@ final class OffsetsWriter implements PartitionWriter {
     private Errors errorBeforeDetour = Errors.NONE;
   }
 
-  /** {@code maxMessageBytes} returns a topic's max.message.bytes. */
-  OffsetsWriter(OffsetsPartitions partitions, ToIntFunction<String> maxMessageBytes) {
+  /**
+   * {@code maxMessageBytes} returns a topic's max.message.bytes. {@code onRejected} is called on
+   * the shard for each failed append.
+   */
+  OffsetsWriter(
+      OffsetsPartitions partitions,
+      ToIntFunction<String> maxMessageBytes,
+      Consumer<TopicPartition> onRejected) {
+    this.onRejected = onRejected;
     this.partitions = partitions;
     this.maxMessageBytes = maxMessageBytes;
   }
@@ -140,11 +149,16 @@ final class OffsetsWriter implements PartitionWriter {
     if (loaded == null) {
       throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
     }
-    if (Detour.isCurrent()) {
-      loaded.endOffset = appendLater(partition, loaded, records, transactionVersion);
-    } else {
-      loaded.endOffset = appendNow(partition, verificationGuard, records, transactionVersion);
-      loaded.appendedOffset = loaded.endOffset;
+    try {
+      if (Detour.isCurrent()) {
+        loaded.endOffset = appendLater(partition, loaded, records, transactionVersion);
+      } else {
+        loaded.endOffset = appendNow(partition, verificationGuard, records, transactionVersion);
+        loaded.appendedOffset = loaded.endOffset;
+      }
+    } catch (RuntimeException e) {
+      Detour.onShard(() -> onRejected.accept(partition));
+      throw e;
     }
     return loaded.endOffset;
   }

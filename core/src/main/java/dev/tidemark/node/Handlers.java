@@ -145,11 +145,13 @@ final class Handlers {
     return monitor;
   }
 
+  /** The largest batch that a coordinator's topic accepts. */
   private int maxMessageBytes(String topic) {
     PartitionReplica partition = partitions.role(topic, 0);
     return partition == null
         ? config.messageMaxBytes()
-        : partition.log().config().maxMessageBytes();
+        : Math.min(
+            partition.log().config().maxMessageBytes(), partition.log().config().segmentBytes());
   }
 
   void register(Membership membership) {

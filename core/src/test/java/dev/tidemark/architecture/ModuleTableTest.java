@@ -38,8 +38,9 @@ class ModuleTableTest {
       metadata:       log quorum
       quota:
       controller:     log quorum metadata quota
-      group:          log replica metadata
-      transaction:    log replica metadata
+      peer:           metadata
+      group:          log replica metadata peer
+      transaction:    log replica metadata peer
       config:         BASE
       metrics:
       acl:
@@ -59,7 +60,9 @@ class ModuleTableTest {
       api.produce:    log metadata api network partition transaction
       api.fetch:      acl metadata api network partition
       api.records:    metadata freshness partition
-      api.group:      metadata api network group
+      share:          log replica metadata metrics freshness partition peer group api api.records
+      api.share:      acl metadata api network share
+      api.group:      acl metadata api network group
       api.transaction: metadata api network partition group transaction
       api.cluster:    acl quorum metadata api network controller
       api.controller: quorum metadata api network controller
@@ -141,6 +144,7 @@ class ModuleTableTest {
                           "quorum",
                           "metadata",
                           "group",
+                          "share",
                           "transaction",
                           "controller",
                           "config"))))

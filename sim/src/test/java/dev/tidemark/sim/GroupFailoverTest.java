@@ -6,6 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -116,6 +120,68 @@ class GroupFailoverTest {
     cluster.await(() -> cluster.leads(1, OFFSETS));
     assertThat(committedOnceLoaded(cluster, 1)).isEqualTo(42L);
     assertThat(commit(cluster, 2, 9)).isEqualTo(Errors.NOT_COORDINATOR);
+  }
+
+  @Test
+  void aMemberWhoseLeaveCouldNotBeWrittenExpires() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 2);
+    cluster.create("t", List.of(1));
+    cluster.create(OFFSETS, List.of(1, 2), "min.insync.replicas", "2");
+    commitOnceLoaded(cluster, 1, 41);
+    ShareClient client = new ShareClient(cluster, "a", "t");
+    var member = new ConsumerGroupHeartbeatRequestData().setGroupId("modern").setMemberId("a");
+    var join =
+        member
+            .duplicate()
+            .setRebalanceTimeoutMs(30_000)
+            .setSubscribedTopicNames(List.of("t"))
+            .setTopicPartitions(List.of());
+    assertThat(client.call(1, join, ConsumerGroupHeartbeatResponseData.class).errorCode()).isZero();
+    cluster.broker(2).kill();
+    cluster.await(() -> cluster.isr(OFFSETS).size() == 1);
+
+    assertThat(
+            client
+                .call(1, member.setMemberEpoch(-1), ConsumerGroupHeartbeatResponseData.class)
+                .errorCode())
+        .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    cluster.broker(2).start();
+    cluster.runForMs(60_000);
+
+    var described =
+        client
+            .call(
+                1,
+                new ConsumerGroupDescribeRequestData().setGroupIds(List.of("modern")),
+                ConsumerGroupDescribeResponseData.class)
+            .groups()
+            .get(0);
+    assertThat(described.groupState()).isEqualTo("Empty");
+  }
+
+  @Test
+  void theOffsetsOfADeletedTopicAreRemovedInBatchesThatFitASegment() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    cluster.create("t", List.of(1));
+    cluster.create(OFFSETS, List.of(1), "internal.segment.bytes", "1000");
+    commitOnceLoaded(cluster, 1, 41);
+    ShareClient client = new ShareClient(cluster, "a", "t");
+    var topics =
+        List.of(
+            new OffsetCommitRequestTopic()
+                .setTopicId(cluster.topicId("t"))
+                .setPartitions(List.of(new OffsetCommitRequestPartition())));
+    for (int i = 0; i < 60; i++) {
+      client.call(
+          1,
+          new OffsetCommitRequestData().setGroupId("group-" + i).setTopics(topics),
+          OffsetCommitResponseData.class);
+    }
+
+    cluster.delete("t");
+    cluster.runForMs(2_000);
+
+    assertThat(cluster.endOffset(1, OFFSETS)).isEqualTo(2 * 61);
   }
 
   @Test

@@ -179,6 +179,22 @@ class ShareGroupTest extends ShareGroupFixture {
   }
 
   @Test
+  void withoutADeadLetterQueueARecordIsFinishedAtItsDeliveryLimit() throws IOException {
+    start(1, Map.of());
+    configure("share.delivery.count.limit", 2);
+    ShareClient a = member("a");
+    produce(1);
+    assertThat(a.fetch(1)).containsExactly("0-0#1");
+    cluster.runForMs(31_000);
+    assertThat(a.fetch(1)).containsExactly("0-0#2");
+
+    cluster.runForMs(31_000);
+
+    assertThat(a.fetch(1)).isEmpty();
+    assertThat(a.progress(1)).last().isEqualTo(0L);
+  }
+
+  @Test
   void aMisconfiguredDeadLetterQueueDoesNotStopTheGroup() throws IOException {
     start(1, Map.of());
     cluster.create("dlq.t", List.of(1));

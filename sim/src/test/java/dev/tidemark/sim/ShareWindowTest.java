@@ -156,10 +156,10 @@ class ShareWindowTest extends ShareGroupFixture {
             "cleanup.policy",
             "compact",
             "internal.segment.bytes",
-            "12000",
+            "22000",
             "min.cleanable.dirty.ratio",
             "0.01");
-    // Compaction would keep the first batch of a leader epoch, even if empty.
+    // Compaction would keep an empty batch at either end of a segment.
     cluster.produceAll(
         1, "t", MemoryRecords.withRecords(Compression.NONE, records(1, key -> "first")));
     assertThat(next(a)).containsExactly("0-0#1");

@@ -9,6 +9,7 @@ import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.TopicConfig;
 
 /** Warns about configs that the broker accepted but that will not have the expected effect. */
 public final class ConfigWarnings {
@@ -20,6 +21,7 @@ public final class ConfigWarnings {
         .filter(
             key -> !EffectiveTopicConfig.keys().contains(key) && !TidemarkTopicKeys.hasPrefix(key))
         .filter(key -> !key.endsWith(".replication.throttled.replicas"))
+        .filter(key -> !key.equals(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG))
         .forEach(key -> warnings.add(noEffect(key)));
     addMinIsr(configs, replicas, "the topic's replication factor", warnings);
     return warnings;

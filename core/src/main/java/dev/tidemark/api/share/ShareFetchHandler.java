@@ -7,6 +7,7 @@ import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.share.ShareSession.Member;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.Acquisition;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
@@ -183,7 +183,7 @@ public final class ShareFetchHandler {
           new PartitionData()
               .setErrorCode(error.code())
               .setErrorMessage(error == Errors.NONE ? null : error.message())
-              .setRecords(MemoryRecords.EMPTY));
+              .setRecords(ReceivedRequest.NO_RECORDS));
       if (error == Errors.NONE) {
         readable.add(requireNonNull(partition.in(view.image())));
       }
@@ -235,7 +235,8 @@ public final class ShareFetchHandler {
             (partition, result) ->
                 listed
                     .computeIfAbsent(
-                        partition, key -> new PartitionData().setRecords(MemoryRecords.EMPTY))
+                        partition,
+                        key -> new PartitionData().setRecords(ReceivedRequest.NO_RECORDS))
                     .setAcknowledgeErrorCode(result.error().code())
                     .setAcknowledgeErrorMessage(messageOf(result)));
     ShareFetchResponseData response =

@@ -279,6 +279,20 @@ public final class ShardGroupCoordinator {
     return new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor(groupId));
   }
 
+  /**
+   * See {@link ShardInternals#restoreSessionTimeouts}. A partition that is not active needs none.
+   */
+  public void restoreSessionTimeouts(TopicPartition partition) {
+    var unused =
+        runtime.scheduleReadOperation(
+            "restore-timeouts",
+            partition,
+            (shard, offset) -> {
+              ShardInternals.restoreSessionTimeouts(shard);
+              return true;
+            });
+  }
+
   /** Completes after the queued events, with an error unless the partition is active. */
   public CompletableFuture<Boolean> probe(TopicPartition partition) {
     return runtime.scheduleReadOperation("probe", partition, (shard, offset) -> true);

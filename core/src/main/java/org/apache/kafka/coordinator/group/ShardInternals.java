@@ -1,18 +1,27 @@
 package org.apache.kafka.coordinator.group;
 
+import static java.util.Objects.requireNonNull;
+
+import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
+import org.apache.kafka.coordinator.group.modern.ModernGroup;
+import org.apache.kafka.coordinator.group.streams.StreamsGroup;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads group state that {@link ShardGroupCoordinator} needs but {@link GroupCoordinatorShard} does
- * not expose. Must be called within an operation of the coordinator's runtime.
+ * Reaches group state that {@link ShardGroupCoordinator} needs but {@link GroupCoordinatorShard}
+ * does not expose. Must be called within an operation of the coordinator's runtime.
  */
 @NullMarked
 final class ShardInternals {
@@ -20,7 +29,61 @@ final class ShardInternals {
   private static final VarHandle OFFSETS =
       field("offsetMetadataManager", OffsetMetadataManager.class);
 
+  private static final VarHandle TIMER = field("timer", CoordinatorTimer.class);
+  private static final Map<Group.GroupType, MethodHandle> SESSION_TIMEOUTS =
+      Map.of(
+          Group.GroupType.CONSUMER,
+          sessionTimeout("Consumer"),
+          Group.GroupType.SHARE,
+          sessionTimeout("Share"),
+          Group.GroupType.STREAMS,
+          sessionTimeout("Streams"));
+
   private ShardInternals() {}
+
+  private static MethodHandle sessionTimeout(String type) {
+    String name = "schedule" + type + "GroupSessionTimeout";
+    try {
+      return MethodHandles.privateLookupIn(GroupMetadataManager.class, MethodHandles.lookup())
+          .findVirtual(
+              GroupMetadataManager.class,
+              name,
+              MethodType.methodType(void.class, String.class, String.class));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("This version of Kafka's group coordinator lacks " + name, e);
+    }
+  }
+
+  /**
+   * Gives a session timeout to each member that has none. Kafka cancels it when a member leaves,
+   * and does not restore it if the write fails. The member would then keep its assignment until the
+   * next failover.
+   */
+  static void restoreSessionTimeouts(GroupCoordinatorShard shard) {
+    GroupMetadataManager groups = (GroupMetadataManager) GROUPS.get(shard);
+    CoordinatorTimer<?> timer = (CoordinatorTimer<?>) TIMER.get(shard);
+    for (String groupId : groups.groupIds()) {
+      Group group = groups.group(groupId);
+      for (String memberId : membersOf(group)) {
+        if (!timer.isScheduled(GroupMetadataManager.groupSessionTimeoutKey(groupId, memberId))) {
+          try {
+            requireNonNull(SESSION_TIMEOUTS.get(group.type()))
+                .invokeExact(groups, groupId, memberId);
+          } catch (Throwable e) {
+            throw new IllegalStateException("Failed to schedule a session timeout", e);
+          }
+        }
+      }
+    }
+  }
+
+  /** None for a classic group, whose members are not in the log. */
+  private static Set<String> membersOf(Group group) {
+    if (group instanceof ModernGroup<?> modern) {
+      return modern.members().keySet();
+    }
+    return group instanceof StreamsGroup streams ? streams.members().keySet() : Set.of();
+  }
 
   private static VarHandle field(String name, Class<?> type) {
     try {
