@@ -55,6 +55,17 @@ public final class Topologies {
       if (!ids.add(one.subtopologyId())) {
         return "Two subtopologies have the same id.";
       }
+      if (createdBy(one)
+          .anyMatch(
+              topic ->
+                  topic.partitions() < 0
+                      || topic.topicConfigs().stream()
+                              .map(config -> config.key())
+                              .distinct()
+                              .count()
+                          < topic.topicConfigs().size())) {
+        return "An internal topic has a negative partition count, or the same config twice.";
+      }
       // Creating a mirror takes more than the permission to create a topic.
       if (createdBy(one)
           .flatMap(topic -> topic.topicConfigs().stream())

@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.Rea
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
 import org.apache.kafka.common.utils.Time;
@@ -220,8 +219,8 @@ public final class ShareCoordination implements MetadataListener {
   }
 
   /**
-   * Whether a group's first initialization arrives again after the partition has been used, as a
-   * request that timed out can. Kafka would discard the group's progress.
+   * Whether an initialization arrives again, as one that timed out can. Kafka would discard the
+   * group's progress since. Each initialization has its own state epoch.
    */
   private static boolean isLateCopy(
       ShareCoordinatorShard shard,
@@ -240,11 +239,7 @@ public final class ShareCoordination implements MetadataListener {
                                 new ReadShareGroupStateSummaryRequestData.PartitionData()
                                     .setPartition(partition.partition())))));
     var stored = shard.readStateSummary(query).response().results().get(0).partitions().get(0);
-    return partition.startOffset() < 0
-        && stored.errorCode() == Errors.NONE.code()
-        && stored.startOffset() >= 0
-        && stored.leaderEpoch() >= 0
-        && stored.stateEpoch() == partition.stateEpoch();
+    return partition.stateEpoch() > 0 && stored.stateEpoch() == partition.stateEpoch();
   }
 
   @Override

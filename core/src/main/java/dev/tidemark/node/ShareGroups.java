@@ -136,7 +136,11 @@ final class ShareGroups {
           new ShareFetchHandler(
               shards,
               new ShareSessions(
-                  shards, view, services.get().maxSessions(), config.heap().shareBytes() / 4),
+                  shards,
+                  view,
+                  services.get()::settingsOf,
+                  services.get().maxSessions(),
+                  config.heap().shareBytes() / 4),
               view,
               services.get()::settingsOf,
               first.registry()::permissionsOf,

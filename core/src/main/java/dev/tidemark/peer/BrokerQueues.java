@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
@@ -176,7 +177,12 @@ public final class BrokerQueues<T> implements MetadataListener {
     }
 
     private void finish(@Nullable ApiMessage response) {
-      peers.shard().execute(this::send);
+      // A request that is sent to a muted connection times out, and still takes effect.
+      if (response instanceof ProduceResponseData produced && produced.throttleTimeMs() > 0) {
+        peers.shard().timers().schedule(produced.throttleTimeMs(), this::send);
+      } else {
+        peers.shard().execute(this::send);
+      }
       codec.onResponse(inFlight, response);
       inFlight = List.of();
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,7 +23,9 @@ import org.apache.kafka.server.share.persister.InitializeShareGroupStateParamete
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateResult;
 import org.apache.kafka.server.share.persister.PartitionData;
 import org.apache.kafka.server.share.persister.PartitionErrorData;
+import org.apache.kafka.server.share.persister.PartitionFactory;
 import org.apache.kafka.server.share.persister.PartitionInfoData;
+import org.apache.kafka.server.share.persister.PartitionStateData;
 import org.apache.kafka.server.share.persister.PartitionStateSummaryData;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateResult;
@@ -42,9 +45,13 @@ public final class GroupShareState implements GroupCoordination.ShareState {
 
   private static final long READ_TIMEOUT_MS = 1_000;
 
+  /** 2020 in Unix time. Counted from there, seconds fit a state epoch until 2088. */
+  private static final long FIRST_EPOCH_SECOND = 1_577_836_800;
+
   private final Shard shard;
   private final MetadataView view;
   private final BackgroundStart<ShareServices> services;
+  private int lastEpoch;
 
   public GroupShareState(Shard shard, MetadataView view, BackgroundStart<ShareServices> services) {
     this.shard = shard;
@@ -55,17 +62,62 @@ public final class GroupShareState implements GroupCoordination.ShareState {
   @Override
   public CompletableFuture<InitializeShareGroupStateResult> initializeState(
       InitializeShareGroupStateParameters request) {
-    return callAll(
-            StateCall.Api.INITIALIZE, request.groupTopicPartitionData(), PartitionErrorData.class)
+    var wanted = request.groupTopicPartitionData();
+    return callAll(StateCall.Api.SUMMARY, wanted, CHANGE_TIMEOUT_MS, PartitionData.class)
+        .thenCompose(
+            stored ->
+                callAll(
+                    StateCall.Api.INITIALIZE,
+                    inNewEpoch(wanted, stored),
+                    CHANGE_TIMEOUT_MS,
+                    PartitionErrorData.class))
         .thenApply(
             topics -> new InitializeShareGroupStateResult.Builder().setTopicsData(topics).build());
+  }
+
+  /**
+   * Gives an initialization a state epoch above all earlier ones. Kafka uses the group epoch, which
+   * two resets can share and which restarts when a group is deleted. A leader that still has the
+   * old state could then overwrite the new one, and a late copy of a request would look like a new
+   * request. The clock matters only if the group was deleted under another coordinator.
+   */
+  private GroupTopicPartitionData<PartitionData> inNewEpoch(
+      GroupTopicPartitionData<PartitionStateData> wanted, List<TopicData<PartitionData>> stored) {
+    int storedEpoch =
+        stored.stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .mapToInt(PartitionData::stateEpoch)
+            .max()
+            .orElse(0);
+    long seconds = TimeUnit.MILLISECONDS.toSeconds(shard.clock().wallMs()) - FIRST_EPOCH_SECOND;
+    int epoch =
+        (int) Math.min(Integer.MAX_VALUE, Math.max(seconds, Math.max(storedEpoch, lastEpoch) + 1L));
+    lastEpoch = epoch;
+    return new GroupTopicPartitionData<>(
+        wanted.groupId(),
+        wanted.topicsData().stream()
+            .map(
+                topic ->
+                    new TopicData<>(
+                        topic.topicId(),
+                        topic.partitions().stream()
+                            .map(
+                                one ->
+                                    (PartitionData)
+                                        PartitionFactory.newPartitionStateData(
+                                            one.partition(), epoch, one.startOffset()))
+                            .toList()))
+            .toList());
   }
 
   @Override
   public CompletableFuture<DeleteShareGroupStateResult> deleteState(
       DeleteShareGroupStateParameters request) {
     return callAll(
-            StateCall.Api.DELETE, request.groupTopicPartitionData(), PartitionErrorData.class)
+            StateCall.Api.DELETE,
+            request.groupTopicPartitionData(),
+            CHANGE_TIMEOUT_MS,
+            PartitionErrorData.class)
         .thenApply(
             topics -> new DeleteShareGroupStateResult.Builder().setTopicsData(topics).build());
   }
@@ -80,6 +132,7 @@ public final class GroupShareState implements GroupCoordination.ShareState {
     return callAll(
             StateCall.Api.SUMMARY,
             request.groupTopicPartitionData(),
+            READ_TIMEOUT_MS,
             PartitionStateSummaryData.class)
         .thenApply(
             topics -> {
@@ -96,13 +149,11 @@ public final class GroupShareState implements GroupCoordination.ShareState {
   }
 
   private <R extends PartitionInfoData> CompletableFuture<List<TopicData<R>>> callAll(
-      StateCall.Api api, GroupTopicPartitionData<?> request, Class<R> type) {
+      StateCall.Api api, GroupTopicPartitionData<?> request, long timeoutMs, Class<R> type) {
     CompletableFuture<List<TopicData<R>>> future = new CompletableFuture<>();
     whenStarted(
         () -> {
-          long deadlineMs =
-              shard.clock().monotonicMs()
-                  + (api == StateCall.Api.SUMMARY ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS);
+          long deadlineMs = shard.clock().monotonicMs() + timeoutMs;
           List<TopicData<R>> topics = new ArrayList<>();
           Join all = Join.of(1, () -> future.complete(topics));
           for (TopicData<?> topic : request.topicsData()) {

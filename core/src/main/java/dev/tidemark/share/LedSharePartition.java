@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
 final class LedSharePartition implements HighWatermarkListener {
   private static final Logger LOG = LoggerFactory.getLogger(LedSharePartition.class);
 
-  /** A gap that compaction has left needs no memory, however many offsets it spans. */
-  private static final long MAX_COUNTED_IN_FLIGHT = 200_000;
-
   private static final ApiError NOT_LEADER = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER);
 
   private record Loaded(
@@ -68,6 +65,7 @@ final class LedSharePartition implements HighWatermarkListener {
   private Timers.@Nullable Timer expiry;
   private long expiryMs = Long.MAX_VALUE;
   private long countedInFlight;
+  private int unconfirmed;
   private boolean changed;
   private boolean wakeUpQueued;
 
@@ -103,8 +101,22 @@ final class LedSharePartition implements HighWatermarkListener {
 
   /** Records that a member uses this partition, with the group's latest configs. */
   void join(String member, ShareSettings current) {
-    members.add(member);
     settings = current;
+    Loaded parts = loaded;
+    if (members.add(member) && parts != null) {
+      // The group may have been reset or deleted while a silent member kept this open. A write is
+      // then rejected.
+      unconfirmed++;
+      run(
+          () -> {
+            parts.state.storeProgress();
+            parts.writer.whenStored(
+                () -> {
+                  unconfirmed--;
+                  changed = true;
+                });
+          });
+    }
   }
 
   void load() {
@@ -202,8 +214,13 @@ final class LedSharePartition implements HighWatermarkListener {
       return;
     }
     if (parts != null) {
-      storeIfMoved(parts.state, parts.state::advance);
-      count(Math.min(MAX_COUNTED_IN_FLIGHT, parts.state.inFlightCount()));
+      parts.state.advance();
+      // Offsets without a record are finished without a write, but count toward the lag until one.
+      if (parts.state.finishedCount() != parts.writer.finishedCount()) {
+        parts.state.storeProgress();
+        changed = true;
+      }
+      count(parts.state.inFlightCount());
       scheduleExpiry();
       if (changed) {
         changed = false;
@@ -223,16 +240,6 @@ final class LedSharePartition implements HighWatermarkListener {
     return locks.nextExpiryMs() == Long.MAX_VALUE
         && parts.writer.isIdle()
         && parts.deadLetters.isIdle();
-  }
-
-  /** Stores a start offset that has moved without an acknowledgement, so that the lag is right. */
-  private void storeIfMoved(ShardSharePartition state, Runnable step) {
-    long before = state.startOffset();
-    step.run();
-    if (state.startOffset() != before) {
-      state.storeProgress();
-      changed = true;
-    }
   }
 
   private void count(long inFlight) {
@@ -271,12 +278,16 @@ final class LedSharePartition implements HighWatermarkListener {
         });
   }
 
+  private boolean isConfirmed() {
+    return closedWith == null && unconfirmed == 0;
+  }
+
   boolean isReady() {
-    return loaded != null && closedWith == null && loaded.reader.isReady(settings);
+    return loaded != null && isConfirmed() && loaded.reader.isReady(settings);
   }
 
   long availableBytes() {
-    return loaded == null || closedWith != null ? 0 : loaded.reader.availableBytes(settings);
+    return loaded == null || !isConfirmed() ? 0 : loaded.reader.availableBytes(settings);
   }
 
   /** Locks records. Returns them or an error, or null if there are none. */
@@ -284,9 +295,9 @@ final class LedSharePartition implements HighWatermarkListener {
     Loaded parts = loaded;
     List<PartitionData> acquired = new ArrayList<>(1);
     if (parts != null && isReady()) {
-      run(
-          () ->
-              storeIfMoved(parts.state, () -> read(parts.reader, wanted).ifPresent(acquired::add)));
+      run(() -> read(parts.reader, wanted).ifPresent(acquired::add));
+    } else if (parts != null && parts.reader.waitsForHeap(settings)) {
+      return SharePartitions.failed(SharePartitions.OUT_OF_HEAP);
     }
     return acquired.isEmpty() ? null : acquired.get(0);
   }
@@ -306,7 +317,10 @@ final class LedSharePartition implements HighWatermarkListener {
 
   /** Calls {@code done} once the acknowledgements are stored, or have failed. */
   void acknowledge(
-      String member, List<ShareAcknowledgementBatch> batches, Consumer<ApiError> done) {
+      String member,
+      ShareSettings current,
+      List<ShareAcknowledgementBatch> batches,
+      Consumer<ApiError> done) {
     Loaded parts = loaded;
     if (parts == null) {
       done.accept(
@@ -314,6 +328,7 @@ final class LedSharePartition implements HighWatermarkListener {
               Errors.INVALID_RECORD_STATE, "The locks ended with the previous leader epoch."));
       return;
     }
+    settings = current;
     acknowledging.add(done);
     run(
         () -> {
@@ -339,7 +354,8 @@ final class LedSharePartition implements HighWatermarkListener {
   }
 
   /** Records that a member no longer uses this partition, and may end its locks. */
-  void leave(String member, boolean releases) {
+  void leave(String member, ShareSettings current, boolean releases) {
+    settings = current;
     members.remove(member);
     Loaded parts = loaded;
     run(

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * locks.
  */
 public final class SharePartitions {
+  /** Has one of the few error codes after which a consumer keeps polling. */
+  static final ApiError OUT_OF_HEAP =
+      new ApiError(
+          Errors.REPLICA_NOT_AVAILABLE,
+          "Share groups take their whole share of the broker's heap. Stop some share consumers, or raise -Xmx in TIDEMARK_HEAP_OPTS.");
+
   private record Key(String group, TopicIdPartition partition) {}
 
   private final ShareContext context;
@@ -68,13 +74,9 @@ public final class SharePartitions {
         error = notServed(id);
       } else if (partition != null) {
         partition.join(wanted.member(), wanted.settings());
-        error = null;
+        error = partition.failure();
       } else if (context.stats().hasTooManyPartitions()) {
-        // One of the few errors after which a consumer keeps polling.
-        error =
-            new ApiError(
-                Errors.REPLICA_NOT_AVAILABLE,
-                "Share partitions take their whole share of the broker's heap. Stop some share consumers, or raise -Xmx in TIDEMARK_HEAP_OPTS.");
+        error = OUT_OF_HEAP;
       } else {
         partition =
             new LedSharePartition(
@@ -174,6 +176,7 @@ public final class SharePartitions {
   public void acknowledge(
       String group,
       String member,
+      ShareSettings settings,
       TopicIdPartition id,
       List<ShareAcknowledgementBatch> batches,
       Consumer<ApiError> done) {
@@ -183,15 +186,16 @@ public final class SharePartitions {
     } else if (partition == null) {
       done.accept(new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION)); // as in Kafka
     } else {
-      partition.acknowledge(member, batches, done);
+      partition.acknowledge(member, settings, batches, done);
     }
   }
 
   /** Records that a member's session no longer has a partition, and may end its locks there. */
-  public void leave(String group, String member, TopicIdPartition id, boolean releases) {
+  public void leave(
+      String group, String member, ShareSettings settings, TopicIdPartition id, boolean releases) {
     LedSharePartition partition = find(new Key(group, id));
     if (partition != null) {
-      partition.leave(member, releases);
+      partition.leave(member, settings, releases);
     }
   }
 

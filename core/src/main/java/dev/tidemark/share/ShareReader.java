@@ -60,9 +60,14 @@ final class ShareReader {
     if (offset < 0 || offset >= end || (offset == fruitlessOffset && end == fruitlessEnd)) {
       return -1;
     }
-    // Every partition may have one batch in flight, so that none starves.
-    boolean addsToWindow = state.inFlightCount() > 0 && !state.isInFlight(offset);
-    return addsToWindow && events.context().stats().hasTooManyInFlight() ? -1 : offset;
+    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight() ? -1 : offset;
+  }
+
+  /** Whether only other partitions' records in flight keep this one from delivering. */
+  boolean waitsForHeap(ShareSettings settings) {
+    return events.context().stats().hasTooManyInFlight()
+        && state.inFlightCount() == 0
+        && state.nextOffset() < endOffset(settings);
   }
 
   boolean isReady(ShareSettings settings) {
@@ -89,7 +94,7 @@ final class ShareReader {
       }
       if (offset < leader.log().logStartOffset()) {
         Probe.SHARE_RECORDS_DELETED.reached();
-        state.skip(state.startOffset(), leader.log().logStartOffset());
+        state.skip(offset, leader.log().logStartOffset());
       } else if (startPrefetch(offset, wanted.maxBytes(), end)) {
         return null;
       } else {
@@ -131,9 +136,7 @@ final class ShareReader {
 
   private @Nullable PartitionData acquireAt(long offset, long end, Acquisition wanted)
       throws IOException, LogOffsetOutOfRangeException {
-    boolean isShortOfHeap = events.context().stats().hasTooManyInFlight();
-    int maxRecords =
-        isShortOfHeap ? 1 : Math.min(wanted.maxRecords(), wanted.settings().maxLocks());
+    int maxRecords = Math.min(wanted.maxRecords(), wanted.settings().maxLocks());
     LogRead read = read(offset, maxRecords, end, wanted);
     if (read.isEmpty()) {
       return null;

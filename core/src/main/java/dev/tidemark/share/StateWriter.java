@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import kafka.server.share.ShardSharePartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
@@ -37,6 +39,7 @@ final class StateWriter implements Persister {
   private final Consumer<PartitionData> onRejected;
   private List<PersisterStateBatch> changes = new ArrayList<>();
   private @Nullable PartitionData latest;
+  private long finishedCount;
   private List<Runnable> afterQueued = new ArrayList<>();
   private @Nullable List<Runnable> afterInFlight;
 
@@ -51,6 +54,12 @@ final class StateWriter implements Persister {
     this.group = group;
     this.topicId = topicId;
     this.loaded = loaded;
+    this.finishedCount =
+        loaded.startOffset()
+            + loaded.stateBatches().stream()
+                .filter(StateWriter::isFinished)
+                .mapToLong(batch -> batch.lastOffset() - batch.firstOffset() + 1)
+                .sum();
     this.onRejected = onRejected;
   }
 
@@ -70,6 +79,7 @@ final class StateWriter implements Persister {
     PartitionData change =
         (PartitionData) request.groupTopicPartitionData().topicsData().get(0).partitions().get(0);
     latest = change;
+    finishedCount = change.startOffset() + change.deliveryCompleteCount();
     change.stateBatches().forEach(this::add);
     CompletableFuture<WriteShareGroupStateResult> future = new CompletableFuture<>();
     afterQueued.add(
@@ -115,6 +125,16 @@ final class StateWriter implements Persister {
     } else {
       action.run();
     }
+  }
+
+  private static boolean isFinished(PersisterStateBatch batch) {
+    return batch.deliveryState() == RecordState.ACKNOWLEDGED.id()
+        || batch.deliveryState() == RecordState.ARCHIVED.id();
+  }
+
+  /** {@link ShardSharePartition#finishedCount} as of the latest change. */
+  long finishedCount() {
+    return finishedCount;
   }
 
   boolean isIdle() {

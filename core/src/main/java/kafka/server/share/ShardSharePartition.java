@@ -20,7 +20,7 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
 import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import org.apache.kafka.server.share.fetch.InFlightBatch;
-import org.apache.kafka.server.share.fetch.InFlightState;
+import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.share.fetch.ShareAcquiredRecords;
 import org.apache.kafka.server.share.metrics.SharePartitionMetrics;
 import org.apache.kafka.server.share.persister.Persister;
@@ -139,14 +139,25 @@ public final class ShardSharePartition {
     return partition.startOffset();
   }
 
+  /** The start offset plus the finished offsets behind it. The lag is the rest of the log. */
+  public long finishedCount() {
+    return startOffset() + partition.deliveryCompleteCount();
+  }
+
   /** Whether the offset has been delivered before, or comes before one that has. */
   public boolean isInFlight(long offset) {
     return !batches.isEmpty() && offset <= partition.endOffset();
   }
 
-  /** The number of offsets from the start offset to the last delivered one. */
+  /** An upper bound on the offsets that have a state in memory. */
   public long inFlightCount() {
-    return batches.isEmpty() ? 0 : partition.endOffset() - startOffset() + 1;
+    long window = batches.isEmpty() ? 0 : partition.endOffset() - batches.firstKey() + 1;
+    // A larger window may span a gap that compaction has left, which needs no memory.
+    return window <= 2L * partition.maxInFlightRecords()
+        ? window
+        : batches.values().stream()
+            .mapToLong(one -> one.lastOffset() - one.firstOffset() + 1)
+            .sum();
   }
 
   /** The first offset that may be delivered, or -1 while the window is full. */
@@ -192,12 +203,34 @@ public final class ShardSharePartition {
     if (gapStart() >= 0 && gapStart() >= fromOffset && gapStart() < toOffsetExclusive) {
       moveGapTo(toOffsetExclusive);
     }
-    if (fromOffset > startOffset()) {
-      Object unused = invoke(ARCHIVE_MISSING, fromOffset, toOffsetExclusive);
-    } else if (toOffsetExclusive > startOffset()) {
-      moveStartTo(toOffsetExclusive);
+    Object unused = invoke(ARCHIVE_MISSING, fromOffset, toOffsetExclusive);
+    long start = firstUnfinishedBelow(toOffsetExclusive);
+    if (fromOffset <= startOffset() && start > startOffset()) {
+      moveStartTo(start);
     }
     advance();
+  }
+
+  /** A locked record can still be rejected, and a rejected one may await its dead letter. */
+  private long firstUnfinishedBelow(long limit) {
+    for (InFlightBatch batch : batches.headMap(limit).values()) {
+      if (batch.offsetState() == null) {
+        if (!isFinished(batch.batchState(), batch.batchHasOngoingStateTransition())) {
+          return batch.firstOffset();
+        }
+        continue;
+      }
+      for (var one : batch.offsetState().headMap(limit).entrySet()) {
+        if (!isFinished(one.getValue().state(), one.getValue().hasOngoingStateTransition())) {
+          return one.getKey();
+        }
+      }
+    }
+    return limit;
+  }
+
+  private static boolean isFinished(RecordState state, boolean isBeingStored) {
+    return !isBeingStored && (state == RecordState.ACKNOWLEDGED || state == RecordState.ARCHIVED);
   }
 
   private void moveStartTo(long offset) {
@@ -209,12 +242,7 @@ public final class ShardSharePartition {
     }
     partition.updateCacheAndOffsets(start);
     while (!batches.isEmpty() && batches.firstEntry().getValue().lastOffset() < start) {
-      InFlightBatch passed = batches.pollFirstEntry().getValue();
-      if (passed.offsetState() == null) {
-        passed.archiveBatch();
-      } else {
-        passed.offsetState().values().forEach(InFlightState::archive);
-      }
+      batches.remove(batches.firstKey());
     }
   }
 

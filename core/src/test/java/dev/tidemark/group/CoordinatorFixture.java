@@ -1,6 +1,7 @@
 package dev.tidemark.group;
 
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.share.GroupShareState;
 import dev.tidemark.virtual.FakeShard;
 import java.net.InetAddress;
 import java.util.List;
@@ -45,7 +46,24 @@ final class CoordinatorFixture {
   private final MetadataView view = new MetadataView();
   final GroupCoordination groups =
       new GroupCoordination(
-          partition, view, shard, 1, Map.of(), topic -> 1 << 20, HEAP_BYTES, Optional.empty());
+          partition,
+          view,
+          shard,
+          1,
+          Map.of(),
+          topic -> 1 << 20,
+          HEAP_BYTES,
+          Optional.empty(),
+          () ->
+              new GroupShareState(
+                  shard,
+                  view,
+                  new BackgroundStart<>(
+                      shard,
+                      () -> {
+                        throw new AssertionError("no share groups");
+                      },
+                      started -> {})));
 
   /** Creates the topics t0, t1 and so on, with one partition each. */
   CoordinatorFixture(int topics) {

@@ -108,4 +108,9 @@ final class MemoryOffsetsPartition implements OffsetsPartitions {
       TopicPartition partition, HighWatermarkListener listener) {
     listeners.remove(listener);
   }
+
+  @Override
+  public void deleteRecords(TopicPartition partition, long startOffset) {
+    throw new AssertionError("Only the share coordinator deletes records");
+  }
 }

@@ -14,15 +14,26 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData.InitializeStateData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -258,5 +269,53 @@ final class ShareClient {
                     List.of(new AlterShareGroupOffsetsRequestPartition().setStartOffset(offset))));
     return Errors.forCode(
         callGroup(1, request, AlterShareGroupOffsetsResponseData.class).errorCode());
+  }
+
+  void deleteRecordsBelow(long offset) {
+    call(
+        1,
+        new DeleteRecordsRequestData()
+            .setTimeoutMs(1_000)
+            .setTopics(
+                List.of(
+                    new DeleteRecordsTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(new DeleteRecordsPartition().setOffset(offset))))),
+        DeleteRecordsResponseData.class);
+  }
+
+  /** Sends broker 1 the request that has initialized the group's current state, as a late copy. */
+  void repeatInitialization(long startOffset) {
+    Uuid id = cluster.topicId(topic);
+    var summary =
+        new ReadShareGroupStateSummaryRequestData()
+            .setGroupId(GROUP)
+            .setTopics(
+                List.of(
+                    new ReadStateSummaryData()
+                        .setTopicId(id)
+                        .setPartitions(
+                            List.of(new ReadShareGroupStateSummaryRequestData.PartitionData()))));
+    int epoch =
+        call(1, summary, ReadShareGroupStateSummaryResponseData.class)
+            .results()
+            .get(0)
+            .partitions()
+            .get(0)
+            .stateEpoch();
+    call(
+        1,
+        new InitializeShareGroupStateRequestData()
+            .setGroupId(GROUP)
+            .setTopics(
+                List.of(
+                    new InitializeStateData()
+                        .setTopicId(id)
+                        .setPartitions(
+                            List.of(
+                                new InitializeShareGroupStateRequestData.PartitionData()
+                                    .setStateEpoch(epoch)
+                                    .setStartOffset(startOffset))))),
+        InitializeShareGroupStateResponseData.class);
   }
 }

@@ -1,15 +1,20 @@
 package dev.tidemark.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** A cluster whose topic {@code t} and coordinators' topics have one partition each. */
 abstract class ShareGroupFixture {
@@ -53,5 +58,21 @@ abstract class ShareGroupFixture {
                 "t",
                 IntStream.range(0, count).mapToObj(i -> "v" + i).toArray(String[]::new)))
         .isEqualTo(Errors.NONE);
+  }
+
+  static SimpleRecord[] records(int count, IntFunction<String> key) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new SimpleRecord(1L, key.apply(i).getBytes(UTF_8), new byte[50]))
+        .toArray(SimpleRecord[]::new);
+  }
+
+  void put(int count, IntFunction<String> key) {
+    cluster.produceAll(1, "t", MemoryRecords.withRecords(Compression.NONE, records(count, key)));
+  }
+
+  void restart() {
+    cluster.broker(1).kill();
+    cluster.broker(1).start();
+    cluster.await(() -> cluster.broker(1).isReady());
   }
 }

@@ -12,13 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
-import org.apache.kafka.common.message.InitializeShareGroupStateRequestData.InitializeStateData;
-import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
-import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
-import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -72,9 +66,7 @@ class ShareGroupTest extends ShareGroupFixture {
   void oneLimitCoversThePartitionsOfAllShards() throws IOException {
     start(1, Map.of());
     cluster.broker(1).drawShards(() -> 4);
-    cluster.broker(1).kill();
-    cluster.broker(1).start();
-    cluster.await(() -> cluster.broker(1).isReady());
+    restart();
     cluster.create("wide", 4, List.of(1));
     ShareClient a =
         new ShareClient(cluster, "a", "wide")
@@ -240,37 +232,8 @@ class ShareGroupTest extends ShareGroupFixture {
     produce(2);
     a.fetch(1);
     a.acknowledge(1, 0, 1, ACCEPT);
-    var summary =
-        new ReadShareGroupStateSummaryRequestData()
-            .setGroupId("g")
-            .setTopics(
-                List.of(
-                    new ReadStateSummaryData()
-                        .setTopicId(cluster.topicId("t"))
-                        .setPartitions(
-                            List.of(new ReadShareGroupStateSummaryRequestData.PartitionData()))));
-    int epoch =
-        a.call(1, summary, ReadShareGroupStateSummaryResponseData.class)
-            .results()
-            .get(0)
-            .partitions()
-            .get(0)
-            .stateEpoch();
 
-    a.call(
-        1,
-        new InitializeShareGroupStateRequestData()
-            .setGroupId("g")
-            .setTopics(
-                List.of(
-                    new InitializeStateData()
-                        .setTopicId(cluster.topicId("t"))
-                        .setPartitions(
-                            List.of(
-                                new InitializeShareGroupStateRequestData.PartitionData()
-                                    .setStateEpoch(epoch)
-                                    .setStartOffset(-1))))),
-        InitializeShareGroupStateResponseData.class);
+    a.repeatInitialization(-1);
 
     assertThat(a.progress(1)).last().isEqualTo(0L);
   }
@@ -309,9 +272,7 @@ class ShareGroupTest extends ShareGroupFixture {
     }
     cluster.await(() -> cluster.leader(1, STATE).log().logStartOffset() > 5);
 
-    cluster.broker(1).kill();
-    cluster.broker(1).start();
-    cluster.await(() -> cluster.broker(1).isReady());
+    restart();
     a.crash();
 
     assertThat(a.progress(1)).last().isEqualTo(0L);
@@ -322,9 +283,7 @@ class ShareGroupTest extends ShareGroupFixture {
   void sessionsAndSharePartitionsAreRejectedPastTheirLimitsUntilOthersEnd() throws IOException {
     start(1, Map.of("group.share.max.share.sessions", "1", "group.share.max.size", "1"));
     cluster.broker(1).limitHeap(new HeapBudget(8 << 20));
-    cluster.broker(1).kill();
-    cluster.broker(1).start();
-    cluster.await(() -> cluster.broker(1).isReady());
+    restart();
     cluster.create("wide", 40, List.of(1));
     ShareClient a = new ShareClient(cluster, "a", "wide").join();
 

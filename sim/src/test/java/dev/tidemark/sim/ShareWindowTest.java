@@ -1,6 +1,5 @@
 package dev.tidemark.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,13 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -22,7 +15,6 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +25,6 @@ class ShareWindowTest extends ShareGroupFixture {
     configure("share.partition.max.record.locks", 100);
     configure("share.isolation.level", "read_committed");
     return member("a");
-  }
-
-  private static SimpleRecord[] records(int count, IntFunction<String> key) {
-    return IntStream.range(0, count)
-        .mapToObj(i -> new SimpleRecord(1L, key.apply(i).getBytes(UTF_8), new byte[50]))
-        .toArray(SimpleRecord[]::new);
   }
 
   /** Writes batches of 60 records, and then an abort marker. */
@@ -82,9 +68,7 @@ class ShareWindowTest extends ShareGroupFixture {
 
   /** Ends the share partition, so that the next fetch loads the stored state. */
   private void restart(ShareClient client) {
-    cluster.broker(1).kill();
-    cluster.broker(1).start();
-    cluster.await(() -> cluster.broker(1).isReady());
+    restart();
     client.crash();
   }
 
@@ -134,16 +118,7 @@ class ShareWindowTest extends ShareGroupFixture {
     next(a);
     a.acknowledge(1, 10, 149, ACCEPT);
     restart(a);
-    a.call(
-        1,
-        new DeleteRecordsRequestData()
-            .setTimeoutMs(1_000)
-            .setTopics(
-                List.of(
-                    new DeleteRecordsTopic()
-                        .setName("t")
-                        .setPartitions(List.of(new DeleteRecordsPartition().setOffset(20))))),
-        DeleteRecordsResponseData.class);
+    a.deleteRecordsBelow(20);
     produce(1);
 
     assertThat(next(a)).containsExactly("150-150#1");
@@ -160,21 +135,14 @@ class ShareWindowTest extends ShareGroupFixture {
             "min.cleanable.dirty.ratio",
             "0.01");
     // Compaction would keep an empty batch at either end of a segment.
-    cluster.produceAll(
-        1, "t", MemoryRecords.withRecords(Compression.NONE, records(1, key -> "first")));
+    put(1, key -> "first");
     assertThat(next(a)).containsExactly("0-0#1");
     a.acknowledge(1, 0, 0, ACCEPT);
-    cluster.produceAll(
-        1, "t", MemoryRecords.withRecords(Compression.NONE, records(150, key -> "k")));
+    put(150, key -> "k");
     assertThat(next(a)).containsExactly("1-150#1");
     a.acknowledge(1, 1, 150, RELEASE);
-    cluster.produceAll(
-        1,
-        "t",
-        MemoryRecords.withRecords(
-            Compression.NONE, records(150, key -> key == 0 ? "k" : "a" + key)));
-    cluster.produceAll(
-        1, "t", MemoryRecords.withRecords(Compression.NONE, records(150, key -> "b" + key)));
+    put(150, key -> key == 0 ? "k" : "a" + key);
+    put(150, key -> "b" + key);
     cluster.await(() -> cluster.leader(1, "t").log().compaction().cleanEndOffset() >= 300);
 
     assertThat(next(a)).containsExactly("151-300#1");

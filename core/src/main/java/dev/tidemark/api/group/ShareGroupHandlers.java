@@ -125,8 +125,10 @@ public final class ShareGroupHandlers {
     AlterShareGroupOffsetsRequestData data = request.data(AlterShareGroupOffsetsRequestData.class);
     groups.checkCapacityFor(data.groupId());
     for (var topic : data.topics()) {
-      if (topic.partitions().stream().anyMatch(one -> one.startOffset() < -1)) {
-        throw new InvalidRequestException("A start offset must not be below -1.");
+      if (topic.partitions().stream()
+          .anyMatch(one -> one.partitionIndex() < 0 || one.startOffset() < -1)) {
+        throw new InvalidRequestException(
+            "A partition must not be negative, nor a start offset below -1.");
       }
     }
     GroupResponder.whenDone(

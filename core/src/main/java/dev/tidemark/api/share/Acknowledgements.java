@@ -9,6 +9,7 @@ import dev.tidemark.network.Request;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.SharePartitions;
+import dev.tidemark.share.ShareSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,7 @@ final class Acknowledgements {
    */
   void apply(
       Member member,
+      ShareSettings settings,
       ShardCalls<SharePartitions> shards,
       MetadataImage image,
       @Nullable Permissions caller,
@@ -93,7 +95,8 @@ final class Acknowledgements {
             shards.<ApiError>call(
                 shards.placement().ownerOf(id.topic(), id.partition()),
                 (owner, result) ->
-                    owner.acknowledge(member.group(), member.id(), id, ofPartition, result),
+                    owner.acknowledge(
+                        member.group(), member.id(), settings, id, ofPartition, result),
                 result -> {
                   results.put(partition, result);
                   all.arrive();

@@ -47,6 +47,8 @@ public final class ShareFetchHandler {
   /** Records are copied to the heap, so a response has at most this much, or one batch. */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
+  private static final int MAX_REJECTION_DELAY_MS = 1_000;
+
   private final ShardCalls<SharePartitions> shards;
   private final ShareSessions sessions;
   private final MetadataView view;
@@ -102,7 +104,7 @@ public final class ShareFetchHandler {
           .shard(shards.here())
           .timers()
           .schedule(
-              Math.max(0, data.maxWaitMs()),
+              Math.max(0, Math.min(data.maxWaitMs(), MAX_REJECTION_DELAY_MS)),
               () ->
                   request.runContinuation(
                       () ->
@@ -117,7 +119,13 @@ public final class ShareFetchHandler {
     if (acks.isEmpty()) {
       both.arrive();
     } else {
-      acks.apply(member, shards, view.image(), permissions.apply(request), both::arrive);
+      acks.apply(
+          member,
+          settings.apply(member.group()),
+          shards,
+          view.image(),
+          permissions.apply(request),
+          both::arrive);
     }
     data.forgottenTopicsData()
         .forEach(
@@ -281,6 +289,7 @@ public final class ShareFetchHandler {
     }
     acks.apply(
         member,
+        settings.apply(member.group()),
         shards,
         view.image(),
         permissions.apply(request),

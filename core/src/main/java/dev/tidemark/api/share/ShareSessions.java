@@ -4,11 +4,13 @@ import dev.tidemark.api.share.ShareSession.Member;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.SharePartitions;
+import dev.tidemark.share.ShareSettings;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ShareSessionLimitReachedException;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,6 +28,7 @@ public final class ShareSessions {
 
   private final ShardCalls<SharePartitions> shards;
   private final MetadataView view;
+  private final Function<String, ShareSettings> settings;
   private final int maxSessions;
   private final long maxBytes;
   private final Map<Member, ShareSession> sessions = new HashMap<>();
@@ -33,7 +36,12 @@ public final class ShareSessions {
   private long usedBytes;
 
   public ShareSessions(
-      ShardCalls<SharePartitions> shards, MetadataView view, int maxSessions, long maxBytes) {
+      ShardCalls<SharePartitions> shards,
+      MetadataView view,
+      Function<String, ShareSettings> settings,
+      int maxSessions,
+      long maxBytes) {
+    this.settings = settings;
     this.shards = shards;
     this.view = view;
     this.maxSessions = maxSessions;
@@ -141,9 +149,10 @@ public final class ShareSessions {
   private void leave(Member member, PartitionId partition, boolean releases) {
     TopicIdPartition id = partition.in(view.image());
     if (id != null) { // otherwise its share partition has closed
+      ShareSettings current = settings.apply(member.group());
       shards.run(
           shards.placement().ownerOf(id.topic(), id.partition()),
-          owner -> owner.leave(member.group(), member.id(), id, releases));
+          owner -> owner.leave(member.group(), member.id(), current, id, releases));
     }
   }
 

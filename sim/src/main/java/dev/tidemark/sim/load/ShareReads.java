@@ -26,6 +26,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A share consumer's sessions with one broker. It accepts, releases, rejects, renews, stalls and
@@ -197,7 +198,7 @@ final class ShareReads {
   private void onFetched(Sent sent, ShareFetchResponseData.PartitionData data) {
     onAcknowledged(sent, data.partitionIndex(), data.acknowledgeErrorCode());
     if (data.errorCode() != Errors.NONE.code()) {
-      requireOneOf(FETCH_ERRORS, data.errorCode());
+      requireOneOf(FETCH_ERRORS, data.errorCode(), data.errorMessage());
       client.refresh();
     } else if (!data.acquiredRecords().isEmpty()) {
       if (!client.wasSentUnderLease()) {
@@ -279,7 +280,7 @@ final class ShareReads {
                       .forEach(
                           (offset, type) -> history.onAcknowledged(call, partition, offset, type)));
     } else if (!ACK_ERRORS.contains(Errors.forCode(error))) {
-      requireOneOf(FETCH_ERRORS, error);
+      requireOneOf(FETCH_ERRORS, error, null);
     }
   }
 
@@ -289,16 +290,17 @@ final class ShareReads {
       epoch++;
     } else if (error != Errors.INVALID_SHARE_SESSION_EPOCH.code()
         || sessions == 0) { // a late request of an earlier session may have replaced this one
-      requireOneOf(SESSION_ERRORS, error);
+      requireOneOf(SESSION_ERRORS, error, null);
     }
     return error == Errors.NONE.code();
   }
 
-  private void requireOneOf(Set<Errors> allowed, short error) {
+  private void requireOneOf(Set<Errors> allowed, short error, @Nullable String message) {
     if (!allowed.contains(Errors.forCode(error))) {
       history.violation(
           Invariant.WRONG_ERROR,
-          "%s got %s from node %d".formatted(member, Errors.forCode(error), node.id()));
+          "%s got %s from node %d: %s"
+              .formatted(member, Errors.forCode(error), node.id(), message));
     }
   }
 
