@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.replica.PartitionLeader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -162,7 +163,8 @@ public final class SharePartitions {
               || partitions.stream().mapToLong(LedSharePartition::availableBytes).sum()
                   != seenBytes)) {
         cancel();
-        done.accept(error == null ? Map.of() : Map.of(changed.id(), failed(error)));
+        done.accept(
+            error == null ? Map.of() : Collections.singletonMap(changed.id(), failed(error)));
       }
     }
 

@@ -94,7 +94,7 @@ final class ShareReader {
       }
       if (offset < leader.log().logStartOffset()) {
         Probe.SHARE_RECORDS_DELETED.reached();
-        state.skip(offset, leader.log().logStartOffset());
+        boolean unused = state.skip(offset, leader.log().logStartOffset());
       } else if (startPrefetch(offset, wanted.maxBytes(), end)) {
         return null;
       } else {
@@ -146,12 +146,13 @@ final class ShareReader {
     List<AbortedTransaction> aborted =
         wanted.settings().readCommitted() ? abortedIn(read) : List.of();
     RecordBatch first = records.firstBatch();
+    boolean mayAcquire = true;
     if (first.baseOffset() > offset) {
-      state.skip(offset, first.baseOffset());
+      mayAcquire = state.skip(offset, first.baseOffset());
     } else if (first.baseOffset() < state.startOffset() && state.startsAborted(records, aborted)) {
-      state.skip(state.startOffset(), first.nextOffset()); // Kafka's class would throw
+      mayAcquire = state.skip(state.startOffset(), first.nextOffset()); // Kafka's class would throw
     }
-    if (state.nextOffset() != offset) {
+    if (!mayAcquire || state.nextOffset() != offset) {
       return null;
     }
     PartitionData acquired =

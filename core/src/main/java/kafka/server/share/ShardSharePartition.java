@@ -198,8 +198,17 @@ public final class ShardSharePartition {
     return floor == null || floor.getValue().lastOffset() < offset ? null : floor.getValue();
   }
 
-  /** Finishes a range of offsets that have no record to deliver. Locked ones stay locked. */
-  public void skip(long fromOffset, long toOffsetExclusive) {
+  /**
+   * Finishes a range of offsets that have no record to deliver. Locked ones stay locked.
+   *
+   * @return false if nothing may be skipped or acquired until a pending release is stored
+   */
+  public boolean skip(long fromOffset, long toOffsetExclusive) {
+    // Kafka would split that batch into offsets that are both available and locked.
+    InFlightBatch last = batchAt(toOffsetExclusive - 1);
+    if (last != null && last.offsetState() == null && last.batchHasOngoingStateTransition()) {
+      return false;
+    }
     if (gapStart() >= 0 && gapStart() >= fromOffset && gapStart() < toOffsetExclusive) {
       moveGapTo(toOffsetExclusive);
     }
@@ -209,6 +218,7 @@ public final class ShardSharePartition {
       moveStartTo(start);
     }
     advance();
+    return true;
   }
 
   /** A locked record can still be rejected, and a rejected one may await its dead letter. */

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -38,6 +40,7 @@ import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -62,6 +65,12 @@ import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -212,7 +221,61 @@ class RequestVersionsTest {
     all.put(ApiKeys.UNREGISTER_BROKER, v -> new UnregisterBrokerRequestData());
     all.put(ApiKeys.ADD_RAFT_VOTER, v -> new AddRaftVoterRequestData());
     all.put(ApiKeys.REMOVE_RAFT_VOTER, v -> new RemoveRaftVoterRequestData());
+    addShareAndStreamsSamples(all);
     return all;
+  }
+
+  private static void addShareAndStreamsSamples(Map<ApiKeys, IntFunction<ApiMessage>> all) {
+    all.put(
+        ApiKeys.SHARE_GROUP_HEARTBEAT,
+        v ->
+            new ShareGroupHeartbeatRequestData()
+                .setGroupId("q")
+                .setMemberId("m")
+                .setSubscribedTopicNames(List.of("t")));
+    all.put(
+        ApiKeys.SHARE_GROUP_DESCRIBE,
+        v -> new ShareGroupDescribeRequestData().setGroupIds(List.of("q", "none")));
+    all.put(ApiKeys.SHARE_FETCH, v -> new ShareFetchRequestData().setGroupId("q").setMemberId("m"));
+    all.put(
+        ApiKeys.SHARE_ACKNOWLEDGE,
+        v ->
+            new ShareAcknowledgeRequestData()
+                .setGroupId("q")
+                .setMemberId("m")
+                .setShareSessionEpoch(-1));
+    all.put(
+        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        v ->
+            new DescribeShareGroupOffsetsRequestData()
+                .setGroups(
+                    List.of(
+                        new DescribeShareGroupOffsetsRequestData
+                                .DescribeShareGroupOffsetsRequestGroup()
+                            .setGroupId("q")
+                            .setTopics(null))));
+    all.put(
+        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+        v -> new AlterShareGroupOffsetsRequestData().setGroupId("q"));
+    all.put(
+        ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+        v -> new DeleteShareGroupOffsetsRequestData().setGroupId("q"));
+    all.put(
+        ApiKeys.STREAMS_GROUP_HEARTBEAT,
+        v -> new StreamsGroupHeartbeatRequestData().setGroupId("s"));
+    all.put(
+        ApiKeys.STREAMS_GROUP_DESCRIBE,
+        v -> new StreamsGroupDescribeRequestData().setGroupIds(List.of("none")));
+    for (ApiKeys api :
+        List.of(
+            ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+            ApiKeys.READ_SHARE_GROUP_STATE,
+            ApiKeys.WRITE_SHARE_GROUP_STATE,
+            ApiKeys.DELETE_SHARE_GROUP_STATE,
+            ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
+            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE)) {
+      all.put(api, v -> api.messageType.newRequest());
+    }
   }
 
   private static ApiMessage updateFeatures(int version) {

@@ -68,7 +68,7 @@ class LogDirectoriesTest {
         new SingleVoterLog(logDirs("a").get(0), 1, identity.directoryId(), clock)) {
       log.start(batch -> records[0] += batch.records().size());
     }
-    assertThat(records[0]).isEqualTo(6);
+    assertThat(records[0]).isEqualTo(8);
   }
 
   @Test

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.config.HeapBudget;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
@@ -212,6 +214,28 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
 
     cluster.await(() -> cluster.endOffset(1, "dlq.t") == 1);
     assertThat(next(a, 1)).containsExactly("2-2#1");
+  }
+
+  @Test
+  void aBatchCanBePartlyDeletedWhileItsReleaseIsBeingStored() throws IOException {
+    start(3, Map.of());
+    ShareClient a = member("a").with(request -> request.setBatchSize(1));
+    ShareClient b = member("b");
+    produce(1);
+    produce(10);
+    assertThat(a.fetch(1)).containsExactly("0-0#1", "1-10#1");
+    assertThat(b.fetch(1)).isEmpty();
+    a.acknowledge(1, 0, 0, AcknowledgeType.RELEASE);
+    b.deleteRecordsBelow(5);
+    cluster.cut(1, 2);
+    a.startAcknowledging(1, 1, 10, AcknowledgeType.RELEASE);
+    cluster.runForMs(10);
+
+    List<String> acquired = new ArrayList<>(b.fetch(1));
+    cluster.heal();
+
+    b.until(() -> acquired.addAll(b.fetch(1)), any -> !acquired.isEmpty());
+    assertThat(acquired).containsExactly("5-10#2");
   }
 
   @Test

@@ -144,10 +144,10 @@ final class AclWalk implements AutoCloseable {
     Await.until(
         "an assignment in group queue",
         () -> {
-          sendRequest(find("share-heartbeat"), "admin");
-          return sendRequest(find("share-describe"), "admin").findValue("topicName") != null;
+          sendRequest(find("share-heartbeat.v1"), "admin");
+          return sendRequest(find("share-describe.v1"), "admin").findValue("topicName") != null;
         });
-    sendRequest(find("share-alter"), "admin");
+    sendRequest(find("share-alter.v0"), "admin");
     sendRequest(find("streams-heartbeat.v1"), "admin");
   }
 

@@ -32,6 +32,8 @@ final class JmxNames {
       kafka.server ReplicaManager LeaderCount PartitionCount OfflineReplicaCount UnderReplicatedPartitions
       kafka.server ReplicaManager UnderMinIsrPartitionCount AtMinIsrPartitionCount
       kafka.server ReplicaManager IsrShrinksPerSec IsrExpandsPerSec PartitionsWithLateTransactionsCount
+      kafka.server ShareGroupMetrics RecordAcknowledgementsPerSec
+      kafka.server SharePartitionMetrics InFlightMessageCount
       """;
 
   /** The types in {@code kafka.server} whose MBeans have one attribute per metric, by prefix. */
@@ -64,7 +66,7 @@ final class JmxNames {
       for (int i = labels.size() - 1; i >= 0; i--) {
         String value = labels.getValue(i);
         name.append(',')
-            .append(labels.getName(i))
+            .append(labels.getName(i).replace("acktype", "ackType"))
             .append('=')
             .append(UNQUOTED.matcher(value).matches() ? value : ObjectName.quote(value));
       }
