@@ -19,7 +19,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 
 /** A worker of a queue is so slow with a job that the job goes to another worker. */
-@Tidemark(topics = "jobs")
+@Tidemark(brokers = 3, topics = "jobs")
 class RedeliveryTest {
   @Test
   void aJobWhoseLockExpiresIsDeliveredAgain(TidemarkCluster cluster, @Bootstrap String servers)

@@ -45,7 +45,7 @@ public final class Tasks {
     return results;
   }
 
-  static void parkUntil(long dueNs) {
+  public static void parkUntil(long dueNs) {
     for (long nowNs = System.nanoTime(); nowNs < dueNs; nowNs = System.nanoTime()) {
       LockSupport.parkNanos(dueNs - nowNs);
     }

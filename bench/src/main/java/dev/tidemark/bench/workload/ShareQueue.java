@@ -1,6 +1,5 @@
 package dev.tidemark.bench.workload;
 
-import dev.tidemark.bench.load.ShareConsumers;
 import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.report.Samples;
 import dev.tidemark.bench.rig.Cluster;

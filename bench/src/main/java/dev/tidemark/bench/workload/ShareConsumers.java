@@ -1,5 +1,7 @@
-package dev.tidemark.bench.load;
+package dev.tidemark.bench.workload;
 
+import dev.tidemark.bench.load.Tasks;
+import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.rig.Cluster;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,8 +20,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** The members of one share group, each on its own thread. They accept every record. */
-public final class ShareConsumers implements AutoCloseable {
-  public static final int RECORD_BYTES = 100;
+final class ShareConsumers implements AutoCloseable {
+  static final int RECORD_BYTES = 100;
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final Cluster cluster;
@@ -31,7 +33,7 @@ public final class ShareConsumers implements AutoCloseable {
   private volatile boolean closed;
 
   /** Returns once all members have an assignment. */
-  public ShareConsumers(Cluster cluster, Topic topic, int count) throws Exception {
+  ShareConsumers(Cluster cluster, Topic topic, int count) throws Exception {
     this.cluster = cluster;
     this.topic = topic;
     var earliest =
@@ -93,17 +95,17 @@ public final class ShareConsumers implements AutoCloseable {
     return true;
   }
 
-  public long delivered() {
+  long delivered() {
     return delivered.get();
   }
 
   /** The records whose acknowledgement the brokers have confirmed. */
-  public long accepted() {
+  long accepted() {
     return accepted.get();
   }
 
   /** Writes on a fixed schedule, and returns each record's time from being due to its delivery. */
-  public List<Double> latenciesMs(int recordsPerSecond, double seconds) throws Exception {
+  List<Double> latenciesMs(int recordsPerSecond, double seconds) throws Exception {
     int count = (int) (recordsPerSecond * seconds);
     byte[] value = new byte[RECORD_BYTES];
     latenciesMs.clear();
