@@ -15,7 +15,9 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
+import org.apache.kafka.coordinator.common.runtime.SmallBatchBuffers;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -37,12 +39,11 @@ final class CoordinatorPartitions {
 
   /** One of Kafka's coordinators. Each method only schedules an event of its runtime. */
   interface Coordinator {
+    CoordinatorRuntime<?, ?> runtime();
+
     void onElection(int partition, int leaderEpoch);
 
     void onResignation(int partition);
-
-    /** Completes after the queued events, with an error unless the partition is active. */
-    CompletableFuture<Boolean> probe(TopicPartition partition);
 
     /** Removes what a load has found of topics that no longer exist. */
     void removeStale(TopicPartition partition, StaleOffsets stale);
@@ -257,10 +258,16 @@ final class CoordinatorPartitions {
     public void onLoaded(TopicPartition partition, long endOffset, StaleOffsets stale) {
       OffsetsLeadership leadership = leadership(partition.partition());
       if (coordinator != null && leadership != null) {
+        SmallBatchBuffers.install(coordinator.runtime(), partition);
         writer.open(partition, endOffset);
         coordinator.removeStale(partition, stale);
         removeDeleted(partition, leadership.finishLoading());
-        reloadUnlessActive(coordinator.probe(partition), partition.partition(), leadership);
+        // Completes after the queued events, with an error unless the partition is active.
+        var probe =
+            coordinator
+                .runtime()
+                .scheduleReadOperation("probe", partition, (state, offset) -> true);
+        reloadUnlessActive(probe, partition.partition(), leadership);
       }
     }
 

@@ -33,6 +33,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -390,8 +391,8 @@ public final class GroupCoordination implements MetadataListener {
     }
 
     @Override
-    public CompletableFuture<Boolean> probe(TopicPartition partition) {
-      return current.probe(partition);
+    public CoordinatorRuntime<?, ?> runtime() {
+      return current.runtime();
     }
 
     @Override

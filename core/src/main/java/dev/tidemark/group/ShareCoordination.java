@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
@@ -139,6 +141,10 @@ public final class ShareCoordination implements MetadataListener {
    */
   public CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
     startIfPossible();
+    if (isAnsweredEmpty(request)) {
+      return CompletableFuture.completedFuture(
+          ApiKeys.forId(request.apiKey()).messageType.newResponse());
+    }
     // The coordinator never reads a request's context.
     if (request instanceof WriteShareGroupStateRequestData write) {
       return service.writeState(null, write);
@@ -152,12 +158,30 @@ public final class ShareCoordination implements MetadataListener {
     return initialize((InitializeShareGroupStateRequestData) request);
   }
 
+  /** Whether Kafka would log the whole request as an error, and send an empty response. */
+  private boolean isAnsweredEmpty(ApiMessage request) {
+    if (request instanceof WriteShareGroupStateRequestData write) {
+      return lacksKey(write.groupId(), write.topics(), topic -> topic.partitions().isEmpty());
+    } else if (request instanceof ReadShareGroupStateRequestData read) {
+      return lacksKey(read.groupId(), read.topics(), topic -> topic.partitions().isEmpty());
+    } else if (!started || stopped) {
+      return false;
+    } else if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
+      return lacksKey(summary.groupId(), summary.topics(), topic -> topic.partitions().isEmpty());
+    } else if (request instanceof DeleteShareGroupStateRequestData delete) {
+      return lacksKey(delete.groupId(), delete.topics(), topic -> topic.partitions().isEmpty());
+    }
+    var initialize = (InitializeShareGroupStateRequestData) request;
+    return lacksKey(initialize.groupId(), initialize.topics(), topic -> false);
+  }
+
+  private static <T> boolean lacksKey(String group, List<T> topics, Predicate<T> lacksPartitions) {
+    return group.isEmpty() || topics.isEmpty() || topics.stream().anyMatch(lacksPartitions);
+  }
+
   private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
       InitializeShareGroupStateRequestData request) {
-    if (!started
-        || stopped
-        || request.groupId().isEmpty()
-        || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty())) {
+    if (!started || stopped) {
       return service.initializeState(null, request); // returns Kafka's error
     }
     InitializeShareGroupStateResponseData response = new InitializeShareGroupStateResponseData();
@@ -274,8 +298,8 @@ public final class ShareCoordination implements MetadataListener {
     }
 
     @Override
-    public CompletableFuture<Boolean> probe(TopicPartition partition) {
-      return runtime.scheduleReadOperation("probe", partition, (shard, offset) -> true);
+    public CoordinatorRuntime<?, ?> runtime() {
+      return runtime;
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.group.OffsetsPartitions;
 import dev.tidemark.group.ShareCoordination;
 import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.AccessRule;
@@ -60,7 +61,13 @@ final class ShareGroups {
         new BackgroundStart<>(
             first.shard(),
             () -> create(partitions, maxMessageBytes),
-            created -> created.start(peers.get(), first.router(), first.records(), creation.get()));
+            created ->
+                created.start(
+                    peers.get(),
+                    first.router(),
+                    first.records(),
+                    creation.get(),
+                    new EffectiveConfigs(config.nodeId(), config.texts())));
   }
 
   private ShareServices create(

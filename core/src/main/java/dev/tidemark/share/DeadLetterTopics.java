@@ -3,13 +3,13 @@ package dev.tidemark.share;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.freshness.RecordResult;
+import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.peer.BrokerRequests;
 import dev.tidemark.peer.InterBroker;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ApiError;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * by shard 0.
  */
 final class DeadLetterTopics {
-  private static final String ENABLE = TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG;
   private static final short VERSION = 12;
   private static final short ACKS_ALL = -1;
   private static final int TIMEOUT_MS = 5_000;
@@ -37,18 +36,15 @@ final class DeadLetterTopics {
   private final InterBroker peers;
   private final RecordAccess local;
   private final AutoTopicCreation creation;
-  private final GroupCoordinatorConfig config;
+  private final EffectiveConfigs configs;
   private final BrokerRequests requests;
 
   DeadLetterTopics(
-      InterBroker peers,
-      RecordAccess local,
-      AutoTopicCreation creation,
-      GroupCoordinatorConfig config) {
+      InterBroker peers, RecordAccess local, AutoTopicCreation creation, EffectiveConfigs configs) {
     this.peers = peers;
     this.local = local;
     this.creation = creation;
-    this.config = config;
+    this.configs = configs;
     this.requests = new BrokerRequests(peers, "shares", VERSION);
   }
 
@@ -88,32 +84,26 @@ final class DeadLetterTopics {
   }
 
   private @Nullable String problemWith(String topic, boolean exists) {
-    String prefix = config.errorsDLQTopicNamePrefix();
-    if (topic.startsWith("__") || !Topic.isValid(topic)) {
-      return "the name is not valid. Change the group's errors.deadletterqueue.topic.name";
-    }
-    if (prefix != null && !topic.startsWith(prefix)) {
-      return "the name must start with '%s' (errors.deadletterqueue.topic.name.prefix)"
-          .formatted(prefix);
-    }
-    if (!exists) {
-      return config.errorsDLQAutoCreateTopicsEnable()
-          ? null
-          : "the topic does not exist. Create it with " + ENABLE + "=true";
-    }
-    String enabled =
-        peers
-            .view()
-            .image()
-            .configs()
-            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-            .getOrDefault(ENABLE, "");
-    return Boolean.parseBoolean(enabled.trim()) ? null : "the topic needs " + ENABLE + "=true";
+    MetadataImage image = peers.view().image();
+    return DeadLetterRules.problemWith(
+        topic,
+        exists
+            ? image
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+            : null,
+        key ->
+            configs.ofBroker(image, key).stream()
+                .findFirst()
+                .map(EffectiveConfigs.Level::value)
+                .orElse(null));
   }
 
   private CreatableTopic newTopic(String name) {
     CreatableTopic topic = creation.defaultTopic(name);
-    topic.configs().add(new CreatableTopicConfig().setName(ENABLE).setValue("true"));
+    topic
+        .configs()
+        .add(new CreatableTopicConfig().setName(DeadLetterRules.ENABLE).setValue("true"));
     topic
         .configs()
         .add(

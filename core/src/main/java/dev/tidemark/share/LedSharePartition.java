@@ -216,7 +216,9 @@ final class LedSharePartition implements HighWatermarkListener {
     if (parts != null) {
       parts.state.advance();
       // Offsets without a record are finished without a write, but count toward the lag until one.
-      if (parts.state.finishedCount() != parts.writer.finishedCount()) {
+      // The stored start offset trails by one write, which matters to an admin who shifts it.
+      if (parts.state.finishedCount() != parts.writer.finishedCount()
+          || (members.isEmpty() && parts.state.startOffset() > parts.writer.startOffset())) {
         parts.state.storeProgress();
         changed = true;
       }

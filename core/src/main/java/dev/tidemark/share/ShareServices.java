@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.group.ShareCoordination;
+import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.PartitionRouter;
@@ -35,13 +36,17 @@ public final class ShareServices {
 
   /** Call once, on the shard. */
   public void start(
-      InterBroker peers, PartitionRouter router, RecordAccess records, AutoTopicCreation creation) {
+      InterBroker peers,
+      PartitionRouter router,
+      RecordAccess records,
+      AutoTopicCreation creation,
+      EffectiveConfigs dynamic) {
     peers.view().addListener(configs);
     clients =
         new Clients(
             new ShareStateClient(peers, coordination, router::holdsLease, creation),
             new LatestOffsets(peers, router),
-            new DeadLetterTopics(peers, records, creation, brokerConfigs.coordinator()));
+            new DeadLetterTopics(peers, records, creation, dynamic));
   }
 
   public ShareCoordination coordination() {

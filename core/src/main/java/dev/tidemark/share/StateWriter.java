@@ -40,6 +40,7 @@ final class StateWriter implements Persister {
   private List<PersisterStateBatch> changes = new ArrayList<>();
   private @Nullable PartitionData latest;
   private long finishedCount;
+  private long startOffset;
   private List<Runnable> afterQueued = new ArrayList<>();
   private @Nullable List<Runnable> afterInFlight;
 
@@ -54,6 +55,7 @@ final class StateWriter implements Persister {
     this.group = group;
     this.topicId = topicId;
     this.loaded = loaded;
+    this.startOffset = loaded.startOffset();
     this.finishedCount =
         loaded.startOffset()
             + loaded.stateBatches().stream()
@@ -79,6 +81,7 @@ final class StateWriter implements Persister {
     PartitionData change =
         (PartitionData) request.groupTopicPartitionData().topicsData().get(0).partitions().get(0);
     latest = change;
+    startOffset = change.startOffset();
     finishedCount = change.startOffset() + change.deliveryCompleteCount();
     change.stateBatches().forEach(this::add);
     CompletableFuture<WriteShareGroupStateResult> future = new CompletableFuture<>();
@@ -135,6 +138,11 @@ final class StateWriter implements Persister {
   /** {@link ShardSharePartition#finishedCount} as of the latest change. */
   long finishedCount() {
     return finishedCount;
+  }
+
+  /** The start offset in the latest change, which is from before that change took effect. */
+  long startOffset() {
+    return startOffset;
   }
 
   boolean isIdle() {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * instance is created without it.
  */
 @NullMarked
+@SuppressWarnings("try") // about the inherited close(), which is never called
 final class NoPartitionMetrics extends SharePartitionMetrics {
   private NoPartitionMetrics() {
     super("", "", 0);

@@ -352,6 +352,10 @@ public final class ClusterNode {
     shardCounts = counts;
   }
 
+  public boolean hasSmallHeap() {
+    return !heap.equals(HeapBudget.UNLIMITED);
+  }
+
   /** Sets the heap budget for later starts. */
   void limitHeap(HeapBudget budget) {
     heap = budget;

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
@@ -103,6 +104,38 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
     cluster.runForMs(10_000);
 
     assertThat(next(b, 1)).containsExactly("0-4#1");
+  }
+
+  @Test
+  void theStoredStartOffsetIsExactOnceTheMembersHaveLeft() throws IOException {
+    start(1, Map.of());
+    ShareClient a = member("a");
+    produce(5);
+    a.fetch(1);
+    a.acknowledge(1, 0, 4, ACCEPT);
+
+    a.crash();
+    cluster.runForMs(1_000);
+
+    assertThat(new ShareClient(cluster, "b", "t").progress(1)).containsExactly(5L, 0L);
+  }
+
+  @Test
+  void deadLetterConfigsOfTheBrokersApplyWithoutARestart() throws IOException {
+    start(1, Map.of());
+    configure("errors.deadletterqueue.topic.name", "dead.t");
+    ShareClient a = member("a");
+    produce(1);
+    a.fetch(1);
+    cluster.configure(
+        ConfigResource.Type.BROKER, "", "errors.deadletterqueue.topic.name.prefix", "dead.");
+    cluster.configure(
+        ConfigResource.Type.BROKER, "", "errors.deadletterqueue.auto.create.topics.enable", "true");
+    cluster.runForMs(200);
+
+    a.acknowledge(1, 0, 0, REJECT);
+
+    cluster.await(() -> cluster.leads(1, "dead.t") && cluster.endOffset(1, "dead.t") == 1);
   }
 
   @Test

@@ -55,9 +55,16 @@ class AuthorizationDifferentialIT {
       boolean denied = AclWalk.isDenial(kafka.response()) || AclWalk.isDenial(tidemark.response());
       Comparison.of(kafka.name(), masked(kafka), masked(tidemark)).stream()
           .filter(one -> denied || one.field().endsWith("uthorizedOperations"))
+          .filter(one -> !revealsTopicId(one))
           .forEach(one -> differences.add(one.toString()));
     }
     assertThat(differences).isEmpty();
+  }
+
+  /** Kafka tells a user without any right on a topic that it exists. Tidemark does not. */
+  private static boolean revealsTopicId(Comparison.Mismatch one) {
+    return one.step().equals("share-alter.v0 as Read_group_idle")
+        && one.field().endsWith(".topicId");
   }
 
   private static JsonNode masked(AclWalk.Result result) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.testing.Await;
 import dev.tidemark.transactions.CountingStreams;
+import java.io.File;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,7 @@ class GroupToolsIT {
         .isEqualTo("a\n");
 
     assertThat(command("group list")).containsPattern("crew +Share");
-    assertThat(command("group describe crew")).containsPattern("crew +jobs +0 +[01] +3 +2 ");
+    assertThat(command("group describe crew")).containsPattern("crew +jobs +0 +[01] +3 +2  ");
     assertThat(get("/metrics"))
         .containsPattern("tidemark_share_group_lag_offsets.*crew.* 2")
         .containsPattern("recordacknowledgements_total.*accept.* 1");
@@ -100,13 +101,58 @@ class GroupToolsIT {
   }
 
   @Test
+  void aFailedOutputIsAnErrorAndAcceptsNothing() throws Exception {
+    command("group reset-offsets full --share --topic jobs --to earliest");
+    for (String how : List.of("--share-group=full", "--from-beginning")) {
+      Process process =
+          Installation.get()
+              .command(
+                  Map.of(), "consume", "jobs", how, "--max-messages=1", "-b", cluster.bootstrap())
+              .redirectOutput(new File("/dev/full"))
+              .start();
+
+      assertThat(new String(process.getErrorStream().readAllBytes(), UTF_8))
+          .contains("writing to standard output failed");
+      assertThat(process.waitFor()).isEqualTo(1);
+    }
+    assertThat(command("group describe full")).containsPattern("full +jobs +0 +0 +3 +3 ");
+  }
+
+  @Test
+  void aGroupOfTheWrongTypeIsRejectedWithTheRemedy() throws Exception {
+    command("group reset-offsets plain --topic jobs --to earliest");
+    command("group reset-offsets queue --share --topic jobs --to earliest");
+
+    assertThat(cluster.command("consume jobs --share-group plain").err()).contains("use --group");
+    assertThat(cluster.command("consume jobs --group queue").err()).contains("use --share-group");
+    assertThat(
+            cluster
+                .command("group reset-offsets plain --share --topic jobs --to earliest --dry-run")
+                .err())
+        .contains("leave out --share");
+  }
+
+  @Test
+  void aDeadLetterQueueThatCannotBeUsedGetsAWarning() throws Exception {
+    String set = "config set --group letters errors.deadletterqueue.topic.name=";
+    command("topic create dlq.closed");
+    command("topic create dlq.open --config errors.deadletterqueue.group.enable=true");
+
+    assertThat(cluster.command(set + "dead").err()).contains("must start with 'dlq.'");
+    assertThat(cluster.command(set + "dlq.missing").err()).contains("does not exist");
+    assertThat(cluster.command(set + "dlq.closed").err()).contains("group.enable=true");
+    assertThat(cluster.command(set + "dlq.open").err()).isEmpty();
+  }
+
+  @Test
   void aStreamsGroupIsListedAndDescribed() throws Exception {
-    try (var streams =
+    var streams =
         new CountingStreams(
             Map.of("bootstrap.servers", cluster.bootstrap(), "group.protocol", "streams"),
             "jobs",
             "counts",
-            Installation.get().newDirectory("streams"))) {
+            Installation.get().newDirectory("streams"));
+    try (streams) {
       Await.until(
           "the group's commit",
           () ->

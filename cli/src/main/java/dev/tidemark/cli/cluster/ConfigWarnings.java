@@ -1,14 +1,21 @@
 package dev.tidemark.cli.cluster;
 
+import dev.tidemark.cli.common.AdminCommand;
+import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.DynamicOnlyKeys;
 import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.TidemarkTopicKeys;
+import dev.tidemark.share.DeadLetterRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /** Warns about configs that the broker accepted but that will not have the expected effect. */
@@ -35,6 +42,37 @@ public final class ConfigWarnings {
         .forEach(key -> warnings.add(noEffect(key)));
     addMinIsr(configs, brokers, "the number of running brokers", warnings);
     return warnings;
+  }
+
+  /** Says nothing if the user may not describe what the check needs. */
+  public static List<String> ofDeadLetterQueue(Admin admin, String topic)
+      throws InterruptedException {
+    try {
+      Map<String, String> broker =
+          describe(
+              admin, ConfigResource.Type.BROKER, Brokers.ids(admin).iterator().next().toString());
+      boolean exists = AdminCommand.await(admin.listTopics().names()).contains(topic);
+      String problem =
+          DeadLetterRules.problemWith(
+              topic,
+              exists ? describe(admin, ConfigResource.Type.TOPIC, topic) : null,
+              broker::get);
+      return problem == null
+          ? List.of()
+          : List.of("Warning: dead letters for %s are dropped: %s.".formatted(topic, problem));
+    } catch (CommandException e) {
+      return List.of();
+    }
+  }
+
+  private static Map<String, String> describe(Admin admin, ConfigResource.Type type, String name)
+      throws CommandException, InterruptedException {
+    return AdminCommand.await(admin.describeConfigs(List.of(new ConfigResource(type, name))).all())
+        .values()
+        .stream()
+        .flatMap(config -> config.entries().stream())
+        .filter(entry -> entry.value() != null)
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
   private static String noEffect(String key) {

@@ -53,6 +53,10 @@ final class ConfigSetCommand extends AdminCommand {
       return ConfigWarnings.ofTopic(
           configs, Topics.replicationFactor(Topics.describe(admin, topic)));
     }
+    String queue = configs.getOrDefault("errors.deadletterqueue.topic.name", "").strip();
+    if (!queue.isEmpty()) {
+      return ConfigWarnings.ofDeadLetterQueue(admin, queue);
+    }
     return target.isBroker()
         ? ConfigWarnings.ofBrokers(configs, Brokers.ids(admin).size())
         : List.of();

@@ -94,7 +94,12 @@ final class GroupResetCommand extends AdminCommand {
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
-    share |= Groups.typeOf(admin, name) == GroupType.SHARE;
+    GroupType type = Groups.typeOf(admin, name);
+    if (share && type != GroupType.SHARE && type != GroupType.UNKNOWN) {
+      throw CommandException.failed(
+          "group " + name + " is not a share group; leave out --share, or choose another name");
+    }
+    share = share || type == GroupType.SHARE;
     List<Resolved> targets = targets(admin);
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     for (Resolved one : targets) {

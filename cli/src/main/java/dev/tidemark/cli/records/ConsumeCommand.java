@@ -25,6 +25,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -119,6 +121,10 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
+    } catch (InconsistentGroupProtocolException e) {
+      throw CommandException.failed(
+          "group %s is of another type, or its members use other assignors; see 'tidemark group describe'. For a share group, use --share-group"
+              .formatted(group));
     } catch (TimeoutException e) {
       throw CommandException.failed(
           "reading %s failed: a partition has no leader, or its leader does not respond (%s); see 'tidemark doctor'"
@@ -126,7 +132,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     } catch (KafkaException e) {
       throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e), e);
     } catch (IOException e) {
-      return ExitCodes.OK; // standard output was closed, as by '| head'
+      return StandardOutput.exitCodeAfterFailure();
     } finally {
       closed.countDown();
     }
@@ -137,6 +143,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (group != null || partition != null || exitAtEnd || consistent.isRequested()) {
       throw CommandException.usage(
           "--share-group cannot be combined with --group, --partition, --exit-at-end or a consistency level");
+    }
+    if (name.isBlank()) {
+      throw CommandException.usage("--share-group needs the group's name");
     }
     if (start.fromBeginning || start.seeks()) {
       throw CommandException.usage(
@@ -159,8 +168,15 @@ public final class ConsumeCommand implements Callable<Integer> {
         WaitNotice notice = WaitNotice.start(bootstrap.calls())) {
       closeOnExit(consumer::wakeup, closed);
       read.printAll(consumer, notice);
-    } catch (WakeupException | IOException e) {
-      return ExitCodes.OK; // Ctrl-C, or standard output was closed
+    } catch (WakeupException e) {
+      return ExitCodes.OK; // Ctrl-C
+    } catch (IOException e) {
+      throw CommandException.failed(
+          StandardOutput.FAILED
+              + "; the last records were not accepted, and each has used up one delivery. To read only some, use --max-messages");
+    } catch (GroupIdNotFoundException e) {
+      throw CommandException.failed(
+          "group " + name + " is not a share group; use --group, or choose another name");
     } catch (KafkaException e) {
       throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e), e);
     } finally {
@@ -190,10 +206,10 @@ public final class ConsumeCommand implements Callable<Integer> {
           record -> {
             notice.close();
             lines.print(record, out);
-            flush(out);
+            StandardOutput.flush(out);
           });
     } catch (IOException e) {
-      // Standard output was closed, as by '| head'.
+      return StandardOutput.exitCodeAfterFailure();
     }
     return ExitCodes.OK;
   }
@@ -306,7 +322,7 @@ public final class ConsumeCommand implements Callable<Integer> {
           printed++;
         }
       }
-      flush(out);
+      StandardOutput.flush(out);
       long nowNs = System.nanoTime();
       if (!records.isEmpty()) {
         notice.close();
@@ -321,14 +337,6 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
     if (exitAtEnd && resetsItself && !start.fromBeginning && !start.seeks()) {
       System.err.println("The read started at the end; add --from-beginning or --last N.");
-    }
-  }
-
-  /** {@code out} writes to {@code System.out}, which does not throw by itself. */
-  static void flush(OutputStream out) throws IOException {
-    out.flush();
-    if (System.out.checkError()) {
-      throw new IOException("standard output is closed");
     }
   }
 

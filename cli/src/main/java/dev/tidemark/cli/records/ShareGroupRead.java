@@ -60,7 +60,7 @@ record ShareGroupRead(String topic, RecordLines lines, long maxMessages, long ti
         lines.print(record, out);
       }
     }
-    ConsumeCommand.flush(out);
+    StandardOutput.flush(out);
     count = 0;
     for (ConsumerRecord<byte[], byte[]> record : records) {
       consumer.acknowledge(

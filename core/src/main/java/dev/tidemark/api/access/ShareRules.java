@@ -11,6 +11,7 @@ import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.network.Request;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.image.TopicImage;
 
 /** The rules of the APIs of share groups. */
 final class ShareRules {
@@ -157,6 +159,7 @@ final class ShareRules {
                         .add(
                             new AlterShareGroupOffsetsResponseTopic()
                                 .setTopicName(topic.topicName())
+                                .setTopicId(idOf(topic.topicName(), caller))
                                 .setPartitions(
                                     Filter.map(
                                         topic.partitions(),
@@ -168,6 +171,14 @@ final class ShareRules {
                   }
                 })
             .admit();
+  }
+
+  /**
+   * Kafka's response has the id of a denied topic, which only a user who may describe it gets here.
+   */
+  private static Uuid idOf(String topic, Permissions caller) {
+    TopicImage known = caller.topics().getTopic(topic);
+    return known != null && caller.has(DESCRIBE, TOPIC, topic) ? known.id() : Uuid.ZERO_UUID;
   }
 
   static boolean deleteOffsets(Request request, Permissions caller) {

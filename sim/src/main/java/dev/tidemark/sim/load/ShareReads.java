@@ -198,7 +198,10 @@ final class ShareReads {
   private void onFetched(Sent sent, ShareFetchResponseData.PartitionData data) {
     onAcknowledged(sent, data.partitionIndex(), data.acknowledgeErrorCode());
     if (data.errorCode() != Errors.NONE.code()) {
-      requireOneOf(FETCH_ERRORS, data.errorCode(), data.errorMessage());
+      // A small heap has room for fewer offsets in flight than one partition may have.
+      if (data.errorCode() != Errors.REPLICA_NOT_AVAILABLE.code() || !node.hasSmallHeap()) {
+        requireOneOf(FETCH_ERRORS, data.errorCode(), data.errorMessage());
+      }
       client.refresh();
     } else if (!data.acquiredRecords().isEmpty()) {
       if (!client.wasSentUnderLease()) {

@@ -30,9 +30,8 @@ class GeneratedRequestsTest {
   }
 
   /**
-   * Regressions: a consumer that joins a classic group without a protocol, a group id that triples
-   * in UTF-8, DeleteGroups at a broker that is not the coordinator, equal keys spread over slices,
-   * and a group config with a long list.
+   * Regressions: share state requests without topics or partitions, and the buffers that a
+   * coordinator keeps for each partition. A new API changes what each seed sends.
    */
   @Tag("nightly")
   @ParameterizedTest

@@ -293,9 +293,8 @@ public final class ShardGroupCoordinator {
             });
   }
 
-  /** Completes after the queued events, with an error unless the partition is active. */
-  public CompletableFuture<Boolean> probe(TopicPartition partition) {
-    return runtime.scheduleReadOperation("probe", partition, (shard, offset) -> true);
+  public CoordinatorRuntime<?, ?> runtime() {
+    return runtime;
   }
 
   /** Schedules the removal of deleted topics' offsets from one loaded partition. */
