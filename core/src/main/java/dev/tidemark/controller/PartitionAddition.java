@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -82,6 +83,11 @@ final class PartitionAddition {
       throw new RejectedException(
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
           "There is no topic with the name '" + requested.name() + "'.");
+    }
+    if (topic.name().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
+      throw new RejectedException(
+          Errors.INVALID_PARTITIONS,
+          "Share groups find their state by this topic's partition count, so it cannot change. Reassign its partitions to spread the load.");
     }
     int present = topic.partitions().size();
     int additional = requested.count() - present;

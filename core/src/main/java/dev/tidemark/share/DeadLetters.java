@@ -154,7 +154,8 @@ final class DeadLetters implements ShareGroupDLQManager {
         result -> {
           boolean isTooLarge =
               result.is(Errors.MESSAGE_TOO_LARGE) || result.is(Errors.RECORD_LIST_TOO_LARGE);
-          if (isTooLarge && (count > 1 || hasCopies)) {
+          boolean hasBadLetter = count > 1 && result.is(Errors.INVALID_RECORD);
+          if (hasBadLetter || (isTooLarge && (count > 1 || hasCopies))) {
             attempt(
                 Math.max(1, count / 2),
                 hasCopies && count > 1,
@@ -170,10 +171,14 @@ final class DeadLetters implements ShareGroupDLQManager {
         });
   }
 
-  /** A missing permission counts, because only writes to other brokers need one. */
+  /**
+   * A missing permission counts, because only writes to other brokers need one. So does a link's
+   * fence.
+   */
   private static boolean mayPass(Errors error) {
     return error.exception() instanceof RetriableException
         || error == Errors.TOPIC_AUTHORIZATION_FAILED
+        || error == Errors.POLICY_VIOLATION
         || error == Errors.UNKNOWN_SERVER_ERROR;
   }
 

@@ -13,12 +13,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -27,6 +30,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInf
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -136,6 +141,71 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
     a.acknowledge(1, 0, 0, REJECT);
 
     cluster.await(() -> cluster.leads(1, "dead.t") && cluster.endOffset(1, "dead.t") == 1);
+  }
+
+  @Test
+  void lettersWaitWhileTheirQueueIsFenced() throws IOException {
+    LinkedClusters both = new LinkedClusters();
+    cluster = both.source;
+    for (String topic : List.of("t", "__consumer_offsets", STATE)) {
+      cluster.create(topic, LinkedClusters.ALL);
+    }
+    configure("share.auto.offset.reset", "earliest");
+    addQueueOn(1);
+    produce(5);
+    ShareClient a = member("a");
+    next(a, 1);
+    LinkedClusters.setState(cluster, "dlq.t", "fenced");
+    cluster.runForMs(500);
+
+    a.acknowledge(1, 0, 4, REJECT);
+    cluster.runForMs(3_000);
+    assertThat(cluster.endOffset(1, "dlq.t")).isZero();
+    LinkedClusters.setState(cluster, "dlq.t", "writable");
+
+    cluster.await(() -> cluster.endOffset(1, "dlq.t") == 5);
+  }
+
+  @Test
+  void aLetterThatTheQueueRejectsTakesNoOthersWithIt() throws IOException {
+    start(1, Map.of());
+    cluster.create(
+        "dlq.t",
+        List.of(1),
+        "errors.deadletterqueue.group.enable",
+        "true",
+        "cleanup.policy",
+        "compact");
+    configure("errors.deadletterqueue.topic.name", "dlq.t");
+    configure("errors.deadletterqueue.copy.record.enable", true);
+    SimpleRecord[] records = records(5, i -> "k" + i);
+    records[2] = new SimpleRecord(1L, new byte[3]); // a compacted topic needs a key
+    cluster.produceAll(1, "t", MemoryRecords.withRecords(Compression.NONE, records));
+    ShareClient a = member("a");
+    next(a, 1);
+
+    a.acknowledge(1, 0, 4, REJECT);
+    cluster.runForMs(5_000);
+
+    assertThat(cluster.endOffset(1, "dlq.t")).isEqualTo(4);
+    assertThat(a.progress(1).get(1)).isZero();
+  }
+
+  @Test
+  void theStateTopicCannotGrow() throws IOException {
+    start(1, Map.of());
+    var request = new CreatePartitionsRequestData().setTimeoutMs(5_000);
+    request
+        .topics()
+        .add(
+            new CreatePartitionsRequestData.CreatePartitionsTopic()
+                .setName(STATE)
+                .setCount(2)
+                .setAssignments(null));
+
+    var result = ((CreatePartitionsResponseData) cluster.callController(request)).results().get(0);
+
+    assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.INVALID_PARTITIONS);
   }
 
   @Test

@@ -175,6 +175,7 @@ final class ReverseCommand extends TopicsCommand {
           return null;
         });
     lowerOffsets(local, groups, topics, kept, changes);
+    restartShareGroups(local.offsets(), truncations, changes);
     changes.make(
         "make %s follow the link %s".formatted(list(topics), name),
         () ->
@@ -223,6 +224,29 @@ final class ReverseCommand extends TopicsCommand {
                       .findFirst()
                       .orElse(null));
         });
+  }
+
+  /**
+   * Their state for the lost tail, also behind the start offset, would apply to the records that
+   * replace it.
+   */
+  private static void restartShareGroups(
+      GroupOffsets offsets, List<Truncation> truncations, Changes changes)
+      throws CommandException, IOException, InterruptedException {
+    for (String group : offsets.shareGroups(".*")) {
+      Map<TopicPartition, Long> starts = offsets.startOffsets(group);
+      Map<TopicPartition, Long> lowered = new HashMap<>();
+      for (Truncation one : truncations) {
+        TopicPartition partition = new TopicPartition(one.topic, one.partition);
+        Long start = starts.get(partition);
+        if (start != null && one.lostOffsets > 0) {
+          lowered.put(partition, Math.min(start, one.keptEndOffset));
+        }
+      }
+      if (!lowered.isEmpty()) {
+        changes.make("reset the share group " + group, () -> offsets.restart(group, lowered));
+      }
+    }
   }
 
   /** A librdkafka consumer would skip the new records below an offset from the lost tail. */

@@ -124,6 +124,7 @@ class LinkCommandsTest {
     old.start();
     old.produce("t", "lost-1", "lost-2").requireSuccess();
     old.commit("g", "t", 5);
+    old.run("group reset-offsets crew --share --topic t --to latest").requireSuccess();
     next.run("link promote l", old)
         .requireRejected(ExitCodes.FAILURE, "the source has records in t-0");
     assertThat(old.produce("t", "late").err()).contains("fenced");
@@ -140,6 +141,8 @@ class LinkCommandsTest {
     assertThat(truncation.get("lostOffsets").asLong()).isEqualTo(2);
     assertThat(old.values("t")).containsExactly("a", "b", "c", "new");
     assertThat(old.committed("g", "t")).isEqualTo(3);
+    assertThat(old.run("consume t --share-group crew --max-messages 1 --timeout-ms 20000").out())
+        .isEqualTo("new\n");
     assertThat(old.run("lost-tail list").out()).containsPattern("t\\W.*3");
     assertThat(old.run("link reverse l", next).requireSuccess().out())
         .contains("Nothing to change");

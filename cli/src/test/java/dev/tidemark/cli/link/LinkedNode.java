@@ -32,6 +32,9 @@ final class LinkedNode {
     configs.put("tidemark.link.config.dir", dir.toString());
     configs.put("tidemark.data.shards", "2");
     configs.put("offsets.topic.num.partitions", "1");
+    configs.put("share.coordinator.state.topic.num.partitions", "1");
+    configs.put("group.share.min.heartbeat.interval.ms", "200");
+    configs.put("group.share.heartbeat.interval.ms", "200");
     configs.put("transaction.state.log.num.partitions", "1");
     configs.put("group.initial.rebalance.delay.ms", "0");
     start();

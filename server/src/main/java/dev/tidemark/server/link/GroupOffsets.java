@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -104,6 +105,32 @@ public record GroupOffsets(Admin admin, String side) {
               });
     }
     return offsets;
+  }
+
+  /** A share group's start offsets. */
+  public Map<TopicPartition, Long> startOffsets(String group)
+      throws IOException, InterruptedException {
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    await(
+            "read the offsets of %s in %s".formatted(group, side),
+            admin
+                .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group))
+        .forEach(
+            (partition, info) -> {
+              if (info != null) {
+                starts.put(partition, info.startOffset());
+              }
+            });
+    return starts;
+  }
+
+  /** Makes a share group without members forget what it has finished from these offsets on. */
+  public void restart(String group, Map<TopicPartition, Long> starts)
+      throws IOException, InterruptedException {
+    await(
+        "reset the share group %s in %s, whose consumers must be stopped".formatted(group, side),
+        admin.alterShareGroupOffsets(group, starts).all());
   }
 
   public static Set<String> groupsOf(Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
