@@ -2,8 +2,6 @@ package dev.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -65,12 +63,10 @@ class FootprintIT {
   }
 
   @Test
-  void aBrokerUsesLittleHeapAndTheJarIsSmall() throws Exception {
+  void aBrokerUsesLittleHeap() throws Exception {
     try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
       write(cluster);
       assertThat(Footprint.now().heap()).as("bytes of heap").isLessThan(60 * MB);
     }
-    URI jar = TidemarkCluster.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-    assertThat(Files.size(Path.of(jar))).as("bytes of the jar").isLessThan(45 * MB);
   }
 }

@@ -3,6 +3,9 @@ package dev.tidemark.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Method;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
@@ -17,6 +20,12 @@ import org.junit.jupiter.api.Test;
 /** Checks the build's changes to the engine's classes. */
 class PackedEngineIT {
   private final ClassLoader engine = EngineLoader.engine().getClass().getClassLoader();
+
+  @Test
+  void theJarIsSmall() throws Exception {
+    URI jar = TidemarkCluster.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+    assertThat(Files.size(Path.of(jar))).as("bytes of the jar").isLessThan(45L << 20);
+  }
 
   @Test
   void theTableOfApisHasTheSchemasOfEachMessageWithoutItsClass() throws Exception {
