@@ -12,6 +12,7 @@ import dev.tidemark.log.TailCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,10 @@ public final class LogDirectory {
   private final Set<String> strays = new TreeSet<>();
 
   private final Set<String> restored = ConcurrentHashMap.newKeySet();
+
+  /** The partitions that were set aside at startup, and got no marked replacement. */
+  private final Set<LogId> notReplaced = new HashSet<>();
+
   private List<String> lostTailDirs = List.of();
   private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
   private List<String> pendingIncarnations = List.of();
@@ -318,9 +323,14 @@ public final class LogDirectory {
 
   /**
    * Throws if the directory of a checkpointed partition is missing, and no power loss can explain
-   * that.
+   * that. Also throws after {@link #onNotReplaced}.
    */
   public void requireNotMissing(LogId id) throws CorruptLogException {
+    if (notReplaced.contains(id)) {
+      throw new CorruptLogException(
+          "%s/%s had no topic id and could not be replaced. Repair the disk or free some space; it is then copied again from its leader"
+              .formatted(directory.path(), id.dirName()));
+    }
     LogDirCheckpoint.Entry entry = checkpointed.of(id);
     if (!holds(id) && entry != null && (cleanShutdown || sameBoot || entry.recoveryPoint() > 0)) {
       throw new CorruptLogException(
@@ -538,6 +548,16 @@ public final class LogDirectory {
         directory.path(),
         id.dirName(),
         setAside(id.dirName()));
+  }
+
+  /** Whether an earlier run has set aside a directory of this name that had no topic id. */
+  boolean hasUnidentifiedStray(LogId id) {
+    return strays.contains(suffixed(id.dirName(), Uuid.ZERO_UUID, STRAY_SUFFIX));
+  }
+
+  /** Keeps a replica offline, as if it were damaged. Call before any log is opened. */
+  void onNotReplaced(LogId id) {
+    notReplaced.add(id);
   }
 
   boolean hasStrays() {

@@ -71,7 +71,7 @@ public final class LogDirectorySet {
     throw new IllegalArgumentException(path + " is in no log directory");
   }
 
-  private @Nullable LogDirectory withId(Uuid directoryId) {
+  @Nullable LogDirectory withId(Uuid directoryId) {
     for (LogDirectory logDir : logDirs) {
       if (logDir.directoryId().equals(directoryId)) {
         return logDir;

@@ -95,6 +95,7 @@ public final class StrayDirectories {
       if (logDirs.logDirOf(log.id()) == null) {
         restoreStray(log);
       }
+      resumeReplacement(image, log);
     }
   }
 
@@ -153,7 +154,7 @@ public final class StrayDirectories {
     boolean isMoving =
         expected != null && logDirs.hasFutureLog(expected.id(), expected.directoryId());
     if (found == null && !copy && !isMoving && hasUnidentifiedRecords(logDir, name)) {
-      setAsideUnidentified(logDir, name, expected);
+      setAsideUnidentified(image, logDir, name, expected);
       return;
     }
     boolean stray =
@@ -204,7 +205,7 @@ public final class StrayDirectories {
   }
 
   private static void setAsideUnidentified(
-      LogDirectory logDir, String name, @Nullable AssignedLog expected) {
+      MetadataImage image, LogDirectory logDir, String name, @Nullable AssignedLog expected) {
     String path = logDir.directory().path() + "/" + name;
     try {
       LOG.warn(
@@ -212,15 +213,45 @@ public final class StrayDirectories {
           path,
           logDir.setAside(name));
       if (expected != null && expected.directoryId().equals(logDir.directoryId())) {
-        // A disk fault may have destroyed a synced id instead, so the replica must not be elected.
-        Directory empty = logDir.directory().directory(name);
-        empty.create();
-        logDir.added(expected.id());
-        ExpectedEndMarker.raise(empty, ExpectedEndMarker.UNKNOWN);
+        replace(image, logDir, expected.id());
       }
       logDir.directory().sync();
     } catch (IOException e) {
-      LOG.error("{} has no topic id after a power loss, and cannot be replaced", path, e);
+      LOG.error("{} has no topic id after a power loss, and cannot be renamed", path, e);
+    }
+  }
+
+  /** An earlier startup may have ended between the rename and {@link #replace}. */
+  private void resumeReplacement(MetadataImage image, AssignedLog log) {
+    LogId id = log.id();
+    LogDirectory logDir = logDirs.withId(log.directoryId());
+    if (logDir != null
+        && logDir.hasUnidentifiedStray(id)
+        && !logDir.hasFutureLog(id)
+        && logDirs.all().stream()
+            .noneMatch(
+                one ->
+                    one.isCheckpointed(id)
+                        || (one.holds(id) && one.topicIdIn(id.dirName()) != null))) {
+      replace(image, logDir, id);
+    }
+  }
+
+  /**
+   * Creates an empty replica that is not elected, because a disk fault may have destroyed a synced
+   * topic id.
+   */
+  private static void replace(MetadataImage image, LogDirectory logDir, LogId id) {
+    try {
+      Directory empty = logDir.directory().directory(id.dirName());
+      empty.create();
+      logDir.added(id);
+      ExpectedEndMarker.raise(empty, ExpectedEndMarker.UNKNOWN);
+    } catch (IOException e) {
+      LOG.error("Cannot create an empty replica of {} in {}", id, logDir.directory().path(), e);
+      if (image.topics().getPartition(id.topicId(), id.partition()).replicas.length > 1) {
+        logDir.onNotReplaced(id);
+      }
     }
   }
 

@@ -2,7 +2,9 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -46,14 +48,62 @@ class LostTopicIdTest {
 
   @Test
   void theEmptyReplicaOfASyncingTopicIsNotElected() throws IOException {
+    ClusterDriver cluster = afterAnOutage();
+
+    cluster.broker(3).start();
+
+    assertWaitsForTheOthers(cluster);
+  }
+
+  @Test
+  void theEmptyReplicaIsNotElectedIfItsMarkerCannotBeWritten() throws IOException {
+    ClusterDriver cluster = afterAnOutage();
+
+    startWithoutMarker(cluster);
+
+    assertWaitsForTheOthers(cluster);
+  }
+
+  @Test
+  void theEmptyReplicaIsNotElectedIfItsBrokerIsKilledBeforeTheMarkerIsWritten() throws IOException {
+    ClusterDriver cluster = afterAnOutage();
+    startWithoutMarker(cluster);
+
+    cluster.broker(3).kill();
+    cluster.broker(3).start();
+
+    assertWaitsForTheOthers(cluster);
+  }
+
+  /** The disk fails once the replica's directory has been renamed. */
+  private static void startWithoutMarker(ClusterDriver cluster) {
+    ClusterNode node = cluster.broker(3);
+    DiskFaults faults = node.machine().disk().faults();
+    faults.failWhere(path -> path.endsWith("/t-0") && hasStray(node));
+    node.start();
+    cluster.await(() -> hasStray(node));
+    faults.failUnder(null);
+  }
+
+  private static boolean hasStray(ClusterNode node) {
+    try {
+      return node.metadataLogDir().list().stream().anyMatch(name -> name.endsWith("-stray"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static ClusterDriver afterAnOutage() throws IOException {
     ClusterDriver cluster = withRecord("flush.messages", "1");
     cluster.runForMs(500); // the brokers note that the topic syncs
     loseTopicId(cluster.broker(3));
     cluster.broker(1).powerLoss();
     cluster.broker(2).powerLoss();
     cluster.await(() -> cluster.isr("t").isEmpty());
+    return cluster;
+  }
 
-    cluster.broker(3).start();
+  private static void assertWaitsForTheOthers(ClusterDriver cluster) {
     cluster.runForMs(30_000);
     assertThat(cluster.state("t").hasLeader()).isFalse();
     cluster.broker(1).start();
