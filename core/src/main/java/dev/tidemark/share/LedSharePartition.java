@@ -168,11 +168,13 @@ final class LedSharePartition implements HighWatermarkListener {
     changed = true;
   }
 
-  /** The errors that Kafka gives a consumer for those of the share coordinator. */
+  /** The error that a consumer gets for one of the share coordinator. */
   private static ApiError errorFor(short code, @Nullable String message) {
     Errors error =
         switch (Errors.forCode(code)) {
           case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
+          // As after an exception here, the next fetch loads the stored state again.
+          case UNKNOWN_SERVER_ERROR -> Errors.NOT_LEADER_OR_FOLLOWER;
           case UNKNOWN_TOPIC_OR_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
           default -> Errors.UNKNOWN_SERVER_ERROR;
         };

@@ -7,6 +7,8 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.HeapBudget;
+import dev.tidemark.virtual.ExceptionTrap;
+import dev.tidemark.virtual.PortCall;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +123,25 @@ class ShareGroupTest extends ShareGroupFixture {
     cluster.heal();
 
     a.until(() -> a.progress(1), progress -> progress.get(1) == 0);
+  }
+
+  @Test
+  void anInternalErrorOfTheShareCoordinatorDoesNotEndTheConsumer() throws IOException {
+    start(3, Map.of());
+    ShareClient a = member("a");
+    produce(1);
+    assertThat(a.fetch(1)).containsExactly("0-0#1");
+    ExceptionTrap trap = ExceptionTrap.within("HostedOffsetsPartitions", PortCall.CLOCK);
+    cluster.broker(2).machine().setTrap(trap, (shard, failure) -> {});
+
+    Errors result = a.acknowledge(1, 0, 0, RELEASE);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(result).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(a.until(() -> a.fetch(1), all -> !all.isEmpty()))
+        .singleElement()
+        .asString()
+        .startsWith("0-0#");
   }
 
   @Test
