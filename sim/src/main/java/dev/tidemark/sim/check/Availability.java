@@ -1,5 +1,9 @@
 package dev.tidemark.sim.check;
 
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.apache.kafka.metadata.Replicas;
+
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
@@ -29,11 +33,35 @@ public final class Availability {
   /** By partition, the offset that the high watermark has to reach. */
   private final Map<TopicPartition, Long> targets = new HashMap<>();
 
+  /** By partition and broker, the log end offsets when the fault started. */
+  private final Map<TopicPartition, Map<Integer, Long>> earlierEnds = new HashMap<>();
+
   /** Call before the fault starts. */
   public Availability(SimulatedCluster cluster, ClusterChecks checks) {
     this.cluster = cluster;
     this.checks = checks;
     cluster.brokers().forEach(node -> earlierPowerLosses.put(node.id(), node.powerLosses()));
+    for (TopicImage topic : checks.image().topics().topicsByName().values()) {
+      topic
+          .partitions()
+          .forEach((index, state) -> noteEnds(new TopicPartition(topic.name(), index), state));
+    }
+  }
+
+  private void noteEnds(TopicPartition partition, PartitionRegistration state) {
+    Map<Integer, Long> ends = new TreeMap<>();
+    for (int id : state.replicas) {
+      PartitionReplica replica = replica(id, partition);
+      if (replica != null) {
+        ends.put(id, replica.log().logEndOffset());
+      }
+    }
+    earlierEnds.put(partition, ends);
+  }
+
+  private @Nullable PartitionReplica replica(int nodeId, TopicPartition partition) {
+    NodeInsight node = cluster.node(nodeId).insight();
+    return node == null ? null : node.replica(partition.topic(), partition.partition());
   }
 
   /**
@@ -91,7 +119,29 @@ public final class Availability {
             .filter(id -> !suspects.contains(id))
             .anyMatch(id -> (neverSyncs && hasLostPower(id)) || isForged(id, partition));
     long reachable = Arrays.stream(members).filter(id -> !suspects.contains(id)).count();
-    return (neverSyncs && members.length == 0) || (hasSecondFault && reachable <= slack);
+    return (neverSyncs && members.length == 0)
+        || (reachable <= slack && (hasSecondFault || hadMissedPurge(partition, members, suspects)));
+  }
+
+  /**
+   * Whether a replica has withdrawn because an earlier fault, such as a half-open connection, had
+   * already kept it behind removed tombstones when this one started.
+   */
+  private boolean hadMissedPurge(TopicPartition partition, int[] members, List<Integer> suspects) {
+    return earlierEnds.getOrDefault(partition, Map.of()).entrySet().stream()
+        .filter(
+            end -> !suspects.contains(end.getKey()) && !Replicas.contains(members, end.getKey()))
+        .anyMatch(
+            end -> Arrays.stream(members).anyMatch(id -> end.getValue() < purgedTo(id, partition)));
+  }
+
+  private long purgedTo(int nodeId, TopicPartition partition) {
+    PartitionReplica replica = replica(nodeId, partition);
+    try {
+      return replica == null ? 0 : replica.marks().purgeMark().endOffset();
+    } catch (IOException e) {
+      return 0; // a fault has made the file unreadable, which excuses nothing
+    }
   }
 
   private boolean hasLostPower(int nodeId) {
@@ -100,9 +150,7 @@ public final class Availability {
 
   /** Whether a node's replica is known to differ, which only a forgery may cause. */
   private boolean isForged(int nodeId, TopicPartition partition) {
-    NodeInsight node = cluster.node(nodeId).insight();
-    PartitionReplica replica =
-        node == null ? null : node.replica(partition.topic(), partition.partition());
+    PartitionReplica replica = replica(nodeId, partition);
     return replica != null && replica.marks().differs();
   }
 
