@@ -115,6 +115,7 @@ async function groups(page) {
   assert.equal(await page.locator("tbody tr:first-child").getByText(markup).count(), 4);
   for (const protocol of ["classic", "consumer"]) {
     await follow("Groups");
+    await shows("[data-label=Protocol]", new RegExp(`^${protocol}$`));
     await follow(protocol);
     await shows(".tile", `1${protocol} protocol`);
     await shows('[data-label="Client id"]', markup);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.SchemaException;
 
-/** A group of either rebalance protocol, as its coordinator describes it. */
+/** A group of any protocol, as its coordinator describes it. */
 record GroupDescription(
     String id,
     String state,
@@ -35,7 +35,6 @@ record GroupDescription(
 
   record Member(String id, String clientId, String host, List<TopicPartition> assignment) {}
 
-  /** The topics in which the group has a committed offset or an assigned partition. */
   /**
    * Only a share group has lags of its own, since it may have finished records behind its start
    * offset.
@@ -49,6 +48,7 @@ record GroupDescription(
     this(id, state, protocol, members, committed, Map.of());
   }
 
+  /** The topics in which the group has a committed offset or an assigned partition. */
   Stream<String> topics() {
     return Stream.concat(
             committed.keySet().stream(), members.stream().flatMap(one -> one.assignment().stream()))

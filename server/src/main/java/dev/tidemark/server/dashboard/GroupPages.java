@@ -26,13 +26,17 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
   private static final Comparator<@Nullable Long> LARGEST_FIRST =
       Comparator.nullsLast(Comparator.<Long>reverseOrder());
 
-  /** {@code lag} and {@code members} are null if they are unknown, or hidden by ACLs. */
+  /**
+   * {@code lag}, {@code members} and {@code protocol} are null if they are unknown, or hidden by
+   * ACLs.
+   */
   record Row(
       String id,
       String state,
       List<String> topics,
       @Nullable Long lag,
-      @Nullable Integer members) {}
+      @Nullable Integer members,
+      @Nullable String protocol) {}
 
   record Member(String id, String clientId, String host, int partitions) {}
 
@@ -89,7 +93,8 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
     listed.forEach(
         one ->
             rows.put(
-                one.groupId(), new Row(one.groupId(), one.groupState(), List.of(), null, null)));
+                one.groupId(),
+                new Row(one.groupId(), one.groupState(), List.of(), null, null, null)));
     for (GroupDescription one : groups) {
       rows.put(
           one.id(),
@@ -98,7 +103,8 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
               one.state(),
               lag.topics(one),
               GroupLag.total(lag.rows(one)),
-              one.members().size()));
+              one.members().size(),
+              one.protocol()));
     }
     return List.copyOf(rows.values());
   }

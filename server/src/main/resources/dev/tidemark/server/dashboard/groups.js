@@ -1,4 +1,4 @@
-// The list of consumer groups, and one group's members and lag.
+// The list of groups, and one group's members and lag.
 
 import { badge, button, h, number, plural } from "./dom.js";
 import { changeQuery, currentRoute, link } from "./router.js";
@@ -12,14 +12,15 @@ const isByLag = () => currentRoute().query.sort === "lag";
 
 /** @type {View} */
 export const groupsPage = (signal) => [
-  heading("Consumer groups", filterBox("groups")),
+  heading("Groups", filterBox("groups")),
   liveData(signal, "group-list", list, { intervalMs: () => (isByLag() ? BY_LAG_POLL_MS : POLL_MS) }),
 ];
 
 /** @param {PageData["group-list"]} page */
 function list(page) {
-  const rows = page.rows.map(({ id, state, topics, members, lag }) => [
+  const rows = page.rows.map(({ id, protocol, state, topics, members, lag }) => [
     link(id || "(empty id)", ["groups", id]),
+    protocol ?? "–",
     badge(state, state === "Stable" ? "good" : "muted"),
     some(topics) || "–",
     known(members),
@@ -34,7 +35,7 @@ function list(page) {
         h("small", plural(page.total, "group")),
         button(`Sort by ${other}`, () => changeQuery({ sort: other, page: "" })),
       ),
-      table(["Group", "State", "Topics", "#Members", "#Lag"], rows, "No groups to show."),
+      table(["Group", "Protocol", "State", "Topics", "#Members", "#Lag"], rows, "No groups to show."),
       pager(page, "groups"),
     ),
   ];

@@ -78,6 +78,7 @@ interface Group {
   topics: string[];
   lag: number | null;
   members: number | null;
+  protocol: string | null;
 }
 
 interface Topic {
