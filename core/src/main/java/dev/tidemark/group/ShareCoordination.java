@@ -1,5 +1,7 @@
 package dev.tidemark.group;
 
+import org.apache.kafka.common.protocol.Errors;
+
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
@@ -225,7 +227,7 @@ public final class ShareCoordination implements MetadataListener {
             "initialize-share-group-state",
             new TopicPartition(TOPIC, index),
             shard ->
-                isLateCopy(shard, group, topicId, partition)
+                isRepeated(shard, group, topicId, partition)
                     ? new CoordinatorResult<>(
                         List.of(),
                         InitializeShareGroupStateResponse.toResponseData(
@@ -243,10 +245,12 @@ public final class ShareCoordination implements MetadataListener {
   }
 
   /**
-   * Whether an initialization arrives again, as one that timed out can. Kafka would discard the
-   * group's progress since. Each initialization has its own state epoch.
+   * Whether an initialization has already been done; Kafka would discard the group's progress
+   * since. One that timed out can arrive again, with the same state epoch. One without a start
+   * offset is for a newly subscribed topic, and the group coordinator may send several, each in a
+   * new epoch.
    */
-  private static boolean isLateCopy(
+  private static boolean isRepeated(
       ShareCoordinatorShard shard,
       String group,
       Uuid topicId,
@@ -263,7 +267,10 @@ public final class ShareCoordination implements MetadataListener {
                                 new ReadShareGroupStateSummaryRequestData.PartitionData()
                                     .setPartition(partition.partition())))));
     var stored = shard.readStateSummary(query).response().results().get(0).partitions().get(0);
-    return partition.stateEpoch() > 0 && stored.stateEpoch() == partition.stateEpoch();
+    return (partition.stateEpoch() > 0 && stored.stateEpoch() == partition.stateEpoch())
+        || (partition.startOffset() < 0
+            && stored.startOffset() >= 0
+            && stored.errorCode() == Errors.NONE.code());
   }
 
   @Override

@@ -286,6 +286,13 @@ final class ShareClient {
 
   /** Sends broker 1 the request that has initialized the group's current state, as a late copy. */
   void repeatInitialization(long startOffset) {
+    initialize(startOffset, 0);
+  }
+
+  /**
+   * Sends broker 1 an initialization whose state epoch is {@code epochsAhead} above the stored one.
+   */
+  void initialize(long startOffset, int epochsAhead) {
     Uuid id = cluster.topicId(topic);
     var summary =
         new ReadShareGroupStateSummaryRequestData()
@@ -314,7 +321,7 @@ final class ShareClient {
                         .setPartitions(
                             List.of(
                                 new InitializeShareGroupStateRequestData.PartitionData()
-                                    .setStateEpoch(epoch)
+                                    .setStateEpoch(epoch + epochsAhead)
                                     .setStartOffset(startOffset))))),
         InitializeShareGroupStateResponseData.class);
   }
