@@ -276,6 +276,15 @@ class ShareGroupTest extends ShareGroupFixture {
   }
 
   @Test
+  void aResetWithoutAnOffsetIsRejected() throws IOException {
+    start(1, Map.of());
+    ShareClient a = member("a");
+    a.leave();
+
+    assertThat(a.reset(-1)).isEqualTo(Errors.INVALID_REQUEST);
+  }
+
+  @Test
   void aRecreatedTopicStartsWithoutState() throws IOException {
     start(1, Map.of());
     ShareClient a = member("a");
