@@ -1,9 +1,5 @@
 package dev.tidemark.sim.check;
 
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import org.apache.kafka.metadata.Replicas;
-
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
@@ -11,6 +7,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.fault.LastingFault;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,6 +20,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that every topic stays available while a lasting fault is in effect. */
 public final class Availability {
