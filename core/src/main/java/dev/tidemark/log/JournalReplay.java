@@ -140,20 +140,31 @@ public final class JournalReplay {
     if (!isNeededBy(partition)) {
       return;
     }
-    JournalReplay replay = new JournalReplay(logDir, List.of(), any -> recoveryPoint);
+    new JournalReplay(logDir, List.of(), any -> recoveryPoint).restoreOne(id);
+    // Also the marks of a write that is still in progress.
+    endMarks(partition, JournalMark.allIn(partition));
+    partition.sync();
+  }
+
+  /**
+   * Restores one log, which is in {@code to} now, from the journal of the log directory {@code
+   * from}.
+   */
+  public static void afterMove(Directory from, Directory to, LogId id) throws IOException {
+    new JournalReplay(from, List.of(to), any -> 0).restoreOne(id);
+  }
+
+  private void restoreOne(LogId id) throws IOException {
     try {
-      // The journal is being written meanwhile, so what looks like damage may not be.
-      String unused = replay.readAll(id::equals);
-      IOException failure = replay.finish(false).get(id);
+      // The journal may be written meanwhile, so what looks like damage may not be.
+      String unused = readAll(id::equals);
+      IOException failure = finish(false).get(id);
       if (failure != null) {
         throw failure;
       }
     } finally {
-      replay.closeAll();
+      closeAll();
     }
-    // Also the marks of a write that is still in progress.
-    endMarks(partition, JournalMark.allIn(partition));
-    partition.sync();
   }
 
   /** Whether a partition directory has a mark that has not ended. */

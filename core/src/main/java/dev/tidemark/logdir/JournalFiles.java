@@ -34,12 +34,20 @@ public final class JournalFiles {
 
   private final Directory directory;
   private final ToLongFunction<LogId> recoveryPoints;
-  private final Map<LogId, IOException> unrestored = new ConcurrentHashMap<>();
+
+  /** The logs that still need the old files of this journal. */
+  private final Map<LogId, Unrestored> unrestored = new ConcurrentHashMap<>();
+
+  /** The logs of this directory that need the journal of the one they were moved from. */
+  private final Map<LogId, JournalFiles> movedFrom = new ConcurrentHashMap<>();
+
   private final Map<LogId, Long> syncedByReplay = new ConcurrentHashMap<>();
   private List<JournalWriter> writers = List.of();
 
   /** Whether the files of an earlier process could not be removed yet. */
   private boolean hasOldFiles;
+
+  private record Unrestored(Directory logDir, IOException failure) {}
 
   JournalFiles(Directory directory, ToLongFunction<LogId> recoveryPoints) {
     this.directory = directory;
@@ -49,9 +57,10 @@ public final class JournalFiles {
   /**
    * Restores the logs from the previous process's journal, if there is one, and removes it.
    *
-   * @param own this journal's log directory, which is one of {@code all}
+   * @param own this journal's log directory, which is one of {@code logDirs}
    */
-  void replay(LogDirectory own, List<Directory> all, Clock clock) throws IOException {
+  void replay(LogDirectory own, List<LogDirectory> logDirs, Clock clock) throws IOException {
+    List<Directory> all = logDirs.stream().map(LogDirectory::directory).toList();
     if (identity().formatVersion() < LogDirIdentity.JOURNAL_FORMAT) {
       removeLeftovers(own, all);
       return;
@@ -78,12 +87,21 @@ public final class JournalFiles {
         outcome.logs(),
         directory.path(),
         clock.monotonicMs() - startMs);
-    for (Map.Entry<LogId, IOException> failed : outcome.failed().entrySet()) {
-      if (!directory.exists(failed.getKey().dirName())) {
-        throw failed.getValue(); // it was moved to a directory that cannot retry from this journal
-      }
-    }
-    unrestored.putAll(outcome.failed());
+    outcome
+        .failed()
+        .forEach(
+            (id, failure) -> {
+              LogDirectory home =
+                  own.holds(id)
+                      ? own
+                      : logDirs.stream().filter(one -> one.holds(id)).findFirst().orElse(null);
+              if (home != null) {
+                unrestored.put(id, new Unrestored(home.directory(), failure));
+                if (!home.equals(own)) {
+                  home.journal().movedFrom.put(id, this);
+                }
+              }
+            });
     syncedByReplay.putAll(outcome.syncedEndOffsets());
     hasOldFiles = !unrestored.isEmpty() || !tryToRemove();
   }
@@ -128,6 +146,12 @@ public final class JournalFiles {
 
   /** Restores a closed log before it is reopened after a failure. Runs in any queue. */
   public void restore(LogId id) throws IOException {
+    JournalFiles previous = movedFrom.get(id);
+    if (previous != null) {
+      JournalReplay.afterMove(previous.directory, directory, id);
+      previous.unrestored.remove(id);
+      movedFrom.remove(id);
+    }
     if (directory.exists(id.dirName())) {
       JournalReplay.beforeReopening(directory, id, recoveryPoints.applyAsLong(id));
       unrestored.remove(id);
@@ -136,9 +160,9 @@ public final class JournalFiles {
 
   /** Throws if the replay at startup could not write to this log. Reopening it tries again. */
   public void requireRestored(LogId id) throws IOException {
-    IOException failure = unrestored.get(id);
-    if (failure != null) {
-      throw new IOException("it cannot be restored from the journal: " + failure.getMessage());
+    Unrestored log = movedFrom.getOrDefault(id, this).unrestored.get(id);
+    if (log != null) {
+      throw new IOException("it cannot be restored from the journal: " + log.failure.getMessage());
     }
   }
 
@@ -165,12 +189,6 @@ public final class JournalFiles {
 
   private void removeOldFiles() throws IOException {
     if (hasOldFiles) {
-      for (LogId id : unrestored.keySet().stream().sorted(comparing(LogId::dirName)).toList()) {
-        Uuid found = PartitionMetadataFile.read(directory.directory(id.dirName()));
-        if (directory.exists(id.dirName()) && (found == null || found.equals(id.topicId()))) {
-          throw new IOException(id + " has yet to be restored from the journal of the last run");
-        }
-      }
       remove();
       hasOldFiles = false;
     }
@@ -190,7 +208,20 @@ public final class JournalFiles {
     }
   }
 
+  private void requireAllRestored() throws IOException {
+    for (LogId id : unrestored.keySet().stream().sorted(comparing(LogId::dirName)).toList()) {
+      Unrestored log = unrestored.get(id);
+      if (log != null && log.logDir.exists(id.dirName())) {
+        Uuid found = PartitionMetadataFile.read(log.logDir.directory(id.dirName()));
+        if (found == null || found.equals(id.topicId())) {
+          throw new IOException(id + " has yet to be restored from the journal of the last run");
+        }
+      }
+    }
+  }
+
   private void remove() throws IOException {
+    requireAllRestored();
     LogDirIdentity identity = identity();
     List<String> names = JournalReplay.filesIn(directory);
     if (!names.isEmpty()) {

@@ -200,7 +200,7 @@ public final class LogDirectory {
   }
 
   /** Restores the logs from the journal. Call before any is opened, with all log directories. */
-  public void replayJournal(List<Directory> all, Clock clock) throws IOException {
+  public void replayJournal(List<LogDirectory> all, Clock clock) throws IOException {
     journal.replay(this, all, clock);
   }
 

@@ -286,7 +286,7 @@ public final class Broker {
       logDirs.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));
     }
     for (LogDirectory logDir : logDirs) {
-      logDir.replayJournal(directories, control.clock());
+      logDir.replayJournal(logDirs, control.clock());
     }
     LogDirIdentity first = identities.get(0);
     controlPlane.open(directories.get(0), first, advertisedController);

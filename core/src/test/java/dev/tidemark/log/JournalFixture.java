@@ -29,6 +29,7 @@ final class JournalFixture implements Journal.Port {
   final VirtualDisk disk = new VirtualDisk(1);
   final FakeShard shard = new FakeShard();
   final List<Directory> otherLogDirs = new ArrayList<>();
+  final List<LogDirectory> others = new ArrayList<>();
   final List<PartitionLog> logs = new ArrayList<>();
   final Map<LogId, Long> acknowledged = new HashMap<>();
   LogConfig config = LogConfig.defaults().withFlushMessages(1);
@@ -57,7 +58,11 @@ final class JournalFixture implements Journal.Port {
     logs.clear();
     shard.reseed();
     logDir = LogDirectory.load(data(), DIRECTORY_ID, "");
-    logDir.replayJournal(otherLogDirs, shard.clock());
+    others.clear();
+    for (Directory other : otherLogDirs) {
+      others.add(LogDirectory.load(other, new Uuid(7, others.size()), ""));
+    }
+    logDir.replayJournal(others, shard.clock());
     journal = new Journal(shard, data(), shard, this);
   }
 

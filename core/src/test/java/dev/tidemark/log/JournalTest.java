@@ -254,6 +254,36 @@ class JournalTest {
   @Test
   void aPartitionThatWasMovedByHandIsRestoredWhereItIs() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
+    Directory to = moveByHandAfterPowerLoss(node);
+    node.start();
+
+    assertThat(values(openIn(to, node))).endsWith("acknowledged");
+  }
+
+  @Test
+  void aMovedPartitionThatCannotBeRestoredDoesNotStopTheStartup() throws Exception {
+    JournalFixture node = new JournalFixture(LARGE);
+    Directory to = moveByHandAfterPowerLoss(node);
+    node.disk.faults().failNext(DiskFaults.Change.WRITE, 0);
+
+    node.start();
+
+    var second = node.others.get(0).journal();
+    assertThatThrownBy(() -> second.requireRestored(id(0)))
+        .hasMessageContaining("cannot be restored");
+    assertThat(node.logDir.journal().tryToRemove()).isFalse();
+    second.restore(id(0));
+    assertThat(values(openIn(to, node))).endsWith("acknowledged");
+    assertThat(node.logDir.journal().tryToRemove()).isTrue();
+  }
+
+  private static PartitionLog openIn(Directory partition, JournalFixture node) throws IOException {
+    return PartitionLog.open(
+        id(0), partition, node.config, LogOpenOptions.unknown(), node.shard.clock());
+  }
+
+  /** Returns the new directory of a log whose last record is only in the journal. */
+  private static Directory moveByHandAfterPowerLoss(JournalFixture node) throws Exception {
     node.write(node.openAndWarm(0), "acknowledged");
     long bytes = node.logs.get(0).sizeInBytes();
     node.disk.powerLoss(1);
@@ -267,11 +297,7 @@ class JournalTest {
     node.data().delete("orders-0");
     truncate(to, SEGMENT, bytes - 10);
     node.otherLogDirs.add(second);
-    node.start();
-
-    PartitionLog log =
-        PartitionLog.open(id(0), to, node.config, LogOpenOptions.unknown(), node.shard.clock());
-    assertThat(values(log)).endsWith("acknowledged");
+    return to;
   }
 
   @Test

@@ -409,6 +409,10 @@ public final class ClusterNode {
     return fatalErrors;
   }
 
+  @Nullable String lastFatalError() {
+    return lastFatalError;
+  }
+
   private BrokerIncarnation.Listener address(String name, int port) {
     return new BrokerIncarnation.Listener(name, machine.host(), port, (short) 0);
   }

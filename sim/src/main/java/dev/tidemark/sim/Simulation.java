@@ -240,7 +240,8 @@ public final class Simulation {
     for (ClusterNode node : nodes.all()) {
       if (node.fatalErrorCount() > 0 && !disksFailed) {
         violations.add(
-            "node %d had a fatal error, although no disk had failed".formatted(node.id()));
+            "node %d had a fatal error, although no disk had failed: %s"
+                .formatted(node.id(), node.lastFatalError()));
       }
     }
     nodes.failures().forEach(failure -> violations.add("a node failed: " + failure));
