@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
@@ -64,6 +65,7 @@ final class CoordinatorPartitions {
   private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
   private final Set<Integer> rolledBack = new HashSet<>();
   private @Nullable Coordinator coordinator;
+  private @Nullable Uuid topicId;
   private boolean stopped;
 
   CoordinatorPartitions(
@@ -100,6 +102,12 @@ final class CoordinatorPartitions {
   void start(Coordinator started) {
     coordinator = started;
     applyLeadership(view.image());
+  }
+
+  /** Returns -1 unless this broker leads the partition. */
+  int leaderEpoch(int partition) {
+    OffsetsLeadership leadership = stopped ? null : elected.get(partition);
+    return leadership == null ? -1 : leadership.leaderEpoch();
   }
 
   /** Rejects all further appends. */
@@ -162,7 +170,11 @@ final class CoordinatorPartitions {
     if (known != null) {
       known.partitions().forEach((id, partition) -> addIfLed(led, id, partition));
     }
-    for (int id : elected.keySet().stream().filter(id -> !led.containsKey(id)).toList()) {
+    // One update can delete and recreate the topic, with the same leaders and leader epochs.
+    boolean isSameTopic = known != null && known.id().equals(topicId);
+    topicId = known == null ? null : known.id();
+    for (int id :
+        elected.keySet().stream().filter(id -> !isSameTopic || !led.containsKey(id)).toList()) {
       elected.remove(id);
       resign(id);
     }

@@ -11,15 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -76,7 +77,7 @@ public final class GroupCoordination implements MetadataListener {
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
   private final Optional<Plugin<Authorizer>> authorizer;
-  private final Supplier<ShareState> newShareState;
+  private final Function<GroupCoordination, ShareState> newShareState;
   private final BackgroundStart<ShardGroupCoordinator> lazy;
   private boolean stopped;
 
@@ -105,7 +106,7 @@ public final class GroupCoordination implements MetadataListener {
       ToIntFunction<String> maxMessageBytes,
       long maxHeapBytes,
       Optional<Plugin<Authorizer>> authorizer,
-      Supplier<ShareState> newShareState) {
+      Function<GroupCoordination, ShareState> newShareState) {
     this.authorizer = authorizer;
     this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes);
     this.partitions = partitions;
@@ -199,6 +200,16 @@ public final class GroupCoordination implements MetadataListener {
   public CompletableFuture<DeletableGroupResultCollection> deleteGroups(
       RequestContext context, List<String> groupIds) {
     return new GroupDeletion(lazy.get(), heapUsage, shard, context, groupIds).start();
+  }
+
+  /** See {@link ShardGroupCoordinator#initializedSharePartitions}. */
+  public CompletableFuture<Map<Uuid, Set<Integer>>> initializedSharePartitions(String groupId) {
+    return lazy.get().initializedSharePartitions(groupId);
+  }
+
+  /** The epoch in which this broker leads a partition of the offsets topic, or -1. */
+  public int leaderEpoch(int partition) {
+    return led.leaderEpoch(partition);
   }
 
   /** Throws a retriable error if the group is new and the groups' share of the heap is full. */
@@ -316,7 +327,7 @@ public final class GroupCoordination implements MetadataListener {
             new ShardExecutor(shard),
             new NoRuntimeMetrics(),
             new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics(time)));
-    ShareState shareState = newShareState.get();
+    ShareState shareState = newShareState.apply(this);
     ShardGroupCoordinator.Ports ports =
         new ShardGroupCoordinator.Ports(
             led.writer(),

@@ -17,22 +17,15 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
-import org.apache.kafka.common.message.InitializeShareGroupStateRequestData.InitializeStateData;
-import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
-import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.InitializeStateResult;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
-import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiError;
-import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
@@ -63,6 +56,7 @@ public final class ShareCoordination implements MetadataListener {
   private final CoordinatorPartitions led;
   private final CoordinatorRuntime<ShareCoordinatorShard, CoordinatorRecord> runtime;
   private final ShareCoordinatorService service;
+  private final OrderedStateRequests ordered;
   private boolean started;
   private boolean stopped;
 
@@ -106,10 +100,20 @@ public final class ShareCoordination implements MetadataListener {
             .build();
     this.service =
         new ShareCoordinatorService(
-            new LogContext(prefix), config, runtime, metrics, time, timer, led.writer());
+            new LogContext(prefix), config, runtime, metrics, time, timer, led.writer()) {
+          /** Kafka reads the partition count only once, but the topic may be recreated. */
+          @Override
+          public int partitionFor(SharePartitionKey key) {
+            TopicImage topic = view.image().topics().getTopic(TOPIC);
+            return topic == null
+                ? super.partitionFor(key)
+                : Utils.abs(key.asCoordinatorKey().hashCode()) % topic.partitions().size();
+          }
+        };
+    this.ordered = new OrderedStateRequests(service, runtime);
   }
 
-  /** The coordinator reads the partition count only once, so it starts when its topic exists. */
+  /** The coordinator needs a partition count, so it starts when its topic exists. */
   private void startIfPossible() {
     TopicImage topic = view.image().topics().getTopic(TOPIC);
     if (started || stopped || topic == null) {
@@ -154,9 +158,15 @@ public final class ShareCoordination implements MetadataListener {
     } else if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
       return service.readStateSummary(null, summary);
     } else if (request instanceof DeleteShareGroupStateRequestData delete) {
-      return service.deleteState(null, delete);
+      return isRunning() ? ordered.delete(delete) : service.deleteState(null, delete);
     }
-    return initialize((InitializeShareGroupStateRequestData) request);
+    var initialize = (InitializeShareGroupStateRequestData) request;
+    return isRunning() ? ordered.initialize(initialize) : service.initializeState(null, initialize);
+  }
+
+  /** Otherwise the service returns Kafka's error. */
+  private boolean isRunning() {
+    return started && !stopped;
   }
 
   /** Whether Kafka would log the whole request as an error, and send an empty response. */
@@ -165,7 +175,7 @@ public final class ShareCoordination implements MetadataListener {
       return lacksKey(write.groupId(), write.topics(), topic -> topic.partitions().isEmpty());
     } else if (request instanceof ReadShareGroupStateRequestData read) {
       return lacksKey(read.groupId(), read.topics(), topic -> topic.partitions().isEmpty());
-    } else if (!started || stopped) {
+    } else if (!isRunning()) {
       return false;
     } else if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
       return lacksKey(summary.groupId(), summary.topics(), topic -> topic.partitions().isEmpty());
@@ -178,98 +188,6 @@ public final class ShareCoordination implements MetadataListener {
 
   private static <T> boolean lacksKey(String group, List<T> topics, Predicate<T> lacksPartitions) {
     return group.isEmpty() || topics.isEmpty() || topics.stream().anyMatch(lacksPartitions);
-  }
-
-  private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
-      InitializeShareGroupStateRequestData request) {
-    if (!started || stopped) {
-      return service.initializeState(null, request); // returns Kafka's error
-    }
-    InitializeShareGroupStateResponseData response = new InitializeShareGroupStateResponseData();
-    CompletableFuture<?> all = CompletableFuture.completedFuture(response);
-    for (var topic : request.topics()) {
-      var ofTopic = new InitializeStateResult().setTopicId(topic.topicId());
-      response.results().add(ofTopic);
-      for (var partition : topic.partitions()) {
-        var result =
-            new InitializeShareGroupStateResponseData.PartitionResult()
-                .setPartition(partition.partition());
-        ofTopic.partitions().add(result);
-        all =
-            CompletableFuture.allOf(
-                all,
-                initialize(request.groupId(), topic.topicId(), partition)
-                    .thenAccept(
-                        error ->
-                            result
-                                .setErrorCode(error.error().code())
-                                .setErrorMessage(error.message())));
-      }
-    }
-    return all.thenApply(done -> response);
-  }
-
-  private CompletableFuture<ApiError> initialize(
-      String group, Uuid topicId, InitializeShareGroupStateRequestData.PartitionData partition) {
-    var one =
-        new InitializeShareGroupStateRequestData()
-            .setGroupId(group)
-            .setTopics(
-                List.of(
-                    new InitializeStateData()
-                        .setTopicId(topicId)
-                        .setPartitions(List.of(partition))));
-    int index =
-        service.partitionFor(SharePartitionKey.getInstance(group, topicId, partition.partition()));
-    return runtime
-        .<InitializeShareGroupStateResponseData>scheduleWriteOperation(
-            "initialize-share-group-state",
-            new TopicPartition(TOPIC, index),
-            shard ->
-                isRepeated(shard, group, topicId, partition)
-                    ? new CoordinatorResult<>(
-                        List.of(),
-                        InitializeShareGroupStateResponse.toResponseData(
-                            topicId, partition.partition()))
-                    : shard.initializeState(one))
-        .handle(
-            (response, failure) -> {
-              if (failure != null) {
-                return CoordinatorOperationExceptionHelper.handleOperationException(
-                    "initialize-share-group-state", one, failure, ApiError::new, LOG);
-              }
-              var result = response.results().get(0).partitions().get(0);
-              return new ApiError(result.errorCode(), result.errorMessage());
-            });
-  }
-
-  /**
-   * Whether an initialization has already been done; Kafka would discard the group's progress
-   * since. One that timed out can arrive again, with the same state epoch. One without a start
-   * offset is for a newly subscribed topic, and the group coordinator may send several, each in a
-   * new epoch.
-   */
-  private static boolean isRepeated(
-      ShareCoordinatorShard shard,
-      String group,
-      Uuid topicId,
-      InitializeShareGroupStateRequestData.PartitionData partition) {
-    var query =
-        new ReadShareGroupStateSummaryRequestData()
-            .setGroupId(group)
-            .setTopics(
-                List.of(
-                    new ReadStateSummaryData()
-                        .setTopicId(topicId)
-                        .setPartitions(
-                            List.of(
-                                new ReadShareGroupStateSummaryRequestData.PartitionData()
-                                    .setPartition(partition.partition())))));
-    var stored = shard.readStateSummary(query).response().results().get(0).partitions().get(0);
-    return (partition.stateEpoch() > 0 && stored.stateEpoch() == partition.stateEpoch())
-        || (partition.startOffset() < 0
-            && stored.startOffset() >= 0
-            && stored.errorCode() == Errors.NONE.code());
   }
 
   @Override

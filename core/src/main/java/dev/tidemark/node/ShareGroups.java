@@ -95,8 +95,8 @@ final class ShareGroups {
     return services.get();
   }
 
-  GroupCoordination.ShareState newGroupState() {
-    return new GroupShareState(first.shard(), first.view(), services);
+  GroupCoordination.ShareState newGroupState(GroupCoordination groups) {
+    return new GroupShareState(first.shard(), first.view(), groups, services);
   }
 
   void register(GroupCoordination groups) {

@@ -180,6 +180,14 @@ public enum PrivateField {
       "int64",
       "The producer's previous epoch, stored in `__transaction_state`."),
 
+  // --- share groups ---
+  STATE_EPOCH(
+      10_120,
+      Release.THIRD,
+      "DeleteShareGroupStateRequest.topics.partitions",
+      "int64",
+      "The deletion's state epoch. State with a higher one is kept."),
+
   // --- tools ---
   LOST_TAIL(
       10_000,

@@ -116,6 +116,8 @@ final class LedSharePartition implements HighWatermarkListener {
                   changed = true;
                 });
           });
+    } else if (parts != null && parts.writer.isCheckDue()) {
+      run(parts.writer::checkEpoch); // a member can expire and return within one share session
     }
   }
 

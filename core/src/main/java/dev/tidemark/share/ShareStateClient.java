@@ -70,14 +70,17 @@ final class ShareStateClient {
     }
   }
 
+  boolean holdsLease() {
+    return holdsLease.getAsBoolean();
+  }
+
   private void callLocally(StateCall call, Consumer<PartitionData> done) {
     Detour.whenComplete(
         peers.shard(),
         local.handle(StateCall.request(List.of(call))),
         (response, failure) -> {
           // A write is committed by now. A read may miss what a successor has stored.
-          boolean isValid =
-              failure == null && (call.api() == StateCall.Api.WRITE || holdsLease.getAsBoolean());
+          boolean isValid = failure == null && (call.api() == StateCall.Api.WRITE || holdsLease());
           done.accept(
               isValid ? StateCall.results(call.api(), response).apply(call) : unavailable(call));
         });

@@ -1,5 +1,6 @@
 package dev.tidemark.share;
 
+import dev.tidemark.protocol.PrivateField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,6 +49,20 @@ record StateCall(Api api, String group, Uuid topicId, PartitionData data) {
   /** The key that decides the coordinator. */
   String key() {
     return SharePartitionKey.asCoordinatorKey(group, topicId, data.partition());
+  }
+
+  /** Another call about the same group and partition. */
+  StateCall as(Api other, int stateEpoch, long startOffset) {
+    return new StateCall(
+        other,
+        group,
+        topicId,
+        new PartitionData(
+            data.partition(), stateEpoch, startOffset, 0, Errors.NONE.code(), null, 0, List.of()));
+  }
+
+  PartitionData succeeded() {
+    return as(api, 0, -1).data;
   }
 
   PartitionData failed(Errors error, String message) {
@@ -128,9 +143,7 @@ record StateCall(Api api, String group, Uuid topicId, PartitionData data) {
               .setTopics(
                   topics(
                       calls,
-                      one ->
-                          new DeleteShareGroupStateRequestData.PartitionData()
-                              .setPartition(one.partition()),
+                      StateCall::toDeletion,
                       (id, partitions) ->
                           new DeleteShareGroupStateRequestData.DeleteStateData()
                               .setTopicId(id)
@@ -164,6 +177,13 @@ record StateCall(Api api, String group, Uuid topicId, PartitionData data) {
     return byTopic.entrySet().stream()
         .map(one -> topic.apply(one.getKey(), one.getValue()))
         .toList();
+  }
+
+  private static DeleteShareGroupStateRequestData.PartitionData toDeletion(PartitionData one) {
+    var deletion =
+        new DeleteShareGroupStateRequestData.PartitionData().setPartition(one.partition());
+    PrivateField.STATE_EPOCH.putLong(deletion, one.stateEpoch());
+    return deletion;
   }
 
   private static WriteShareGroupStateRequestData.StateBatch toWire(PersisterStateBatch batch) {

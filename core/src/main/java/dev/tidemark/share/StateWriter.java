@@ -1,5 +1,6 @@
 package dev.tidemark.share;
 
+import dev.tidemark.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * always a prefix of the changes, and Kafka's class never has to roll one back.
  */
 final class StateWriter implements Persister {
+  private static final long CHECK_INTERVAL_MS = 10_000;
+
   private final PartitionEvents events;
   private final String group;
   private final Uuid topicId;
@@ -41,6 +44,7 @@ final class StateWriter implements Persister {
   private @Nullable PartitionData latest;
   private long finishedCount;
   private long startOffset;
+  private long nextCheckMs;
   private List<Runnable> afterQueued = new ArrayList<>();
   private @Nullable List<Runnable> afterInFlight;
 
@@ -63,6 +67,7 @@ final class StateWriter implements Persister {
                 .mapToLong(batch -> batch.lastOffset() - batch.firstOffset() + 1)
                 .sum();
     this.onRejected = onRejected;
+    this.nextCheckMs = events.context().shard().clock().monotonicMs() + CHECK_INTERVAL_MS;
   }
 
   @Override
@@ -128,6 +133,27 @@ final class StateWriter implements Persister {
     } else {
       action.run();
     }
+  }
+
+  /** Finds out, without a write, whether the state was reset or deleted. */
+  void checkEpoch() {
+    Clock clock = events.context().shard().clock();
+    nextCheckMs = Long.MAX_VALUE;
+    StateCall summary =
+        new StateCall(StateCall.Api.SUMMARY, group, topicId, (PartitionData) loaded);
+    events.callState(
+        summary,
+        stored -> {
+          nextCheckMs = clock.monotonicMs() + CHECK_INTERVAL_MS;
+          if (stored.errorCode() == Errors.NONE.code()
+              && stored.stateEpoch() != loaded.stateEpoch()) {
+            onRejected.accept(summary.failed(Errors.FENCED_STATE_EPOCH, "The group was reset."));
+          }
+        });
+  }
+
+  boolean isCheckDue() {
+    return events.context().shard().clock().monotonicMs() >= nextCheckMs;
   }
 
   private static boolean isFinished(PersisterStateBatch batch) {

@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
@@ -54,10 +55,11 @@ final class CoordinatorFixture {
           topic -> 1 << 20,
           HEAP_BYTES,
           Optional.empty(),
-          () ->
+          coordination ->
               new GroupShareState(
                   shard,
                   view,
+                  coordination,
                   new BackgroundStart<>(
                       shard,
                       () -> {
@@ -101,6 +103,17 @@ final class CoordinatorFixture {
   void elect(int leader) {
     var change = new PartitionChangeRecord().setTopicId(OFFSETS_ID).setPartitionId(0);
     publish(delta -> delta.replay(change.setLeader(leader)));
+  }
+
+  /** Replaces the offsets topic with an empty one, in a single metadata update. */
+  void recreateOffsetsTopic() {
+    partition.clear();
+    publish(
+        delta -> {
+          delta.replay(new RemoveTopicRecord().setTopicId(OFFSETS_ID));
+          addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, new Uuid(3, 3));
+        });
+    shard.runAll();
   }
 
   /** Commits an offset of t0 for the group "g". Returns null if there is no response. */

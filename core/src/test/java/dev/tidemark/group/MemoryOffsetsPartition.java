@@ -26,6 +26,12 @@ final class MemoryOffsetsPartition implements OffsetsPartitions {
     this.shard = shard;
   }
 
+  void clear() {
+    batches.clear();
+    listeners.clear();
+    endOffset = 0;
+  }
+
   @Override
   public long append(
       TopicPartition partition, ByteBuffer records, TransactionGuard guard, short version) {

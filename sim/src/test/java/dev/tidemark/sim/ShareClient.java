@@ -53,6 +53,8 @@ final class ShareClient {
   private final String member;
   private final String topic;
   private final SimShard shard;
+  private int bootstrap = 1;
+  private int partition;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
   private final Map<Integer, Integer> epochs = new TreeMap<>();
   private Consumer<ShareFetchRequestData> shape = request -> {};
@@ -63,6 +65,18 @@ final class ShareClient {
     this.member = member;
     this.topic = topic;
     this.shard = cluster.cluster().newMachine(member).newShard("client");
+  }
+
+  /** Sets the broker that is asked for the group's coordinator. */
+  ShareClient bootstrappedAt(int broker) {
+    bootstrap = broker;
+    return this;
+  }
+
+  /** Sets the partition of all later acknowledgements. */
+  ShareClient acknowledgingIn(int index) {
+    partition = index;
+    return this;
   }
 
   /** Changes all later fetches. */
@@ -120,14 +134,15 @@ final class ShareClient {
   }
 
   ShareGroupHeartbeatResponseData heartbeat(int epoch) {
-    return callGroup(
-        1,
-        new ShareGroupHeartbeatRequestData()
-            .setGroupId(GROUP)
-            .setMemberId(member)
-            .setMemberEpoch(epoch)
-            .setSubscribedTopicNames(List.of(topic)),
-        ShareGroupHeartbeatResponseData.class);
+    return callGroup(bootstrap, heartbeatRequest(epoch), ShareGroupHeartbeatResponseData.class);
+  }
+
+  ShareGroupHeartbeatRequestData heartbeatRequest(int epoch) {
+    return new ShareGroupHeartbeatRequestData()
+        .setGroupId(GROUP)
+        .setMemberId(member)
+        .setMemberEpoch(epoch)
+        .setSubscribedTopicNames(List.of(topic));
   }
 
   ShareClient join() {
@@ -216,6 +231,7 @@ final class ShareClient {
     acks.partitions()
         .add(
             new ShareAcknowledgeRequestData.AcknowledgePartition()
+                .setPartitionIndex(partition)
                 .setAcknowledgementBatches(
                     List.of(
                         new ShareAcknowledgeRequestData.AcknowledgementBatch()
@@ -226,7 +242,6 @@ final class ShareClient {
     return send(broker, request);
   }
 
-  /** Acknowledges offsets of partition 0. */
   Errors acknowledge(int broker, long first, long lastOffset, AcknowledgeType type) {
     var response =
         (ShareAcknowledgeResponseData)
@@ -259,6 +274,15 @@ final class ShareClient {
   }
 
   Errors reset(long offset) {
+    var response =
+        callGroup(bootstrap, resetRequest(offset), AlterShareGroupOffsetsResponseData.class);
+    return Errors.forCode(
+        response.errorCode() != 0
+            ? response.errorCode()
+            : response.responses().iterator().next().partitions().get(0).errorCode());
+  }
+
+  AlterShareGroupOffsetsRequestData resetRequest(long offset) {
     var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
     request
         .topics()
@@ -267,8 +291,7 @@ final class ShareClient {
                 .setTopicName(topic)
                 .setPartitions(
                     List.of(new AlterShareGroupOffsetsRequestPartition().setStartOffset(offset))));
-    return Errors.forCode(
-        callGroup(1, request, AlterShareGroupOffsetsResponseData.class).errorCode());
+    return request;
   }
 
   void deleteRecordsBelow(long offset) {
@@ -286,13 +309,6 @@ final class ShareClient {
 
   /** Sends broker 1 the request that has initialized the group's current state, as a late copy. */
   void repeatInitialization(long startOffset) {
-    initialize(startOffset, 0);
-  }
-
-  /**
-   * Sends broker 1 an initialization whose state epoch is {@code epochsAhead} above the stored one.
-   */
-  void initialize(long startOffset, int epochsAhead) {
     Uuid id = cluster.topicId(topic);
     var summary =
         new ReadShareGroupStateSummaryRequestData()
@@ -321,7 +337,7 @@ final class ShareClient {
                         .setPartitions(
                             List.of(
                                 new InitializeShareGroupStateRequestData.PartitionData()
-                                    .setStateEpoch(epoch + epochsAhead)
+                                    .setStateEpoch(epoch)
                                     .setStartOffset(startOffset))))),
         InitializeShareGroupStateResponseData.class);
   }

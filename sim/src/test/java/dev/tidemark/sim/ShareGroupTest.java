@@ -260,31 +260,6 @@ class ShareGroupTest extends ShareGroupFixture {
   }
 
   @Test
-  void aSecondInitializationForNewMembersKeepsTheProgress() throws IOException {
-    start(1, Map.of());
-    ShareClient a = member("a");
-    produce(2);
-    assertThat(a.fetch(1)).containsExactly("0-1#1");
-    assertThat(a.acknowledge(1, 0, 1, ACCEPT)).isEqualTo(Errors.NONE);
-
-    a.initialize(-1, 1);
-
-    restart();
-    produce(1);
-    ShareClient b = member("b");
-    assertThat(b.until(() -> b.fetch(1), all -> !all.isEmpty())).containsExactly("2-2#1");
-  }
-
-  @Test
-  void aResetWithoutAnOffsetIsRejected() throws IOException {
-    start(1, Map.of());
-    ShareClient a = member("a");
-    a.leave();
-
-    assertThat(a.reset(-1)).isEqualTo(Errors.INVALID_REQUEST);
-  }
-
-  @Test
   void aRecreatedTopicStartsWithoutState() throws IOException {
     start(1, Map.of());
     ShareClient a = member("a");

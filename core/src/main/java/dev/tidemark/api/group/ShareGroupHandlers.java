@@ -126,9 +126,9 @@ public final class ShareGroupHandlers {
     groups.checkCapacityFor(data.groupId());
     for (var topic : data.topics()) {
       if (topic.partitions().stream()
-          .anyMatch(one -> one.partitionIndex() < 0 || one.startOffset() < 0)) {
+          .anyMatch(one -> one.partitionIndex() < 0 || one.startOffset() < -1)) {
         throw new InvalidRequestException(
-            "Partitions and start offsets must not be negative. To start at share.auto.offset.reset again, delete the group's offsets.");
+            "A partition must not be negative, nor a start offset below -1.");
       }
     }
     GroupResponder.whenDone(

@@ -53,15 +53,21 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class ShardGroupCoordinator {
+  /**
+   * The state epoch that tells the persister that a subscription, not a reset, initializes a
+   * partition.
+   */
+  public static final int SUBSCRIPTION_EPOCH = -1;
+
   private static final Logger LOG = LoggerFactory.getLogger(ShardGroupCoordinator.class);
 
-  private final GroupCoordinatorService service;
+  private final ShareAwareService service;
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
   private final int configuredPartitions;
 
   private ShardGroupCoordinator(
       int configuredPartitions,
-      GroupCoordinatorService service,
+      ShareAwareService service,
       CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime) {
     this.configuredPartitions = configuredPartitions;
     this.service = service;
@@ -117,18 +123,8 @@ public final class ShardGroupCoordinator {
             .withExecutorService(environment.executor())
             .withCachedBufferMaxBytesSupplier(config::cachedBufferMaxBytes)
             .build();
-    GroupCoordinatorService service =
-        new GroupCoordinatorService(
-            logContext,
-            config,
-            runtime,
-            environment.metrics(),
-            groupConfigs,
-            ports.persister(),
-            environment.timer(),
-            ports.partitionMetadata(),
-            Optional.empty(),
-            environment.time());
+    var service =
+        new ShareAwareService(logContext, config, runtime, groupConfigs, environment, ports);
     loadLargeClasses();
     return new ShardGroupCoordinator(config.offsetsTopicPartitions(), service, runtime);
   }
@@ -254,6 +250,11 @@ public final class ShardGroupCoordinator {
               shareGroups.forEach(one -> results.add(one.duplicate()));
               return results;
             });
+  }
+
+  /** The partitions that a share group's members may be assigned, as committed. */
+  public CompletableFuture<Map<Uuid, Set<Integer>>> initializedSharePartitions(String groupId) {
+    return service.initializedSharePartitions(groupId);
   }
 
   /** Deletes up to {@code maxOffsets} of a group, if the whole group could be deleted now. */

@@ -7,10 +7,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
@@ -112,6 +114,19 @@ final class ShardInternals {
     Optional<String> selected = classic.protocolName();
     return classic.allMembers().stream()
         .anyMatch(member -> selected.map(member.supportedProtocols()::find).isEmpty());
+  }
+
+  static Map<Uuid, Set<Integer>> initializedSharePartitions(
+      GroupCoordinatorShard shard, String groupId) {
+    var known =
+        ((GroupMetadataManager) GROUPS.get(shard)).shareGroupStatePartitionMetadata().get(groupId);
+    Map<Uuid, Set<Integer>> partitions = new HashMap<>();
+    if (known != null) {
+      known
+          .initializedTopics()
+          .forEach((id, topic) -> partitions.put(id, Set.copyOf(topic.partitions())));
+    }
+    return partitions;
   }
 
   static boolean isShareGroup(GroupCoordinatorShard shard, String groupId) {
