@@ -137,7 +137,9 @@ final class RecoveredLogs {
    * without its unsynced pages.
    */
   void onClosed(int nodeId, ReplicaTracker replica) {
-    if (!replica.isMovedAway) {
+    if (replica.isMovedAway) {
+      onMovedAway(nodeId, replica); // a leader appends until it learns of the reassignment
+    } else {
       remember(nodeId, replica, replica.log.dir(), replica.log.failure() != null, true);
     }
   }
