@@ -204,19 +204,44 @@ final class CoordinatorPartitions {
    * as either has finished.
    */
   private void load(int partition, OffsetsLeadership leadership) {
-    events.divert(
-        () -> {
-          coordinator().onElection(partition, leadership.leaderEpoch());
-          return leadership;
-        },
-        load ->
-            events.afterQueued(
-                load.key(),
-                () -> {
-                  if (leadership.equals(elected.get(partition))) {
-                    ShardEvents.run(load);
-                  }
-                }));
+    try {
+      events.divert(
+          () -> {
+            coordinator().onElection(partition, leadership.leaderEpoch());
+            return leadership;
+          },
+          load ->
+              events.afterQueued(
+                  load.key(),
+                  () -> {
+                    if (leadership.equals(elected.get(partition))) {
+                      ShardEvents.run(load);
+                      if (!leadership.hasLoadStarted()) {
+                        retryLater(
+                            partition,
+                            leadership); // Kafka's runtime only logs an election's exception
+                      }
+                    }
+                  }));
+    } catch (RuntimeException e) {
+      LOG.error("The load of {}-{} did not start; will retry", topic, partition, e);
+      retryLater(partition, leadership);
+    }
+  }
+
+  private void retryLater(int partition, OffsetsLeadership failed) {
+    int epoch = failed.leaderEpoch();
+    shard
+        .timers()
+        .schedule(
+            LOAD_RETRY_BACKOFF_MS,
+            () -> {
+              if (!stopped
+                  && failed.equals(elected.get(partition))
+                  && failed.leaderEpoch() == epoch) {
+                reload(partition, failed);
+              }
+            });
   }
 
   /**
@@ -291,8 +316,8 @@ final class CoordinatorPartitions {
           shard,
           probe,
           (isActive, failure) -> {
-            if (failure instanceof NotCoordinatorException) {
-              shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> retry(partition, loaded, epoch));
+            if (failure instanceof NotCoordinatorException && loaded.leaderEpoch() == epoch) {
+              retryLater(partition, loaded);
             }
           });
     }
@@ -301,14 +326,7 @@ final class CoordinatorPartitions {
     public void onFailed(int partition) {
       OffsetsLeadership failed = leadership(partition);
       if (failed != null) {
-        int epoch = failed.leaderEpoch();
-        shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> retry(partition, failed, epoch));
-      }
-    }
-
-    private void retry(int partition, OffsetsLeadership failed, int epoch) {
-      if (failed.equals(leadership(partition)) && failed.leaderEpoch() == epoch) {
-        reload(partition, failed);
+        retryLater(partition, failed);
       }
     }
   }

@@ -12,6 +12,7 @@ final class OffsetsLeadership {
   private final List<DeletedTopic> deletedWhileLoading = new ArrayList<>();
   private int leaderEpoch = -1;
   private boolean loading = true;
+  private boolean loadStarted;
 
   int leaderEpoch() {
     return leaderEpoch;
@@ -22,6 +23,14 @@ final class OffsetsLeadership {
     boolean changed = epoch != leaderEpoch;
     leaderEpoch = epoch;
     return changed;
+  }
+
+  void onLoadStarted() {
+    loadStarted = true;
+  }
+
+  boolean hasLoadStarted() {
+    return loadStarted;
   }
 
   boolean isLoading() {

@@ -96,6 +96,9 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         load.future,
         (done, failure) -> events.afterQueued(partition, () -> progress.onEnded(load.records)));
     shard.execute(load::step);
+    if (load.leadership != null) {
+      load.leadership.onLoadStarted();
+    }
     return load.future;
   }
 

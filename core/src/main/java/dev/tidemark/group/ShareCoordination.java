@@ -121,9 +121,12 @@ public final class ShareCoordination implements MetadataListener {
     }
     started = true;
     service.startup(topic.partitions()::size);
-    passOn(view.image());
-    led.start(new Running());
     view.addListener(this);
+    try {
+      passOn(view.image());
+    } finally { // the caller's exception does not stop the broker, so nothing would try again
+      led.start(new Running());
+    }
   }
 
   /** Fails all pending requests, and rejects later ones. */

@@ -159,7 +159,12 @@ final class StateChanges {
         boolean isReset =
             call.api() == StateCall.Api.INITIALIZE
                 && call.data().stateEpoch() != ShardGroupCoordinator.SUBSCRIPTION_EPOCH;
-        if (isReset || !known.contains(call.data().partition())) {
+        boolean isListed = known.contains(call.data().partition());
+        if (isListed && call.api() == StateCall.Api.DELETE) {
+          fail(); // an earlier change has listed the partition again; a retry removes it
+          return;
+        }
+        if (isReset || !isListed) {
           long subscriptionStart = known.isEmpty() ? -1 : 0; // an added partition is read whole
           due.add(
               call.as(call.api(), epoch, isReset ? call.data().startOffset() : subscriptionStart));
@@ -187,7 +192,7 @@ final class StateChanges {
                     call ->
                         call.failed(
                             Errors.COORDINATOR_NOT_AVAILABLE,
-                            "A coordinator is not available. Check the partitions of __share_group_state and __consumer_offsets, and retry."))
+                            "A coordinator is not available, or another change of the group has interfered. Retry, and check the partitions of __share_group_state and __consumer_offsets."))
                 .toList());
       }
     }

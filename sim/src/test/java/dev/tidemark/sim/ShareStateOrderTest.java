@@ -3,6 +3,9 @@ package dev.tidemark.sim;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.virtual.ExceptionTrap;
+import dev.tidemark.virtual.PortCall;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.Collections;
@@ -12,9 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -22,11 +27,14 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.share.SharePartitionKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,11 +52,17 @@ class ShareStateOrderTest {
   private ShareClient admin;
 
   private void start(String offsetReset, Map<String, String> brokerConfigs) throws IOException {
+    start(offsetReset, brokerConfigs, List.of(List.of(2, 4, 3)));
+  }
+
+  private void start(
+      String offsetReset, Map<String, String> brokerConfigs, List<List<Integer>> stateReplicas)
+      throws IOException {
     cluster = new ClusterDriver(1, 4, brokerConfigs);
     network = cluster.cluster().network;
     cluster.create("t", List.of(3, 4));
     cluster.create(GROUPS, List.of(1, 3, 4));
-    cluster.create(STATE, List.of(2, 4, 3));
+    cluster.callController(AdminRequests.createTopic(STATE, stateReplicas, Map.of()));
     cluster.configure(ConfigResource.Type.GROUP, "g", "share.auto.offset.reset", offsetReset);
     cluster.runForMs(300);
     admin = client("admin");
@@ -237,18 +251,66 @@ class ShareStateOrderTest {
   }
 
   @Test
-  void aDeletionDuringAResetLeavesAWorkingGroup() throws IOException {
+  void aDeletionDuringAResetSucceedsOnlyIfItDeletes() throws IOException {
     startWithFinishedRecords();
     network.refuse(host(1), host(2));
-    client("first").send(1, admin.resetRequest(0));
+    network.resetBetween(host(1), host(2));
+    client("first").send(1, admin.resetRequest(3));
     cluster.runForMs(100);
-    admin.send(1, offsetDeletion());
+    var overlapping = admin.send(1, offsetDeletion());
     cluster.runForMs(100);
 
     cluster.heal();
 
-    cluster.runForMs(5_000);
+    var response = (DeleteShareGroupOffsetsResponseData) cluster.awaitResult(overlapping);
+    assertThat(response.responses().get(0).errorCode())
+        .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    var retry = admin.call(1, offsetDeletion(), DeleteShareGroupOffsetsResponseData.class);
+    assertThat(retry.responses().get(0).errorCode()).isZero();
     assertThat(pollAsNewMember()).containsExactly("0-4#1");
+  }
+
+  @Test
+  void aDeletionThatWaitsForAnotherGroupDoesNotRemoveThisOneLater() throws IOException {
+    start("earliest", Map.of(), List.of(List.of(2, 3), List.of(4, 3)));
+    String other =
+        IntStream.range(0, 100)
+            .mapToObj(i -> "other" + i)
+            .filter(id -> stateBrokerOf(id) != stateBrokerOf("g"))
+            .findFirst()
+            .orElseThrow();
+    reset(1);
+    admin.call(
+        1, admin.resetRequest(0).setGroupId(other), AlterShareGroupOffsetsResponseData.class);
+    cluster.cut(1, stateBrokerOf(other));
+    client("first").send(1, groupDeletion().setGroupsNames(List.of("g", other)));
+    cluster.runForMs(200);
+    admin.call(1, groupDeletion(), DeleteGroupsResponseData.class);
+    reset(3);
+
+    cluster.heal();
+
+    cluster.runForMs(20_000);
+    assertThat(pollAsNewMember()).containsExactly("3-4#1");
+  }
+
+  private int stateBrokerOf(String group) {
+    String key = SharePartitionKey.asCoordinatorKey(group, cluster.topicId("t"), 0);
+    return Utils.abs(key.hashCode()) % 2 == 0 ? 2 : 4;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OffsetsLoader,EXECUTE", "ShardTimer,TIMER", "ShardTime,CLOCK"})
+  void aCoordinatorThatThrowsWhileItStartsTriesAgain(String className, PortCall call)
+      throws IOException {
+    start("earliest", Map.of());
+    ExceptionTrap trap = ExceptionTrap.within(className, call);
+    cluster.broker(2).machine().setTrap(trap, (shard, failure) -> {});
+
+    reset(3);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(pollAsNewMember()).containsExactly("3-4#1");
   }
 
   @Test

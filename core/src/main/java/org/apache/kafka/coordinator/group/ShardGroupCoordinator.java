@@ -239,15 +239,19 @@ public final class ShardGroupCoordinator {
 
   private CompletableFuture<DeletableGroupResultCollection> deleteShareGroups(
       RequestContext context, List<String> groupIds, DeletableGroupResultCollection results) {
-    List<String> remaining = groupIds.stream().filter(id -> results.find(id) == null).toList();
-    if (remaining.isEmpty()) {
-      return CompletableFuture.completedFuture(results);
-    }
-    return service
-        .deleteGroups(context, remaining, BufferSupplier.NO_CACHING)
+    // One call each. Kafka removes a call's groups once all their state is deleted, which can be
+    // after a group was used again.
+    List<CompletableFuture<DeletableGroupResultCollection>> deletions =
+        groupIds.stream()
+            .distinct()
+            .filter(id -> results.find(id) == null)
+            .map(id -> service.deleteGroups(context, List.of(id), BufferSupplier.NO_CACHING))
+            .toList();
+    return CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new))
         .thenApply(
-            shareGroups -> {
-              shareGroups.forEach(one -> results.add(one.duplicate()));
+            done -> {
+              deletions.forEach(
+                  deletion -> deletion.join().forEach(one -> results.add(one.duplicate())));
               return results;
             });
   }
