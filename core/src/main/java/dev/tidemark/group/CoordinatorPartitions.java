@@ -216,10 +216,9 @@ final class CoordinatorPartitions {
                   () -> {
                     if (leadership.equals(elected.get(partition))) {
                       ShardEvents.run(load);
+                      // Kafka's runtime only logs an election's exception.
                       if (!leadership.hasLoadStarted()) {
-                        retryLater(
-                            partition,
-                            leadership); // Kafka's runtime only logs an election's exception
+                        retryLater(partition, leadership);
                       }
                     }
                   }));
