@@ -38,7 +38,8 @@ final class KeyHashes {
    */
   private long equalPairsLeft;
 
-  private long maxSteps = BASE_STEPS;
+  private long earnedSteps = BASE_STEPS;
+  private long maxSteps;
   private long steps;
 
   private enum Sizing {
@@ -73,8 +74,11 @@ final class KeyHashes {
     return new KeyHashes(Sizing.RESERVED, 1);
   }
 
-  /** Adds the keys of one array, in their order. */
-  void add(String array, List<?> keys) {
+  /**
+   * Adds the keys of one array, in their order. Real topic ids are random and take a few steps
+   * each, so an array of ids gets only {@link #BASE_STEPS}, whatever the other keys have earned.
+   */
+  void add(String array, List<?> keys, boolean areIds) {
     if (keys.size() < 2) {
       return;
     }
@@ -94,7 +98,8 @@ final class KeyHashes {
       var unused = fill(array, hashes, hashes.length, KeyedCollections.slotsFor(hashes.length));
       return;
     }
-    maxSteps = Math.min(MAX_STEPS, maxSteps + STEPS_PER_KEY * hashes.length);
+    earnedSteps = Math.min(MAX_STEPS, earnedSteps + STEPS_PER_KEY * hashes.length);
+    maxSteps = areIds ? Math.min(earnedSteps, steps + BASE_STEPS) : earnedSteps;
     int first = sizing == Sizing.EXACT ? 2 * hashes.length + 1 : SMALLEST_TABLE;
     for (int slots = first; slots / 2 <= hashes.length; slots = 2 * slots + 1) {
       charge(array, hashes, slots);

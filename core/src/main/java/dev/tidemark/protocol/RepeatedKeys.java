@@ -117,9 +117,10 @@ final class RepeatedKeys {
         Object unused = read(element, name);
       }
     }
-    requestKeys.add(name, hashes);
+    boolean areIds = !hashes.isEmpty() && ((Schema) element).get(0).def.type == Type.UUID;
+    requestKeys.add(name, hashes, areIds);
     if (api != ApiKeys.DESCRIBE_LOG_DIRS) { // never sliced, and its response has no keys
-      responseKeys.add(name, hashes);
+      responseKeys.add(name, hashes, areIds);
     }
     return null;
   }

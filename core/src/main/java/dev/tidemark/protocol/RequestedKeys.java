@@ -62,7 +62,7 @@ public final class RequestedKeys {
   static void normalize(ApiMessage request) {
     boolean isReserved = request instanceof DescribeTopicPartitionsRequestData;
     KeyHashes hashes = isReserved ? KeyHashes.ofReservedResponse() : KeyHashes.ofResponse();
-    new RequestedKeys(hashes::add).normalizeAny(request);
+    new RequestedKeys((array, keys) -> hashes.add(array, keys, false)).normalizeAny(request);
   }
 
   /**

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -14,6 +17,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -23,6 +27,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The memory and the time that reading a large frame and joining its responses may take. */
@@ -115,5 +120,46 @@ class LargeFramesTest {
     var joined = JoinedResponse.of(new RequestHeader(ApiKeys.LIST_OFFSETS, version, "", 0), frames);
 
     assertThat(joined.length()).isEqualTo(3 * Integer.BYTES + topicBytes);
+  }
+
+  private static ByteBuffer shareFetch(Stream<Uuid> topics, int partitions) {
+    var request = new ShareFetchRequestData().setGroupId("g").setMemberId("m");
+    List<Uuid> ids = topics.toList();
+    KeyedCollections.reserve(request.topics(), ids.size());
+    for (Uuid id : ids) {
+      var topic = new ShareFetchRequestData.FetchTopic().setTopicId(id);
+      KeyedCollections.reserve(topic.partitions(), partitions);
+      for (int i = 0; i < partitions; i++) {
+        topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(i));
+      }
+      request.topics().add(topic);
+    }
+    return frame(request, 1);
+  }
+
+  /** Real ids are random, so they need no allowance, and get none from their partitions. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void topicIdsThatCrowdAHashTableAreRejected(int partitions) {
+    ByteBuffer frame =
+        shareFetch(IntStream.range(0, 8_000).mapToObj(i -> new Uuid(0, i)), partitions);
+
+    assertThatThrownBy(() -> LargeRequests.read(frame))
+        .hasMessageContaining("the keys of 'topics' need more than");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120000, 1", "1, 10000"})
+  void randomTopicIdsAndConsecutivePartitionsAreAccepted(int topics, int partitions) {
+    var random = new SplittableRandom(1);
+    ByteBuffer frame =
+        shareFetch(
+            Stream.generate(() -> new Uuid(random.nextLong(), random.nextLong())).limit(topics),
+            partitions);
+
+    var read = (ShareFetchRequestData) LargeRequests.read(frame).body().data();
+
+    assertThat(read.topics().size()).isEqualTo(topics);
+    assertThat(read.topics().iterator().next().partitions().size()).isEqualTo(partitions);
   }
 }

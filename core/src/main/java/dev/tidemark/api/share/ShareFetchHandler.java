@@ -7,6 +7,7 @@ import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.share.ShareSession.Member;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardCalls;
@@ -258,6 +259,7 @@ public final class ShareFetchHandler {
                     partition.topicId(), id -> new ShareFetchableTopicResponse().setTopicId(id))
                 .partitions()
                 .add(data.setPartitionIndex(partition.partition())));
+    KeyedCollections.reserve(response.responses(), topics.size());
     topics.values().forEach(response.responses()::add);
     leaders.addTo(request, response);
     request.respond(response);
@@ -317,6 +319,7 @@ public final class ShareFetchHandler {
                             .setPartitionIndex(partition.partition())
                             .setErrorCode(result.error().code())
                             .setErrorMessage(messageOf(result))));
+    KeyedCollections.reserve(response.responses(), topics.size());
     topics.values().forEach(response.responses()::add);
     leaders.addTo(request, response);
     request.respond(response);
