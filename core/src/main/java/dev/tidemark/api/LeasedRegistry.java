@@ -21,6 +21,8 @@ import org.apache.kafka.common.requests.FetchRequest;
  * response that reports local state is sent only if the lease is still held at that moment, because
  * the process may have paused for longer than the lease since the request arrived. A response that
  * depends only on committed records is valid whenever it is sent.
+ *
+ * <p>The access rule applies after the wait, since a broker without a lease often has old ACLs.
  */
 public final class LeasedRegistry {
   private static final short ACKS_ALL = -1;
@@ -58,12 +60,12 @@ public final class LeasedRegistry {
    * does not lead.
    */
   public LeasedRegistry leaderRead(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> true, handler::handle);
+    return add(api, rule, handler, request -> true, handler);
   }
 
   /** Registers a write API whose leader responds only after the change is committed. */
   public LeasedRegistry leaderWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> false, handler::handle);
+    return add(api, rule, handler, request -> false, handler);
   }
 
   /** Registers an API that reads a coordinator's state. */
@@ -85,7 +87,7 @@ public final class LeasedRegistry {
         rule,
         handler,
         request -> request.data(ProduceRequestData.class).acks() != ACKS_ALL,
-        handler::handle);
+        handler);
   }
 
   /**
@@ -93,16 +95,15 @@ public final class LeasedRegistry {
    * consumer's fetch, the handler decides whether the response needs the lease.
    */
   public LeasedRegistry fetch(AccessRule rule, RequestHandler handler) {
-    Consumer<Request> withoutLease = handler::handle;
-    registry.add(
+    RequestHandler guarded = registry.guarded(rule, handler);
+    registry.addWaiting(
         ApiKeys.FETCH,
-        rule,
         request -> {
           int replica = FetchRequest.replicaId(request.data(FetchRequestData.class));
           if (FetchRequest.isValidBrokerId(replica)) {
-            handler.handle(request);
+            guarded.handle(request);
           } else {
-            lease.serve(request, handler, false, withoutLease);
+            lease.serve(request, guarded, false, guarded);
           }
         });
     return this;
@@ -113,13 +114,11 @@ public final class LeasedRegistry {
       AccessRule rule,
       RequestHandler handler,
       Predicate<Request> needsLeaseToSend,
-      Consumer<Request> withoutLease) {
-    registry.add(
-        api,
-        rule,
-        decorator.apply(
-            request ->
-                lease.serve(request, handler, needsLeaseToSend.test(request), withoutLease)));
+      RequestHandler withoutLease) {
+    RequestHandler served = registry.guarded(rule, decorator.apply(handler));
+    RequestHandler unserved = registry.guarded(rule, decorator.apply(withoutLease));
+    registry.addWaiting(
+        api, request -> lease.serve(request, served, needsLeaseToSend.test(request), unserved));
     return this;
   }
 

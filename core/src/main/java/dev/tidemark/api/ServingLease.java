@@ -14,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,7 @@ public final class ServingLease implements MetadataListener {
       Request request,
       RequestHandler handler,
       boolean needsLeaseToSend,
-      Consumer<Request> withoutLease) {
+      RequestHandler withoutLease) {
     if (isHeld()) {
       serveHeld(request, handler, needsLeaseToSend);
     } else {
@@ -95,7 +94,7 @@ public final class ServingLease implements MetadataListener {
     private final Request request;
     private final RequestHandler handler;
     private final boolean needsLeaseToSend;
-    private final Consumer<Request> withoutLease;
+    private final RequestHandler withoutLease;
     private final long sinceMs = clock.monotonicMs();
     private Timers.@Nullable Timer timer;
 
@@ -103,7 +102,7 @@ public final class ServingLease implements MetadataListener {
         Request request,
         RequestHandler handler,
         boolean needsLeaseToSend,
-        Consumer<Request> withoutLease) {
+        RequestHandler withoutLease) {
       this.request = request;
       this.handler = handler;
       this.needsLeaseToSend = needsLeaseToSend;
@@ -145,7 +144,7 @@ public final class ServingLease implements MetadataListener {
         Probe.LEASE_RENEWED_IN_TIME.reached();
         serveHeld(request, handler, needsLeaseToSend);
       } else if (!request.isAbandoned()) {
-        withoutLease.accept(request);
+        withoutLease.handle(request);
       }
     }
   }

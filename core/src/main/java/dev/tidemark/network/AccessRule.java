@@ -7,7 +7,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The permissions that an API requires of its caller. On a node with an authorizer, the rule checks
- * each request first: before the request waits for a lease, is forwarded, or reaches its handler.
+ * each request after any wait for a lease, and before the request is forwarded or reaches its
+ * handler.
  */
 public interface AccessRule {
   /** Admits every caller. For the APIs that a client uses before it has authenticated. */

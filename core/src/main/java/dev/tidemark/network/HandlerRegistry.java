@@ -42,7 +42,26 @@ public final class HandlerRegistry {
   /** Registers a handler for the versions up to {@code maxVersion}. */
   public HandlerRegistry add(
       ApiKeys api, short maxVersion, AccessRule rule, RequestHandler handler) {
-    if (handlers.put(api, guarded(rule, handler)) != null) {
+    return put(api, maxVersion, guarded(rule, handler));
+  }
+
+  /**
+   * Registers a handler for a request that may first have to wait. The metadata may change in the
+   * meantime, so {@code wait} applies the access rule afterwards, by passing the request to a
+   * {@link #guarded} handler.
+   */
+  public HandlerRegistry addWaiting(ApiKeys api, RequestHandler wait) {
+    return put(api, api.latestVersion(false), wait);
+  }
+
+  private HandlerRegistry put(ApiKeys api, short maxVersion, RequestHandler handler) {
+    RequestHandler limited =
+        request -> {
+          if (request.checkLimits()) {
+            handler.handle(request);
+          }
+        };
+    if (handlers.put(api, limited) != null) {
       throw new IllegalArgumentException(api + " already has a handler");
     }
     maxVersions.put(api, maxVersion);
@@ -64,18 +83,12 @@ public final class HandlerRegistry {
     primary.maxVersions.forEach(maxVersions::putIfAbsent);
   }
 
-  private RequestHandler guarded(AccessRule rule, RequestHandler handler) {
+  /** Returns a handler that passes on the requests that {@code rule} admits. */
+  public RequestHandler guarded(AccessRule rule, RequestHandler handler) {
     Authorization enforcing = authorization;
-    return request -> {
-      if (!request.checkLimits()) {
-        return;
-      }
-      if (enforcing == null) {
-        handler.handle(request);
-      } else {
-        handleIfAdmitted(request, permissionsOf(request, enforcing), rule, handler);
-      }
-    };
+    return enforcing == null
+        ? handler
+        : request -> handleIfAdmitted(request, permissionsOf(request, enforcing), rule, handler);
   }
 
   private static void handleIfAdmitted(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The records of a Produce request for one partition.
  *
  * @param topic null if no topic has {@code topicId}
- * @param topicId zero if the request uses topic names
+ * @param topicId zero or {@link #UNKNOWN_NAME} if the request uses topic names
  * @param records must stay valid until the append has a result; offsets are assigned in place
  * @param repeated whether the request has named this partition before, which is an error
  * @param transaction null if the request has no transactional id
@@ -21,8 +21,12 @@ public record ProduceBatch(
     boolean repeated,
     ProduceOptions options,
     @Nullable TransactionalWrite transaction) {
+  /** The id of a topic whose name was unknown when the ACLs were checked. No topic has it. */
+  public static final Uuid UNKNOWN_NAME = new Uuid(0, -1);
+
   /** The topic's name or id, whichever the producer uses. */
   Object topicKey() {
-    return topic != null && Uuid.ZERO_UUID.equals(topicId) ? topic : topicId;
+    boolean usesName = Uuid.ZERO_UUID.equals(topicId) || UNKNOWN_NAME.equals(topicId);
+    return topic != null && usesName ? topic : topicId;
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.acl.Authorization;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.membership.GrantedLease;
@@ -20,8 +21,11 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -33,12 +37,16 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.image.MetadataImage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests and responses when the leader's lease expires. */
 class ServingLeaseTest {
@@ -50,7 +58,10 @@ class ServingLeaseTest {
   private final ServingLease lease =
       new ServingLease(granted.lease(), 1, new ShardCalls<>(List.of(shard), 0, i -> shard));
   private final Deque<Request> handled = new ArrayDeque<>();
-  private final HandlerRegistry registry = new HandlerRegistry(null);
+  private final HandlerRegistry registry =
+      new HandlerRegistry(
+          new Authorization(
+              Map.of("node.id", "1"), () -> MetadataImage.EMPTY, () -> true, shard.clock()));
   private final FakeConnection peer = new FakeConnection();
   private final ClientConnection connection =
       new ClientConnection(
@@ -99,6 +110,31 @@ class ServingLeaseTest {
     assertThat(peer.framesInUse).isZero();
     handled.remove().respond(new ListOffsetsResponseData());
     assertThat(peer.respondedIds()).containsExactly(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRequestIsAuthorizedAfterItsWait(boolean isRenewed) {
+    var isAllowed = new AtomicBoolean(true);
+    AccessRule rule =
+        (request, caller) -> {
+          if (!isAllowed.get()) {
+            request.fail(Errors.TOPIC_AUTHORIZATION_FAILED.exception());
+          }
+          return isAllowed.get();
+        };
+    new LeasedRegistry(registry, lease).leaderWrite(ApiKeys.DELETE_RECORDS, rule, handled::add);
+
+    receive(new DeleteRecordsRequest.Builder(new DeleteRecordsRequestData()).build(), 1);
+    isAllowed.set(false);
+    if (isRenewed) {
+      granted.renew();
+    }
+    shard.advance(MARGIN_MS);
+
+    assertThat(handled).isEmpty();
+    assertThat(peer.respondedIds()).containsExactly(1);
+    assertThat(peer.framesInUse).isZero();
   }
 
   @Test

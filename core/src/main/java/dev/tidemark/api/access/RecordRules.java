@@ -9,7 +9,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import dev.tidemark.acl.Permissions;
-import dev.tidemark.api.UnknownTopicId;
+import dev.tidemark.api.UnknownTopic;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReadPointField;
@@ -50,11 +50,10 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.image.TopicImage;
 
 /** The rules of the APIs that write, read and delete records. */
 final class RecordRules {
-  private static final short FIRST_PRODUCE_VERSION_BY_ID = 13;
-
   private RecordRules() {}
 
   static boolean produce(Request request, Permissions caller) {
@@ -63,11 +62,21 @@ final class RecordRules {
     if (isTransactional(data) && (id == null || !caller.allows(WRITE, TRANSACTIONAL_ID, id))) {
       return Filter.require(request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     }
+    List<TopicProduceData> unknown = new ArrayList<>(0);
     Function<TopicProduceData, Errors> verdict =
-        topic ->
-            request.version() >= FIRST_PRODUCE_VERSION_BY_ID
-                ? caller.checkTopic(WRITE, topic.topicId())
-                : caller.check(WRITE, TOPIC, topic.name());
+        topic -> {
+          boolean usesIds = UnknownTopic.usesIds(request.version());
+          TopicImage known =
+              usesIds
+                  ? caller.topics().getTopic(topic.topicId())
+                  : caller.topics().getTopic(topic.name());
+          if (known != null) {
+            return caller.check(WRITE, TOPIC, known.name());
+          }
+          unknown.add(topic);
+          return usesIds ? Errors.NONE : caller.check(WRITE, TOPIC, topic.name());
+        };
+    Filter<ProduceResponseData> filter = new Filter<>(request, ProduceResponseData.class);
     if (data.acks() == 0) {
       // With acks=0 there is no response to amend, so the denied partitions have their records
       // removed. They then fail, which closes the connection after the permitted batches are
@@ -77,23 +86,10 @@ final class RecordRules {
           topic.partitionData().forEach(partition -> partition.setRecords(null));
         }
       }
-      return true;
+    } else {
+      var unused = filter.remove(data.topicData(), verdict, RecordRules::denyProduce);
     }
-    List<TopicProduceData> unknown = new ArrayList<>(0);
-    Function<TopicProduceData, Errors> denial =
-        topic -> {
-          Errors error = verdict.apply(topic);
-          if (error != Errors.UNKNOWN_TOPIC_ID) {
-            return error;
-          }
-          unknown.add(topic);
-          return Errors.NONE;
-        };
-    var filter =
-        new Filter<>(request, ProduceResponseData.class)
-            .remove(data.topicData(), denial, RecordRules::denyProduce);
-    unknown.forEach(
-        UnknownTopicId::mark); // only after filtering, since the collection hashes the name
+    unknown.forEach(topic -> UnknownTopic.mark(topic, request.version()));
     return filter.admitIfAny(data.topicData());
   }
 

@@ -1,6 +1,6 @@
 package dev.tidemark.api.produce;
 
-import dev.tidemark.api.UnknownTopicId;
+import dev.tidemark.api.UnknownTopic;
 import dev.tidemark.network.Request;
 import dev.tidemark.partition.Append;
 import dev.tidemark.partition.AppendListener;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceRun {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
-  private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
+
   private static final String ADMIN_CLIENT_ID = "__admin_client";
 
   // How many bytes a request may decompress on the shard: a few milliseconds of work at most.
@@ -102,10 +102,10 @@ final class ProduceRun {
   }
 
   private @Nullable String nameOf(TopicProduceData data) {
-    if (request.version() < FIRST_VERSION_WITH_TOPIC_ID) {
+    if (!UnknownTopic.usesIds(request.version())) {
       return data.name();
     }
-    return UnknownTopicId.isMarked(data) ? null : router.topicName(data.topicId());
+    return UnknownTopic.hasUnknownId(data) ? null : router.topicName(data.topicId());
   }
 
   private void appendAll() {

@@ -408,23 +408,67 @@ class AclRequestsTest {
     assertThat(produceById(id, 1)).isEqualTo(Errors.NONE);
   }
 
+  @ParameterizedTest
+  @ValueSource(shorts = {0, 1})
+  void aTopicThatIsCreatedWhileAProduceRequestWaitsIsNotWrittenUnchecked(short acks) {
+    var large =
+        MemoryRecords.withRecords(
+            Compression.gzip().build(), new SimpleRecord(node.clock().wallMs(), new byte[900_000]));
+    var request = new ProduceRequestData().setAcks(acks).setTimeoutMs(1_000);
+    request.topicData().add(named("open", large));
+    request.topicData().add(named("new", idempotent(0)));
+    node.hold("validat");
+    send(request, 12);
+
+    create(denial(WRITE).setResourceName("new"));
+    client.create("new");
+    assertThat(node.leader("open").log().logEndOffset()).as("the request still waits").isEqualTo(1);
+    node.release();
+    node.advanceMs(100);
+
+    assertThat(node.leader("open").log().logEndOffset()).isEqualTo(2);
+    assertThat(node.leader("new").log().logEndOffset()).isZero();
+  }
+
+  @Test
+  void aBatchDoesNotOvertakeOneThatWasRejectedBeforeItsTopicNameWasKnown() {
+    assertThat(produceByName("new", 0)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    client.create("new");
+
+    assertThat(produceByName("new", 1)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(produceByName("new", 0)).isEqualTo(Errors.NONE);
+  }
+
+  private MemoryRecords idempotent(int sequence) {
+    return MemoryRecords.withIdempotentRecords(
+        Compression.NONE,
+        7,
+        (short) 0,
+        sequence,
+        new SimpleRecord(node.clock().wallMs(), new byte[1]));
+  }
+
+  private static ProduceRequestData.TopicProduceData named(String topic, MemoryRecords records) {
+    return new ProduceRequestData.TopicProduceData()
+        .setName(topic)
+        .setPartitionData(
+            List.of(new ProduceRequestData.PartitionProduceData().setRecords(records)));
+  }
+
+  private Errors produceByName(String topic, int sequence) {
+    return produce(named(topic, idempotent(sequence)), 12);
+  }
+
   private Errors produceById(Uuid topicId, int sequence) {
-    var records =
-        MemoryRecords.withIdempotentRecords(
-            Compression.NONE,
-            7,
-            (short) 0,
-            sequence,
-            new SimpleRecord(node.clock().wallMs(), new byte[1]));
+    return produce(named("", idempotent(sequence)).setTopicId(topicId), 13);
+  }
+
+  private Errors produce(ProduceRequestData.TopicProduceData data, int version) {
     var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1_000);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(topicId)
-                .setPartitionData(
-                    List.of(new ProduceRequestData.PartitionProduceData().setRecords(records))));
-    var topic = call(request, ProduceResponseData.class).responses().iterator().next();
+    request.topicData().add(data);
+    SimExchange sent = send(request, version);
+    node.advanceMs(100);
+    var topic = ((ProduceResponseData) sent.response().data()).responses().iterator().next();
     return Errors.forCode(topic.partitionResponses().get(0).errorCode());
   }
 }
