@@ -159,9 +159,20 @@ class HttpAuthorizationTest {
     try (var lines =
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
       nodes.allow(node, "alice", "--topic orders --operation read --deny");
+      assertThat(status(node, "POST " + RECORDS, "admin")).isEqualTo(200);
       assertThat(String.join("\n", lines.toList()))
-          .contains("id: 1", "event: failure", "TOPIC_AUTHORIZATION_FAILED");
+          .contains("id: 1", "event: failure", "TOPIC_AUTHORIZATION_FAILED")
+          .doesNotContain("id: 2");
     }
+  }
+
+  @Test
+  void aPermittedWriteToAnUnknownTopicIsNotFound() throws Exception {
+    BrokerProcess node =
+        nodes.start("broker,controller", Map.of("auto.create.topics.enable", "false"));
+    nodes.allow(node, "alice", "--topic orders --operation write");
+
+    assertThat(status(node, "POST " + RECORDS, "alice")).isEqualTo(404);
   }
 
   @Test

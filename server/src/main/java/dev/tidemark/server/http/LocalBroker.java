@@ -95,6 +95,11 @@ public final class LocalBroker {
     return result.whenComplete((value, failure) -> timeout.cancel(false));
   }
 
+  /** Runs {@code step} on the data shard after a delay. Call on that shard. */
+  public void schedule(long delayMs, Runnable step) {
+    data.timers().schedule(delayMs, step);
+  }
+
   private Broker serving() {
     Broker serving = broker;
     if (serving == null) {

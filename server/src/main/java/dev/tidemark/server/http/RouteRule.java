@@ -9,6 +9,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permission that a route requires: the same one that the equivalent Kafka request requires.
@@ -48,6 +49,17 @@ public final class RouteRule {
   void check(Permissions caller, Parameters parameters) {
     if (type != ResourceType.ANY) {
       require(caller, operation, type, name.apply(parameters));
+    }
+  }
+
+  /**
+   * Like {@link #require}, for a topic permission that was checked before a wait. Logs only a
+   * denial. {@code caller} is null without an authorizer.
+   */
+  public static void requireAgain(
+      @Nullable Permissions caller, AclOperation operation, String topic) {
+    if (caller != null && !caller.has(operation, ResourceType.TOPIC, topic)) {
+      require(caller, operation, ResourceType.TOPIC, topic);
     }
   }
 

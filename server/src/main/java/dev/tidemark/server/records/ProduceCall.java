@@ -1,6 +1,7 @@
 package dev.tidemark.server.records;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.freshness.RecordResult.Written;
@@ -9,19 +10,25 @@ import dev.tidemark.quota.QuotaType;
 import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.LocalBroker;
+import dev.tidemark.server.http.RouteRule;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /** The steps of one request that writes to a topic. Their futures complete on any thread. */
 record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, Deadline deadline) {
+  /** How long the metadata of a new topic may take to arrive. */
+  private static final long UNKNOWN_TOPIC_WAIT_MS = 60;
+
   /** A request that may write, with metadata that has its topic if that could be created. */
   record Admitted(CallerQuotas quotas, MetadataImage image) {}
 
@@ -61,7 +68,41 @@ record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, D
         (broker, done) -> append(broker, admitted.quotas(), partition, batch, done));
   }
 
+  /**
+   * Checks the permission again, since the request may have waited for its topic. The topic must
+   * exist at that check, or it could appear later with ACLs that deny the write.
+   */
   private void append(
+      Broker broker,
+      CallerQuotas quotas,
+      int partition,
+      ByteBuffer batch,
+      CompletableFuture<Written> done) {
+    Permissions caller = call.permissionsAt(broker);
+    Runnable checked =
+        () -> {
+          try {
+            RouteRule.requireAgain(caller, AclOperation.WRITE, topic);
+            if (mayAppearUnchecked(caller)) {
+              throw RecordErrors.unknownTopic(topic);
+            }
+            write(broker, quotas, partition, batch, done);
+          } catch (RuntimeException e) {
+            done.completeExceptionally(e);
+          }
+        };
+    if (mayAppearUnchecked(caller)) {
+      local.schedule(UNKNOWN_TOPIC_WAIT_MS, checked);
+    } else {
+      checked.run();
+    }
+  }
+
+  private boolean mayAppearUnchecked(@Nullable Permissions caller) {
+    return caller != null && caller.topics().getTopic(topic) == null;
+  }
+
+  private void write(
       Broker broker,
       CallerQuotas quotas,
       int partition,

@@ -1,6 +1,5 @@
 package dev.tidemark.server.records;
 
-import dev.tidemark.acl.Permissions;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.node.Broker;
@@ -15,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,11 +74,8 @@ final class RecordPoll {
   }
 
   private void read(Broker broker, ReadRequest request, int waitMs, CompletableFuture<Step> done) {
-    Permissions caller = call.permissionsAt(broker);
     String topic = request.read().topic();
-    if (caller != null && !caller.has(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      RouteRule.require(caller, AclOperation.READ, ResourceType.TOPIC, topic);
-    }
+    RouteRule.requireAgain(call.permissionsAt(broker), AclOperation.READ, topic);
     CallerQuotas quotas = new CallerQuotas(broker, call, QuotaType.FETCH);
     CallerQuotas.Debt debt = quotas.debt();
     if (debt != null) {
@@ -90,7 +85,7 @@ final class RecordPoll {
     Consumer<RecordResult> onResult =
         outcome -> {
           if (outcome instanceof Served served) {
-            onServed(served, quotas, done);
+            onServed(broker, topic, served, quotas, done);
           } else {
             done.completeExceptionally(RecordErrors.of(outcome, call, broker, local.config()));
           }
@@ -99,8 +94,14 @@ final class RecordPoll {
         () -> broker.records().read(request.limitedTo(quotas.maxFetchBytes(), waitMs), onResult));
   }
 
-  private void onServed(Served served, CallerQuotas quotas, CompletableFuture<Step> done) {
+  private void onServed(
+      Broker broker,
+      String topic,
+      Served served,
+      CallerQuotas quotas,
+      CompletableFuture<Step> done) {
     try {
+      RouteRule.requireAgain(call.permissionsAt(broker), AclOperation.READ, topic);
       call.reserve(served.batches().remaining());
       quotas.charge(QuotaType.FETCH, served.batches().remaining());
       done.complete(new Step(served, null));
