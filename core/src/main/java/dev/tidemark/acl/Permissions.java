@@ -75,4 +75,14 @@ public interface Permissions {
         ? Errors.UNKNOWN_TOPIC_ID
         : check(operation, ResourceType.TOPIC, topic.name());
   }
+
+  /**
+   * Checks a topic that is named by name. An unknown topic is an error here, as an unknown id is.
+   */
+  default Errors checkTopic(AclOperation operation, String name) {
+    Errors error = check(operation, ResourceType.TOPIC, name);
+    return error == Errors.NONE && topics().getTopic(name) == null
+        ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+        : error;
+  }
 }

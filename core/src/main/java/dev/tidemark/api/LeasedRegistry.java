@@ -6,12 +6,12 @@ import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registers the handlers that only a leader or a coordinator may run, behind the lease check.
@@ -29,17 +29,17 @@ public final class LeasedRegistry {
 
   private final HandlerRegistry registry;
   private final ServingLease lease;
-  private final UnaryOperator<RequestHandler> decorator;
+  private final @Nullable Consumer<Runnable> whenReady;
 
   public LeasedRegistry(HandlerRegistry registry, ServingLease lease) {
-    this(registry, lease, UnaryOperator.identity());
+    this(registry, lease, null);
   }
 
   private LeasedRegistry(
-      HandlerRegistry registry, ServingLease lease, UnaryOperator<RequestHandler> decorator) {
-    this.decorator = decorator;
+      HandlerRegistry registry, ServingLease lease, @Nullable Consumer<Runnable> whenReady) {
     this.registry = registry;
     this.lease = lease;
+    this.whenReady = whenReady;
   }
 
   /**
@@ -47,12 +47,7 @@ public final class LeasedRegistry {
    * to it.
    */
   public LeasedRegistry after(Consumer<Runnable> whenReady) {
-    return new LeasedRegistry(
-        registry,
-        lease,
-        handler ->
-            request ->
-                whenReady.accept(() -> request.runContinuation(() -> handler.handle(request))));
+    return new LeasedRegistry(registry, lease, whenReady);
   }
 
   /**
@@ -115,11 +110,28 @@ public final class LeasedRegistry {
       RequestHandler handler,
       Predicate<Request> needsLeaseToSend,
       RequestHandler withoutLease) {
-    RequestHandler served = registry.guarded(rule, decorator.apply(handler));
-    RequestHandler unserved = registry.guarded(rule, decorator.apply(withoutLease));
+    // The lease may expire during the wait for whenReady, which only permitted requests may start.
+    RequestHandler ready =
+        whenReady == null ? handler : leased(handler, needsLeaseToSend, withoutLease);
     registry.addWaiting(
-        api, request -> lease.serve(request, served, needsLeaseToSend.test(request), unserved));
+        api,
+        leased(
+            registry.guarded(rule, onceReady(ready)),
+            needsLeaseToSend,
+            registry.guarded(rule, onceReady(withoutLease))));
     return this;
+  }
+
+  private RequestHandler leased(
+      RequestHandler handler, Predicate<Request> needsLeaseToSend, RequestHandler withoutLease) {
+    return request -> lease.serve(request, handler, needsLeaseToSend.test(request), withoutLease);
+  }
+
+  private RequestHandler onceReady(RequestHandler handler) {
+    Consumer<Runnable> wait = whenReady;
+    return wait == null
+        ? handler
+        : request -> wait.accept(() -> request.runContinuation(() -> handler.handle(request)));
   }
 
   private static void rejectAsNotCoordinator(Request request) {

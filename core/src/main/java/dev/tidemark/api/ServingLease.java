@@ -66,6 +66,8 @@ public final class ServingLease implements MetadataListener {
     if (isHeld()) {
       serveHeld(request, handler, needsLeaseToSend);
     } else {
+      request.sendOnlyIf(
+          () -> true); // an earlier check may have set it, and a rejection needs no lease
       new WaitingRequest(request, handler, needsLeaseToSend, withoutLease).start();
     }
   }

@@ -399,10 +399,12 @@ public final class Request {
           suspended = false;
           try {
             handling.run();
-          } finally {
-            if (!suspended) {
-              endSuspension();
-            }
+          } catch (RuntimeException | StackOverflowError e) {
+            suspended = true; // the next request must not start before this one has failed
+            throw e;
+          }
+          if (!suspended) {
+            endSuspension();
           }
         });
   }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The records of a Produce request for one partition.
  *
  * @param topic null if no topic has {@code topicId}
- * @param topicId zero or {@link #UNKNOWN_NAME} if the request uses topic names
+ * @param topicId zero for whichever topic has the name
+ * @param usesId whether the producer has sent the id instead of the name
  * @param records must stay valid until the append has a result; offsets are assigned in place
  * @param repeated whether the request has named this partition before, which is an error
  * @param transaction null if the request has no transactional id
@@ -16,17 +17,14 @@ import org.jspecify.annotations.Nullable;
 public record ProduceBatch(
     @Nullable String topic,
     Uuid topicId,
+    boolean usesId,
     int partition,
     @Nullable ByteBuffer records,
     boolean repeated,
     ProduceOptions options,
     @Nullable TransactionalWrite transaction) {
-  /** The id of a topic whose name was unknown when the ACLs were checked. No topic has it. */
-  public static final Uuid UNKNOWN_NAME = new Uuid(0, -1);
-
   /** The topic's name or id, whichever the producer uses. */
   Object topicKey() {
-    boolean usesName = Uuid.ZERO_UUID.equals(topicId) || UNKNOWN_NAME.equals(topicId);
-    return topic != null && usesName ? topic : topicId;
+    return topic != null && !usesId ? topic : topicId;
   }
 }

@@ -2,7 +2,10 @@ package dev.tidemark.protocol;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 
 /**
@@ -22,6 +25,21 @@ public final class KeyedCollections {
   public static <E extends ImplicitLinkedHashCollection.Element> void reserve(
       ImplicitLinkedHashCollection<E> collection, int total) {
     refill(collection, List.copyOf(collection), total);
+  }
+
+  /**
+   * Fills a response's collection in linear time, whatever ids a client has chosen. The entries are
+   * hashed by their position, so the collection can be iterated and encoded, but not searched.
+   */
+  public static <E extends ImplicitLinkedHashCollection.Element> void fillUnindexed(
+      ImplicitLinkedHashCollection<E> collection, Map<Uuid, E> entries, BiConsumer<E, Uuid> setId) {
+    collection.clear(entries.size() + 1);
+    entries.forEach(
+        (id, entry) -> {
+          setId.accept(entry, new Uuid(0, collection.size()));
+          collection.mustAdd(entry);
+          setId.accept(entry, id);
+        });
   }
 
   /**

@@ -13,8 +13,10 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -42,6 +44,9 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -56,6 +61,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests with more entries than a shard handles in one event. */
@@ -424,6 +430,27 @@ class LargeRequestsTest {
     assertThat(metadata.topics().stream().map(topic -> topic.name())).isEqualTo(visible);
     assertThat(page.topics().stream().map(topic -> topic.name())).isEqualTo(visible);
     assertThat(offsets.topics().stream().map(topic -> topic.name()).sorted()).isEqualTo(visible);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10000, NONE", "10001, INVALID_REQUEST"})
+  void aRequestAcknowledgesAtMostTheMaximumPartitionsOfAShareSession(int partitions, Errors error) {
+    call(new ShareFetchRequestData().setGroupId("g").setMemberId("m"), 1);
+    var request =
+        new ShareAcknowledgeRequestData().setGroupId("g").setMemberId("m").setShareSessionEpoch(1);
+    var random = new SplittableRandom(1);
+    for (int i = 0; i < partitions; i++) {
+      var topic =
+          new ShareAcknowledgeRequestData.AcknowledgeTopic()
+              .setTopicId(new Uuid(random.nextLong(), random.nextLong()));
+      topic.partitions().add(new ShareAcknowledgeRequestData.AcknowledgePartition());
+      request.topics().add(topic);
+    }
+
+    SimExchange exchange = node.send(request(request, 1));
+
+    assertThat(((ShareAcknowledgeResponseData) exchange.response().data()).errorCode())
+        .isEqualTo(error.code());
   }
 
   private ApiMessage inSteps(ApiMessage data, int version) {

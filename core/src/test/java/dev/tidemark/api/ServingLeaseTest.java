@@ -32,6 +32,7 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -42,6 +43,7 @@ import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.image.MetadataImage;
 import org.junit.jupiter.api.Test;
@@ -135,6 +137,44 @@ class ServingLeaseTest {
     assertThat(handled).isEmpty();
     assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void aProduceRequestDoesNotOvertakeOneThatThrowsAfterItsWait() {
+    AccessRule failsFirst =
+        (request, caller) -> {
+          if (request.header().correlationId() == 1) {
+            throw new IllegalStateException("a bug");
+          }
+          return true;
+        };
+    new LeasedRegistry(registry, lease).produce(failsFirst, handled::add);
+    var produce = new ProduceRequest(new ProduceRequestData().setAcks((short) -1), (short) 12);
+
+    receive(produce, 1);
+    receive(produce, 2);
+    granted.renew();
+
+    assertThat(handled).isEmpty();
+    assertThat(peer.respondedIds()).containsExactly(1);
+    assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void aRequestWaitsForALeaseThatExpiredWhileItsCoordinatorStarted() {
+    Deque<Runnable> awaitingStart = new ArrayDeque<>();
+    new LeasedRegistry(registry, lease)
+        .after(awaitingStart::add)
+        .coordinatorWrite(ApiKeys.DELETE_GROUPS, AccessRule.OPEN, handled::add);
+    granted.renew();
+    receive(new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData()).build(), 1);
+
+    granted.lose();
+    awaitingStart.remove().run();
+    assertThat(handled).isEmpty();
+
+    granted.renew();
+    assertThat(handled).hasSize(1);
   }
 
   @Test

@@ -188,7 +188,7 @@ class CrossShardTest {
             new SimpleRecord(here.shard.clock().wallMs(), new byte[1]));
     ProduceBatch batch =
         new ProduceBatch(
-            knownName, LocalPartitions.TOPIC, REMOTE, records.buffer(), false, options, null);
+            knownName, LocalPartitions.TOPIC, true, REMOTE, records.buffer(), false, options, null);
     AppendListener ignored =
         new AppendListener() {
           @Override

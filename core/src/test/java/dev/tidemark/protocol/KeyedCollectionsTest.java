@@ -3,9 +3,14 @@ package dev.tidemark.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
 import org.junit.jupiter.api.Test;
 
 class KeyedCollectionsTest {
@@ -46,5 +51,34 @@ class KeyedCollectionsTest {
     List<String> names = new ArrayList<>(List.of("a", "b"));
     KeyedCollections.removeIf(names, "a"::equals);
     assertThat(names).containsExactly("b");
+  }
+
+  @Test
+  void topicsAreAppendedWithoutHashingTheirIds() {
+    var hashed = new HashSet<Uuid>();
+    var topics = new LinkedHashMap<Uuid, ShareFetchableTopicResponse>();
+    for (int i = 1; i <= 100; i++) {
+      topics.put(
+          new Uuid(i, i),
+          new ShareFetchableTopicResponse() {
+            @Override
+            public int hashCode() {
+              hashed.add(topicId());
+              return super.hashCode();
+            }
+
+            @Override
+            public boolean equals(Object other) {
+              return super.equals(other);
+            }
+          });
+    }
+    var responses = new ShareFetchResponseData().responses();
+
+    KeyedCollections.fillUnindexed(responses, topics, ShareFetchableTopicResponse::setTopicId);
+
+    assertThat(responses.stream().map(topic -> topic.topicId()))
+        .containsExactlyElementsOf(topics.keySet());
+    assertThat(hashed).hasSize(100).doesNotContainAnyElementsOf(topics.keySet());
   }
 }

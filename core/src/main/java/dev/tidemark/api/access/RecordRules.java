@@ -9,13 +9,12 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import dev.tidemark.acl.Permissions;
-import dev.tidemark.api.UnknownTopic;
+import dev.tidemark.api.CheckedTopic;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReadPointField;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -50,7 +49,6 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.image.TopicImage;
 
 /** The rules of the APIs that write, read and delete records. */
 final class RecordRules {
@@ -62,19 +60,13 @@ final class RecordRules {
     if (isTransactional(data) && (id == null || !caller.allows(WRITE, TRANSACTIONAL_ID, id))) {
       return Filter.require(request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     }
-    List<TopicProduceData> unknown = new ArrayList<>(0);
     Function<TopicProduceData, Errors> verdict =
         topic -> {
-          boolean usesIds = UnknownTopic.usesIds(request.version());
-          TopicImage known =
-              usesIds
-                  ? caller.topics().getTopic(topic.topicId())
-                  : caller.topics().getTopic(topic.name());
-          if (known != null) {
-            return caller.check(WRITE, TOPIC, known.name());
-          }
-          unknown.add(topic);
-          return usesIds ? Errors.NONE : caller.check(WRITE, TOPIC, topic.name());
+          Errors error =
+              CheckedTopic.usesIds(request.version())
+                  ? caller.checkTopic(WRITE, topic.topicId())
+                  : caller.check(WRITE, TOPIC, topic.name());
+          return error == Errors.UNKNOWN_TOPIC_ID ? Errors.NONE : error; // the handler rejects it
         };
     Filter<ProduceResponseData> filter = new Filter<>(request, ProduceResponseData.class);
     if (data.acks() == 0) {
@@ -89,7 +81,7 @@ final class RecordRules {
     } else {
       var unused = filter.remove(data.topicData(), verdict, RecordRules::denyProduce);
     }
-    unknown.forEach(topic -> UnknownTopic.mark(topic, request.version()));
+    data.topicData().forEach(topic -> CheckedTopic.mark(topic, request.version(), caller.topics()));
     return filter.admitIfAny(data.topicData());
   }
 
@@ -209,8 +201,7 @@ final class RecordRules {
   static boolean deleteRecords(Request request, Permissions caller) {
     List<DeleteRecordsTopic> topics = request.data(DeleteRecordsRequestData.class).topics();
     return new Filter<>(request, DeleteRecordsResponseData.class)
-        .remove(
-            topics, topic -> caller.check(DELETE, TOPIC, topic.name()), RecordRules::denyDeletion)
+        .remove(topics, topic -> caller.checkTopic(DELETE, topic.name()), RecordRules::denyDeletion)
         .admitIfAny(topics);
   }
 

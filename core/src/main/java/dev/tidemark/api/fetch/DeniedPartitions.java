@@ -1,7 +1,6 @@
 package dev.tidemark.api.fetch;
 
 import static org.apache.kafka.common.acl.AclOperation.READ;
-import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
@@ -51,7 +50,7 @@ record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, Partit
     Errors error =
         key.topic() == null
             ? caller.checkTopic(READ, key.topicId())
-            : caller.check(READ, TOPIC, key.topic());
+            : caller.checkTopic(READ, key.topic());
     if (error == Errors.NONE) {
       others.add(next);
     } else {

@@ -1,6 +1,6 @@
 package dev.tidemark.api.produce;
 
-import dev.tidemark.api.UnknownTopic;
+import dev.tidemark.api.CheckedTopic;
 import dev.tidemark.network.Request;
 import dev.tidemark.partition.Append;
 import dev.tidemark.partition.AppendListener;
@@ -80,7 +80,7 @@ final class ProduceRun {
       verification =
           new ProduceVerification(data.transactionalId(), request.version(), router, response);
       for (TopicProduceData one : data.topicData()) {
-        String name = nameOf(one);
+        String name = CheckedTopic.wasUnknown(one, request.version()) ? null : nameOf(one);
         for (int i = 0; name != null && i < one.partitionData().size(); i++) {
           PartitionProduceData partition = one.partitionData().get(i);
           verification.add(
@@ -102,10 +102,12 @@ final class ProduceRun {
   }
 
   private @Nullable String nameOf(TopicProduceData data) {
-    if (!UnknownTopic.usesIds(request.version())) {
+    if (!CheckedTopic.usesIds(request.version())) {
       return data.name();
     }
-    return UnknownTopic.hasUnknownId(data) ? null : router.topicName(data.topicId());
+    return CheckedTopic.wasUnknown(data, request.version())
+        ? null
+        : router.topicName(data.topicId());
   }
 
   private void appendAll() {
@@ -139,7 +141,9 @@ final class ProduceRun {
             ? null
             : verification.resultFor(new TopicPartition(topic, data.index()));
     ByteBuffer records = ReceivedRequest.recordsOf(data);
-    return new ProduceBatch(topic, topicId, data.index(), records, repeated, options, transaction);
+    boolean usesId = CheckedTopic.usesIds(request.version());
+    return new ProduceBatch(
+        topic, topicId, usesId, data.index(), records, repeated, options, transaction);
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.tidemark.protocol.DecompressionBudget;
 import dev.tidemark.shard.ShardCalls;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -74,13 +75,31 @@ public final class RecordAccess {
       short acks,
       long timeoutMs,
       Consumer<RecordResult> done) {
+    write(new TopicIdPartition(Uuid.ZERO_UUID, partition, topic), batch, acks, timeoutMs, done);
+  }
+
+  /** Like the other {@code write}, but only to the topic with the given id, unless that is zero. */
+  public void write(
+      TopicIdPartition target,
+      ByteBuffer batch,
+      short acks,
+      long timeoutMs,
+      Consumer<RecordResult> done) {
     DecompressionBudget budget = DecompressionBudget.ofRequest(batch.remaining());
     ProduceOptions options =
         new ProduceOptions(acks, false, true, DecompressionBudget.of(batch.remaining()), budget);
     ProduceBatch produce =
-        new ProduceBatch(topic, Uuid.ZERO_UUID, partition, batch, false, options, null);
+        new ProduceBatch(
+            target.topic(),
+            target.topicId(),
+            false,
+            target.partition(),
+            batch,
+            false,
+            options,
+            null);
     shards.call(
-        shards.placement().ownerOf(topic, partition),
+        shards.placement().ownerOf(target.topic(), target.partition()),
         (owner, result) -> owner.writeLocally(produce, timeoutMs, result),
         done,
         failure -> done.accept(unexpected(failure)));

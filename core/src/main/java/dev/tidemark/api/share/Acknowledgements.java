@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
@@ -64,6 +65,11 @@ final class Acknowledgements {
       MetadataImage image,
       @Nullable Permissions caller,
       Runnable done) {
+    if (batches.size() > ShareSessions.MAX_PARTITIONS) {
+      throw new InvalidRequestException(
+          "A request may acknowledge records of %d partitions. Send several requests."
+              .formatted(ShareSessions.MAX_PARTITIONS));
+    }
     Runnable finish =
         () -> {
           if (!finished) {

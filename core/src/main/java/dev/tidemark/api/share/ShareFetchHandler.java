@@ -255,12 +255,11 @@ public final class ShareFetchHandler {
     listed.forEach(
         (partition, data) ->
             topics
-                .computeIfAbsent(
-                    partition.topicId(), id -> new ShareFetchableTopicResponse().setTopicId(id))
+                .computeIfAbsent(partition.topicId(), id -> new ShareFetchableTopicResponse())
                 .partitions()
                 .add(data.setPartitionIndex(partition.partition())));
-    KeyedCollections.reserve(response.responses(), topics.size());
-    topics.values().forEach(response.responses()::add);
+    KeyedCollections.fillUnindexed(
+        response.responses(), topics, ShareFetchableTopicResponse::setTopicId);
     leaders.addTo(request, response);
     request.respond(response);
   }
@@ -310,17 +309,15 @@ public final class ShareFetchHandler {
         .forEach(
             (partition, result) ->
                 topics
-                    .computeIfAbsent(
-                        partition.topicId(),
-                        id -> new ShareAcknowledgeTopicResponse().setTopicId(id))
+                    .computeIfAbsent(partition.topicId(), id -> new ShareAcknowledgeTopicResponse())
                     .partitions()
                     .add(
                         new ShareAcknowledgeResponseData.PartitionData()
                             .setPartitionIndex(partition.partition())
                             .setErrorCode(result.error().code())
                             .setErrorMessage(messageOf(result))));
-    KeyedCollections.reserve(response.responses(), topics.size());
-    topics.values().forEach(response.responses()::add);
+    KeyedCollections.fillUnindexed(
+        response.responses(), topics, ShareAcknowledgeTopicResponse::setTopicId);
     leaders.addTo(request, response);
     request.respond(response);
   }

@@ -24,7 +24,7 @@ public final class ShareSessions {
   private static final int PARTITION_BYTES = 160;
 
   /** Bounds the work of each ShareFetch request. */
-  private static final int MAX_PARTITIONS = 10_000;
+  static final int MAX_PARTITIONS = 10_000;
 
   private final ShardCalls<SharePartitions> shards;
   private final MetadataView view;

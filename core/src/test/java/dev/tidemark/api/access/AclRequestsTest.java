@@ -85,6 +85,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -409,8 +410,12 @@ class AclRequestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(shorts = {0, 1})
-  void aTopicThatIsCreatedWhileAProduceRequestWaitsIsNotWrittenUnchecked(short acks) {
+  @CsvSource({"0, false", "1, false", "1, true"})
+  void aTopicThatIsCreatedWhileAProduceRequestWaitsIsNotWrittenUnchecked(
+      short acks, boolean existed) {
+    if (existed) {
+      client.create("new");
+    }
     var large =
         MemoryRecords.withRecords(
             Compression.gzip().build(), new SimpleRecord(node.clock().wallMs(), new byte[900_000]));
@@ -420,6 +425,9 @@ class AclRequestsTest {
     node.hold("validat");
     send(request, 12);
 
+    if (existed) {
+      client.delete("new");
+    }
     create(denial(WRITE).setResourceName("new"));
     client.create("new");
     assertThat(node.leader("open").log().logEndOffset()).as("the request still waits").isEqualTo(1);

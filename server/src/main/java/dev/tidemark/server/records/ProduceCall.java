@@ -17,12 +17,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.image.TopicImage;
 
 /** The steps of one request that writes to a topic. Their futures complete on any thread. */
 record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, Deadline deadline) {
@@ -57,7 +59,11 @@ record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, D
         local.config(),
         call.permissionsAt(broker),
         topic,
-        () -> next.accept(new Admitted(quotas, broker.insight().applied())),
+        () ->
+            ifStillAllowed(
+                broker,
+                failed,
+                () -> next.accept(new Admitted(quotas, broker.insight().applied()))),
         rejected -> failed.completeExceptionally(RecordErrors.of(rejected)));
   }
 
@@ -68,9 +74,19 @@ record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, D
         (broker, done) -> append(broker, admitted.quotas(), partition, batch, done));
   }
 
+  /** Checks the permission again, since the request may have waited for its topic. */
+  private void ifStillAllowed(Broker broker, CompletableFuture<?> failed, Runnable next) {
+    try {
+      RouteRule.requireAgain(call.permissionsAt(broker), AclOperation.WRITE, topic);
+      next.run();
+    } catch (RuntimeException e) {
+      failed.completeExceptionally(e);
+    }
+  }
+
   /**
-   * Checks the permission again, since the request may have waited for its topic. The topic must
-   * exist at that check, or it could appear later with ACLs that deny the write.
+   * With an authorizer, writes only to the topic that exists at the check: a later one may have
+   * other ACLs.
    */
   private void append(
       Broker broker,
@@ -79,33 +95,29 @@ record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, D
       ByteBuffer batch,
       CompletableFuture<Written> done) {
     Permissions caller = call.permissionsAt(broker);
-    Runnable checked =
-        () -> {
-          try {
-            RouteRule.requireAgain(caller, AclOperation.WRITE, topic);
-            if (mayAppearUnchecked(caller)) {
-              throw RecordErrors.unknownTopic(topic);
-            }
-            write(broker, quotas, partition, batch, done);
-          } catch (RuntimeException e) {
-            done.completeExceptionally(e);
-          }
-        };
-    if (mayAppearUnchecked(caller)) {
-      local.schedule(UNKNOWN_TOPIC_WAIT_MS, checked);
-    } else {
-      checked.run();
+    if (caller == null) {
+      write(broker, quotas, new TopicIdPartition(Uuid.ZERO_UUID, partition, topic), batch, done);
+      return;
     }
-  }
-
-  private boolean mayAppearUnchecked(@Nullable Permissions caller) {
-    return caller != null && caller.topics().getTopic(topic) == null;
+    Runnable write =
+        () -> {
+          TopicImage known = caller.topics().getTopic(topic);
+          if (known == null) {
+            throw RecordErrors.unknownTopic(topic);
+          }
+          write(broker, quotas, new TopicIdPartition(known.id(), partition, topic), batch, done);
+        };
+    if (caller.topics().getTopic(topic) == null) {
+      local.schedule(UNKNOWN_TOPIC_WAIT_MS, () -> ifStillAllowed(broker, done, write));
+    } else {
+      ifStillAllowed(broker, done, write);
+    }
   }
 
   private void write(
       Broker broker,
       CallerQuotas quotas,
-      int partition,
+      TopicIdPartition target,
       ByteBuffer batch,
       CompletableFuture<Written> done) {
     int bytes = batch.remaining();
@@ -124,8 +136,7 @@ record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, D
         () ->
             broker
                 .records()
-                .write(
-                    topic, partition, batch, acks, Math.max(1, deadline.remainingMs()), onResult));
+                .write(target, batch, acks, Math.max(1, deadline.remainingMs()), onResult));
   }
 
   /** Serves a whole request for one partition, with one visit to the data shard. */
