@@ -1,9 +1,9 @@
 package dev.tidemark.metadata;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * change is visible here before the response to the request that caused it is sent.
  */
 public final class MetadataView {
-  private final List<MetadataListener> listeners = new ArrayList<>();
+  private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
   private MetadataImage image;
   private Set<Uuid> deletedBefore = Set.of();
   private boolean keepsDeletions;
@@ -69,7 +69,10 @@ public final class MetadataView {
     return kept;
   }
 
-  /** Listeners are called in the order in which they were added. */
+  /**
+   * Listeners are called in the order in which they were added. One that is added during an update
+   * gets only later ones, since {@link #image} already includes that update.
+   */
   public void addListener(MetadataListener listener) {
     listeners.add(listener);
   }

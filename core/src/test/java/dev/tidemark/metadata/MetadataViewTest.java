@@ -3,6 +3,7 @@ package dev.tidemark.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -30,6 +31,23 @@ class MetadataViewTest {
         .isInstanceOf(MetadataApplyException.class)
         .hasMessageContaining("failed to apply the metadata up to offset -1")
         .hasMessageContaining("for this test");
+  }
+
+  @Test
+  void aListenerThatIsAddedDuringAnUpdateGetsOnlyLaterOnes() {
+    MetadataView view = new MetadataView();
+    List<Long> offsets = new ArrayList<>();
+    view.addListener(
+        (delta, image) -> {
+          if (image.offset() == 0) {
+            view.addListener((laterDelta, later) -> offsets.add(later.offset()));
+          }
+        });
+
+    change(view, new TopicRecord().setName("a").setTopicId(new Uuid(1, 1)));
+    change(view, new TopicRecord().setName("b").setTopicId(new Uuid(1, 2)));
+
+    assertThat(offsets).containsExactly(1L);
   }
 
   @Test
