@@ -125,6 +125,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofChoice("tidemark.leader.lease", "on", "on", "off"));
   public static final ConfigDefinition<String> TIDEMARK_FENCING_FAST =
       add(ConfigDefinition.ofChoice("tidemark.fencing.fast", "on", "on", "off"));
+  public static final ConfigDefinition<Integer> TIDEMARK_CONTROLLER_BATCH_PARTITIONS =
+      add(ConfigDefinition.ofInt("tidemark.controller.batch.partitions", 10_000, 1, 10_000));
 
   // Topics
   public static final ConfigDefinition<Boolean> AUTO_CREATE_TOPICS_ENABLE =

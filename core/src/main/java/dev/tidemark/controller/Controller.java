@@ -108,7 +108,8 @@ public final class Controller {
             new LeadershipHandovers(),
             new MinIsrChanges(),
             new ReplicaReports(),
-            new LateReports(control.timers(), this::retryElection));
+            new LateReports(control.timers(), this::retryElection),
+            config.batchPartitions());
     this.alarms = new ElectionAlarms(loop, context, control.timers());
     this.clusterControl =
         new ClusterControl(

@@ -8,7 +8,8 @@ record ElectionContext(
     LeadershipHandovers handovers,
     MinIsrChanges minIsrChanges,
     ReplicaReports reports,
-    LateReports lateReports) {
+    LateReports lateReports,
+    int batchPartitions) {
 
   MetadataDraft draft(org.apache.kafka.image.MetadataImage image) {
     return new MetadataDraft(image, this);

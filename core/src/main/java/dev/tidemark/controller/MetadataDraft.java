@@ -1,5 +1,7 @@
 package dev.tidemark.controller;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.ArrayList;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * one after the other).
  */
 final class MetadataDraft {
-  /** The most partitions that one batch changes; well below the batch size limit. */
+  /** The most partitions that one batch can change; well below the batch size limit. */
   static final int MAX_CHANGES = 10_000;
 
   private final MetadataImage image;
@@ -40,6 +42,8 @@ final class MetadataDraft {
   private final Map<Integer, Optional<BrokerRegistration>> brokers = new HashMap<>();
   private final Set<Integer> stopped = new HashSet<>();
   private final TreeMap<PartitionKey, PartitionChange> changes = new TreeMap<>();
+  private final List<PartitionKey> uncounted = new ArrayList<>();
+  private final Set<PartitionKey> counted = new HashSet<>();
   private final Map<Uuid, TopicPolicy> policies = new HashMap<>();
 
   private record TopicPolicy(
@@ -104,6 +108,7 @@ final class MetadataDraft {
 
   /** The pending change of an existing partition, created on first use. */
   PartitionChange change(PartitionKey key) {
+    uncounted.add(key);
     PartitionChange known = changes.get(key);
     if (known != null) {
       return known;
@@ -151,8 +156,23 @@ final class MetadataDraft {
     return state;
   }
 
-  /** True when no more partitions should be changed in this batch. */
+  /**
+   * True when no more partitions should be changed in this batch. Partitions that stay as they are
+   * do not count: the next batch would start with the same ones, and the decision would never end.
+   */
   boolean isFull() {
+    if (changes.size() < context.batchPartitions()) {
+      return false;
+    }
+    uncounted.stream()
+        .filter(key -> requireNonNull(changes.get(key)).record(key).isPresent())
+        .forEach(counted::add);
+    uncounted.clear();
+    return counted.size() >= context.batchPartitions();
+  }
+
+  /** True when a decision that cannot be split must reject further partitions. */
+  boolean isAtLimit() {
     return changes.size() >= MAX_CHANGES;
   }
 

@@ -76,7 +76,7 @@ final class PartitionReassignment {
       throw new RejectedException(
           Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no partition " + name + ".");
     }
-    if (draft.isFull()) {
+    if (draft.isAtLimit()) {
       throw new RejectedException(
           Errors.POLICY_VIOLATION,
           "A request may reassign up to %d partitions; send several requests."

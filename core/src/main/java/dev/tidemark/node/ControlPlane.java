@@ -6,6 +6,7 @@ import dev.tidemark.acl.Authorization;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ClusterConfig;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.controller.BrokerProbe;
 import dev.tidemark.controller.Controller;
@@ -251,6 +252,7 @@ final class ControlPlane {
         config.numPartitions(),
         config.defaultReplicationFactor(),
         config.deleteTopicEnable(),
+        config.get(SupportedConfigs.TIDEMARK_CONTROLLER_BATCH_PARTITIONS),
         config.texts());
   }
 

@@ -7,6 +7,8 @@ import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +62,40 @@ class BrokerFencingTest {
     assertThat(cluster.broker(1).fenced()).isTrue();
     assertThat(cluster.partition("a", half - 1).isr).containsExactly(2);
     assertThat(cluster.partition("b", half - 1).isr).containsExactly(2);
+  }
+
+  private void leaveMoreThanABatchWithoutLeader() {
+    cluster.setConfig(ConfigResource.Type.BROKER, "", "min.insync.replicas", "1");
+    List<List<Integer>> assignment =
+        Collections.nCopies(MetadataDraft.MAX_CHANGES / 2 + 1, List.of(1, 2));
+    cluster.create("a", assignment);
+    cluster.create("b", assignment);
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000, 1, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000, 3);
+    assertThat(cluster.partition("b").hasLeader()).isFalse();
+  }
+
+  @Test
+  void a_broker_returns_although_it_cannot_lead_more_than_a_batch_of_offline_partitions() {
+    leaveMoreThanABatchWithoutLeader();
+
+    cluster.join(2);
+
+    assertThat(cluster.broker(2).fenced()).isFalse();
+    assertThat(cluster.partition("b").hasLeader()).isFalse();
+    cluster.join(1);
+    assertThat(cluster.partition("a").leader).isEqualTo(1);
+    assertThat(cluster.partition("b", MetadataDraft.MAX_CHANGES / 2).leader).isEqualTo(1);
+  }
+
+  @Test
+  void a_config_change_ends_although_it_leaves_more_than_a_batch_of_partitions_offline() {
+    leaveMoreThanABatchWithoutLeader();
+
+    assertThat(
+            cluster.setConfig(
+                ConfigResource.Type.BROKER, "", "unclean.leader.election.enable", "true"))
+        .isEqualTo(Errors.NONE);
   }
 
   @Test
