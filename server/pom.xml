@@ -163,6 +163,8 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <includes><include>**/*LincheckTest.java</include></includes>
+              <!-- Lincheck saves the fields of the JDK's comparators between interleavings. -->
+              <argLine>@{argLine} -Xmx1g ${tidemark.test.jvm} ${surefire.extra} --add-opens java.base/java.util=ALL-UNNAMED</argLine>
               <systemPropertyVariables>
                 <lincheck.logLevel>ERROR</lincheck.logLevel>
               </systemPropertyVariables>

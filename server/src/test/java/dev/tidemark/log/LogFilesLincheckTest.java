@@ -3,12 +3,15 @@ package dev.tidemark.log;
 import static dev.tidemark.race.Interleavings.explore;
 import static dev.tidemark.race.Interleavings.inParallel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.race.Interleavings;
+import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.Test;
 /** File operations that a shard and a background thread may both start. */
 @Tag("slow")
 class LogFilesLincheckTest {
+  private static final LogId ID = new LogId("tides", 0, new Uuid(1, 1));
+
   @Test
   void bothCallersOfASyncSeeItsFailure() {
     explore(
@@ -50,14 +55,85 @@ class LogFilesLincheckTest {
   @Test
   @Tag("nightly")
   void aWriteThatOvertakesTheCreationOfItsDirectoryFindsItCreatedOnce() {
-    LogId id = new LogId("tides", 0, new Uuid(1, 1));
+
     explore(
         () -> {
           AtomicInteger creations = new AtomicInteger();
-          Directory folder = new VirtualDisk(1).root().directory(id.dirName());
-          var directory = new NewLogDirectory(id, folder, creations::incrementAndGet);
+          Directory folder = new VirtualDisk(1).root().directory(ID.dirName());
+          var directory = new NewLogDirectory(ID, folder, creations::incrementAndGet);
           inParallel(directory::create, () -> assertEquals(2, directory.list().size()));
           assertEquals(1, creations.get());
+        });
+  }
+
+  @Test
+  void deferredRenamesRunOnceAndInOrderBeforeAnyCallerSeesTheDirectory() {
+    explore(
+        () -> {
+          StringBuffer ran = new StringBuffer();
+          var directory = new DeferredRenames(null);
+          directory.defer(List.of("a"), dir -> ran.append('a'));
+          inParallel(
+              directory::finish,
+              () -> {
+                directory.defer(List.of("b"), dir -> ran.append('b'));
+                directory.readyFor("b");
+                assertEquals("ab", ran.toString());
+              });
+          assertEquals("ab", ran.toString());
+        });
+  }
+
+  @Test
+  @Tag("nightly")
+  void aDiscardedRollWritesNoFileAfterwards() {
+    explore(
+        () -> {
+          Directory folder = new VirtualDisk(1).root().directory(ID.dirName());
+          folder.create();
+          PartitionLog log =
+              PartitionLog.open(
+                  ID, folder, LogConfig.defaults(), LogOpenOptions.unknown(), new VirtualClock(0));
+          SegmentRoll roll = new SegmentRoll(log.state(), 1);
+          List<String> whenDiscarded = new ArrayList<>();
+          inParallel(
+              () -> {
+                try {
+                  roll.writeFiles();
+                } catch (IOException e) {
+                  assertFalse(folder.exists(FileNames.of(1, FileNames.LOG)));
+                }
+              },
+              () -> {
+                roll.discard();
+                whenDiscarded.addAll(folder.list());
+              });
+          assertEquals(whenDiscarded, folder.list());
+        });
+  }
+
+  @Test
+  @Tag("nightly")
+  void aCanceledPurgeWritesNoMarkAfterwards() {
+    explore(
+        () -> {
+          Directory folder = new VirtualDisk(1).root();
+          Purge purge = new Purge(PurgeMark.NONE, 10);
+          purge.onRemoved(3);
+          AtomicBoolean hadMark = new AtomicBoolean();
+          inParallel(
+              () -> {
+                try {
+                  purge.persist(folder, 0);
+                } catch (IOException e) {
+                  assertFalse(folder.exists(PurgeMark.FILE));
+                }
+              },
+              () -> {
+                purge.cancel();
+                hadMark.set(folder.exists(PurgeMark.FILE));
+              });
+          assertEquals(hadMark.get(), folder.exists(PurgeMark.FILE));
         });
   }
 }
