@@ -6,6 +6,7 @@ import com.google.re2j.PatternSyntaxException;
 import dev.tidemark.protocol.RegexLimit;
 import dev.tidemark.protocol.TopicLink;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -104,6 +105,11 @@ public record LinkConfig(
   /** The full name of one of a link's configs. */
   public static String key(String link, String suffix) {
     return PREFIX + link + "." + suffix;
+  }
+
+  /** The full names of all configs that a link can have. */
+  public static List<String> keys(String link) {
+    return KEYS.names().stream().map(suffix -> key(link, suffix)).toList();
   }
 
   public static boolean isValidName(String link) {

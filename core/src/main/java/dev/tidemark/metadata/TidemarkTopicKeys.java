@@ -4,6 +4,7 @@ import dev.tidemark.protocol.TopicLink;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
@@ -53,6 +54,11 @@ public final class TidemarkTopicKeys {
               "Whether the topic is a mirror, takes writes, or is fenced.");
 
   private TidemarkTopicKeys() {}
+
+  /** All keys, including the internal ones. */
+  public static Set<String> names() {
+    return DEFINITIONS.names();
+  }
 
   /** Whether the name has Tidemark's prefix; it may still be unknown. */
   public static boolean hasPrefix(String key) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.controller.BrokerIncarnation;
@@ -350,6 +351,12 @@ public final class ClusterNode {
   /** Makes each later start take its number of data shards from {@code counts}. */
   public void drawShards(IntSupplier counts) {
     shardCounts = counts;
+  }
+
+  /** The value of a config in the node's {@code server.properties}, or its default. */
+  public <T> T config(ConfigDefinition<T> definition) {
+    String text = properties.get(definition.name());
+    return text == null ? requireNonNull(definition.defaultValue()) : definition.parse(text);
   }
 
   public boolean hasSmallHeap() {

@@ -4,7 +4,6 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.Availability;
 import dev.tidemark.sim.check.ClusterChecks;
-import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReplicaLog;
@@ -20,14 +19,12 @@ import dev.tidemark.virtual.HeldFrames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * The final phase of a simulation, after the last fault has started. The cluster must recover, each
@@ -53,19 +50,21 @@ final class Convergence {
   private final ClusterChecks checks;
   private final ReplicaSurvey replicas;
   private final Workload load;
+  private final RequiredService service;
   private final Violations violations;
 
   Convergence(
-      SimulatedCluster cluster, ClusterChecks checks, Workload load, Violations violations) {
+      SimulatedCluster cluster, ClusterChecks checks, Workload load, RequiredService service) {
     this.cluster = cluster;
     this.checks = checks;
     this.replicas = checks.survey();
     this.load = load;
-    this.violations = violations;
+    this.service = service;
+    this.violations = cluster.violations;
   }
 
   /** Waits for the cluster to recover; returns false if a step timed out. */
-  boolean awaitRecovery(FaultMix faults, GroupHistory group) {
+  boolean awaitRecovery(FaultMix faults) {
     load.quiesce();
     if (!await(() -> "the last fault to end: " + checks.notInSync(), faults::isOver)) {
       return false;
@@ -75,22 +74,25 @@ final class Convergence {
       return false;
     }
     electAmongDivergedLogs();
-    boolean recovered =
-        await(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())
-            && await(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isFullyInSync)
-            && await(
-                () -> "electable replicas: " + checks.inOfflineDirectories(),
-                () -> checks.inOfflineDirectories().isEmpty())
-            && survivesLastingFault(faults);
-    int commits = group.commits();
-    if (!recovered
-        || !await(() -> "an offset commit of the group", () -> group.commits() > commits, true)) {
-      return false;
-    }
+    return await(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())
+        && await(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isFullyInSync)
+        && await(
+            () -> "electable replicas: " + checks.inOfflineDirectories(),
+            () -> checks.inOfflineDirectories().isEmpty())
+        && survivesLastingFault(faults)
+        && awaitService("after recovery", List.of());
+  }
+
+  private boolean awaitService(String when, List<Integer> suspects) {
+    Supplier<List<String>> missing = service.start(suspects);
+    return await(() -> "%s %s".formatted(missing.get(), when), () -> missing.get().isEmpty(), true);
+  }
+
+  /** Waits until the main topic's last writes are committed; returns false if that timed out. */
+  boolean finishWrites() {
     load.finish();
     load.reader().stopRereading();
     return await(() -> "pending writes to be acknowledged", load::isWritten, true)
-        && await(() -> "linearizable reads", load.sessions()::isServed)
         && await(
             () -> "all high watermarks to reach the LEO",
             () -> checks.isFullyInSync() && replicas.isFullyCommitted());
@@ -107,6 +109,7 @@ final class Convergence {
     }
     cluster.scheduler.runForMs(STEP_TIMEOUT_MS); // lets the controller try its own election first
     for (LogId id : replicas.offlineAndDiverged()) {
+      replicas.requireUndecidable(id, checks.assigned(id.topic(), id.partition()).size());
       checks.expectUncleanElection(id);
       var request = AdminRequests.elect(true, id.topic(), id.partition());
       var unused =
@@ -128,8 +131,9 @@ final class Convergence {
     }
     cluster.scheduler.runForMs(SETTLE_MS);
     if (!await(
-        () -> "service while " + fault.description() + ": " + availability.unavailable(fault),
-        () -> availability.unavailable(fault).isEmpty())) {
+            () -> "service while " + fault.description() + ": " + availability.unavailable(fault),
+            () -> availability.unavailable(fault).isEmpty())
+        || !awaitService("while " + fault.description(), fault.suspects())) {
       return false;
     }
     fault.undo().run();
@@ -192,12 +196,6 @@ final class Convergence {
     history.sawLogStart(replicas.lowestStartOffset(topic, partition));
     history.setFinalStartOffset(start);
     ByteBuffer log = log(topic, partition, checks.assigned(topic, partition).get(0));
-    // A replica copied after a deletion has no state for the producers of the deleted batches.
-    Set<Long> remaining = new HashSet<>();
-    MemoryRecords.readableRecords(log.duplicate())
-        .batches()
-        .forEach(batch -> remaining.add(batch.producerId()));
-    replicas.compareProducers(topic, partition, id -> start == 0 || remaining.contains(id));
     List<StoredRecord> records =
         StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
 
@@ -205,6 +203,15 @@ final class Convergence {
       var unused = history.verifyUnsafe(records, checks.lost(topic, partition));
     } else {
       var unused = history.verify(records, checks.lost(topic, partition));
+    }
+  }
+
+  /** Compares the producer state of the replicas of every partition. */
+  void verifyProducers(Predicate<String> mayExpireIn) {
+    for (LogId id : replicas.partitions()) {
+      if (await(() -> "equal log end offsets of " + id, () -> replicas.haveSameEnd(id))) {
+        replicas.compareProducers(id, mayExpireIn.test(id.topic()));
+      }
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.tidemark.sim;
 
-import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.virtual.SentFrame;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -8,14 +7,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.ConfigurationsImage;
 
 /**
- * The features, APIs and configs that runs have used. APIs and topic configs are taken from the
- * requests on the network, so only those that were really sent are listed.
+ * The features, APIs and configs that runs have used. APIs are taken from the requests on the
+ * network, and dynamic configs from the committed metadata.
  */
 public final class Coverage implements Consumer<SentFrame> {
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -43,20 +40,14 @@ public final class Coverage implements Consumer<SentFrame> {
   @Override
   public void accept(SentFrame frame) {
     ApiKeys api = frame.requestedApi();
-    if (api == null) {
-      return;
+    if (api != null) {
+      apis.add(api);
     }
-    apis.add(api);
-    if (api == ApiKeys.CREATE_TOPICS || api == ApiKeys.INCREMENTAL_ALTER_CONFIGS) {
-      ApiMessage request = ReceivedRequest.parse(frame.payload()).body().data();
-      if (request instanceof CreateTopicsRequestData creation) {
-        creation.topics().forEach(topic -> topic.configs().forEach(one -> configs.add(one.name())));
-      } else if (request instanceof IncrementalAlterConfigsRequestData change) {
-        change
-            .resources()
-            .forEach(resource -> resource.configs().forEach(one -> configs.add(one.name())));
-      }
-    }
+  }
+
+  /** Records the configs in the committed metadata. */
+  void addCommittedConfigs(ConfigurationsImage image) {
+    image.resourceData().values().forEach(one -> configs.addAll(one.data().keySet()));
   }
 
   public Set<Feature> features() {

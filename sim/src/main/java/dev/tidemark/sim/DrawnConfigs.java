@@ -23,6 +23,7 @@ final class DrawnConfigs {
           "replica.fetch.response.max.bytes 20000",
           "replica.fetch.wait.max.ms 50 200",
           "replica.high.watermark.checkpoint.interval.ms 100 1000 30000",
+          "tidemark.controller.batch.partitions 1 2 4",
           "tidemark.fencing.fast off",
           "tidemark.lost.tail.max.bytes 0 2000",
           "tidemark.read.wait.ms 0 500",

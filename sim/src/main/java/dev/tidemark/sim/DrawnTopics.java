@@ -145,7 +145,11 @@ final class DrawnTopics {
   }
 
   /** Creates the topics and starts their clients. */
-  void start(Violations violations, ReadChecks reads, boolean hasShortLivedProducers) {
+  void start(
+      Violations violations,
+      ReadChecks reads,
+      RequiredService service,
+      boolean hasShortLivedProducers) {
     for (Topic topic : topics) {
       if (hasShortLivedProducers) {
         topic.configs.put(
@@ -157,8 +161,11 @@ final class DrawnTopics {
               topic.isCompressed,
               topic.configs.keySet().containsAll(InvalidBatches.LIMITS.keySet()),
               hasShortLivedProducers);
-      producers.add(new DrawnProducer(cluster, topic.name, topic.partitions, options, violations));
-      new DrawnConsumer(cluster, topic.name, topic.partitions, violations);
+      var producer = new DrawnProducer(cluster, topic.name, topic.partitions, options, violations);
+      producers.add(producer);
+      service.requireReads(topic.name);
+      service.require("a write to " + topic.name, producer::acknowledged, topic.name);
+      new DrawnConsumer(cluster, topic.name, topic.partitions);
       new LevelReader(cluster, topic.name, topic.partitions, reads);
       if (topic.isAltered) {
         List<Integer> partitions = IntStream.range(0, topic.partitions).boxed().toList();
@@ -168,11 +175,15 @@ final class DrawnTopics {
   }
 
   void quiesce() {
-    producers.forEach(DrawnProducer::finish);
+    producers.forEach(DrawnProducer::quiesce);
     admins.forEach(TopicChanges::stop);
   }
 
-  /** Whether every topic has accepted a series of writes since {@link #quiesce}. */
+  void finish() {
+    producers.forEach(DrawnProducer::finish);
+  }
+
+  /** Whether every topic has accepted a series of writes since {@link #finish}. */
   boolean isWritten() {
     return producers.stream().allMatch(DrawnProducer::isFinished);
   }

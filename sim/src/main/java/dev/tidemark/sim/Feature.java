@@ -22,9 +22,7 @@ public enum Feature {
   /** A topic whose old segments are deleted by time or size. */
   RETENTION,
   COMPRESSION,
-  /**
-   * A drawn topic is reassigned, loses records to DeleteRecords, and changes its cleanup policy.
-   */
+  /** A drawn topic is reassigned, loses records to DeleteRecords, and changes its configs. */
   ALTERED_TOPICS,
   /** {@code __consumer_offsets} has short segments, and is compacted and reassigned. */
   COMPACTED_OFFSETS,

@@ -141,7 +141,7 @@ final class LinkSetup {
       if (sourceChecks.image().topics().getTopic(name) != null) {
         LinkedSite site = createMirror(name);
         topics.put(site, name);
-        new DrawnConsumer(cluster, name, site.partitions(), violations);
+        new DrawnConsumer(cluster, name, site.partitions());
         if (!name.equals(ClusterChecks.UNSAFE_TOPIC)) {
           new LevelReader(cluster, name, site.partitions(), checks.reads());
         }

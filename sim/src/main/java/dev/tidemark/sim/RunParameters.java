@@ -71,6 +71,11 @@ record RunParameters(
         hasDefaults);
   }
 
+  /** Enough time for a follower's request to its leader, and the leader's confirmation round. */
+  long roundTripsMs() {
+    return 50 + 10L * maxDistanceMs;
+  }
+
   /** The nodes' {@code server.properties}. */
   Map<String, String> nodeConfigs() {
     Map<String, String> configs = new TreeMap<>(explicitConfigs());

@@ -7,6 +7,7 @@ import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
+import dev.tidemark.sim.check.Violations;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SentFrame;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,6 +48,10 @@ public final class SimulatedCluster {
 
   public final Scheduler scheduler;
   public final VirtualNetwork network;
+
+  /** What the checkers and clients have found, in this cluster or the other one. */
+  public final Violations violations;
+
   private final long seed;
   private final ClusterName name;
   private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
@@ -61,11 +67,23 @@ public final class SimulatedCluster {
    * @param lines receives a trace line for each event; null for no trace
    */
   public SimulatedCluster(long seed, @Nullable Consumer<String> lines) {
-    this(seed, new VirtualNetwork(new Scheduler(new Trace(lines)), seed), ClusterName.FIRST);
+    this(seed, new VirtualNetwork(new Scheduler(new Trace(lines)), seed), lines);
   }
 
-  private SimulatedCluster(long seed, VirtualNetwork network, ClusterName name) {
+  private SimulatedCluster(long seed, VirtualNetwork network, @Nullable Consumer<String> lines) {
+    this(
+        seed,
+        network,
+        ClusterName.FIRST,
+        new Violations(
+            () -> TimeUnit.NANOSECONDS.toMillis(network.scheduler().nowNs()),
+            lines == null ? one -> {} : one -> lines.accept(Simulation.BROKEN + one)));
+  }
+
+  private SimulatedCluster(
+      long seed, VirtualNetwork network, ClusterName name, Violations violations) {
     this.seed = seed;
+    this.violations = violations;
     this.name = name;
     this.scheduler = network.scheduler();
     this.network = network;
@@ -74,7 +92,7 @@ public final class SimulatedCluster {
 
   /** Creates a second cluster without nodes, in the same time and network. */
   public SimulatedCluster second() {
-    SimulatedCluster second = new SimulatedCluster(seed, network, ClusterName.SECOND);
+    SimulatedCluster second = new SimulatedCluster(seed, network, ClusterName.SECOND, violations);
     second.other = this;
     other = second;
     return second;

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,10 +143,7 @@ public final class Simulation {
     this.seed = seed;
     this.plan = plan;
     this.cluster = new SimulatedCluster(seed, lines);
-    this.violations =
-        new Violations(
-            () -> cluster.scheduler.nowNs() / NS_PER_MS,
-            lines == null ? one -> {} : one -> lines.accept(BROKEN + one));
+    this.violations = cluster.violations;
     this.emphasis = Emphasis.draw(cluster.randomness("emphasis"), plan.faults);
     this.layout =
         plan.layout.nodes() == Layout.DRAWN ? plan.layout.withNodes(drawNodes()) : plan.layout;
@@ -222,7 +220,7 @@ public final class Simulation {
         mix == null ? Map.of() : mix.counts(),
         faultLog,
         mix == null ? List.of() : mix.numbers(),
-        histories.stream().mapToInt(PartitionHistory::acknowledged).sum(),
+        acknowledged(),
         histories.stream().mapToInt(PartitionHistory::leaderResponseCount).sum(),
         group.commits(),
         transactions.commits(),
@@ -231,6 +229,10 @@ public final class Simulation {
         scheduler.trace().events(),
         scheduler.trace().hash(),
         coverage);
+  }
+
+  private int acknowledged() {
+    return histories.stream().mapToInt(PartitionHistory::acknowledged).sum();
   }
 
   private void requireNoFailures(SimulatedCluster nodes, @Nullable FaultMix faults) {
@@ -323,6 +325,10 @@ public final class Simulation {
     drawn.createOffsetsTopic();
     RunParameters.delayNewTopics(cluster);
     createMainTopic();
+    RequiredService service = new RequiredService(cluster, checks, parameters);
+    service.requireReads(TOPIC);
+    service.require("a write to " + TOPIC, this::acknowledged, TOPIC);
+    service.require("an offset commit", group::commits, TOPIC, Topic.GROUP_METADATA_TOPIC_NAME);
     Workload load =
         new Workload(cluster, TOPIC, histories, group, checks.reads(), layout.recordsPerSecond());
     if (expiresProducers()) {
@@ -352,22 +358,28 @@ public final class Simulation {
         configs.put(CommitConfig.SLACK, "1");
       }
       cluster.requireTopic(ClusterChecks.UNSAFE_TOPIC, 1, REPLICAS, configs);
+      service.requireReads(ClusterChecks.UNSAFE_TOPIC);
       load.writeUnsafeTopic(ClusterChecks.UNSAFE_TOPIC, unsafeHistory);
-      new DrawnConsumer(cluster, ClusterChecks.UNSAFE_TOPIC, 1, violations);
+      new DrawnConsumer(cluster, ClusterChecks.UNSAFE_TOPIC, 1);
     }
     TransactionWorkload transactional =
         transactionSetup == null ? null : transactionSetup.start(cluster, parameters, transactions);
-    drawn.start(violations, checks.reads(), features.has(Feature.SMALL_HEAP));
+    drawn.start(violations, checks.reads(), service, features.has(Feature.SMALL_HEAP));
     if (features.has(Feature.MISCONFIGURED_BROKER)) {
       new MisconfiguredBroker(cluster, TOPIC, violations);
     }
     drawn.plainlyCompacted().ifPresent(comparison::start);
-    new DrawnConsumer(cluster, TOPIC, histories.size(), violations);
+    new DrawnConsumer(cluster, TOPIC, histories.size());
     if (transactional != null) {
-      new DrawnConsumer(
-          cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, violations);
+      new DrawnConsumer(cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS);
       new LevelReader(
           cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, checks.reads());
+      service.requireReads(TransactionHistory.TOPIC);
+      service.require(
+          "a committed transaction",
+          transactions::commits,
+          TransactionHistory.TOPIC,
+          Topic.TRANSACTION_STATE_TOPIC_NAME);
     }
     groups.start(TOPIC, transactional != null, checks, violations);
     Operator operator =
@@ -395,10 +407,15 @@ public final class Simulation {
     if (transactional != null) {
       transactional.quiesce();
     }
-    Convergence end = new Convergence(cluster, checks, load, violations);
-    if (hasViolations()
-        || !end.awaitRecovery(faults, group)
-        || !end.await(() -> "writes to the drawn topics", drawn::isWritten)) {
+    Convergence end = new Convergence(cluster, checks, load, service);
+    if (hasViolations() || !end.awaitRecovery(faults)) {
+      return;
+    }
+    drawn.finish();
+    if (transactional != null) {
+      transactional.finish();
+    }
+    if (!end.finishWrites() || !end.await(() -> "writes to the drawn topics", drawn::isWritten)) {
       return;
     }
     for (int i = 0; i < histories.size(); i++) {
@@ -410,6 +427,7 @@ public final class Simulation {
     if (transactional != null) {
       end.verify(transactional, transactions);
     }
+    end.verifyProducers(topic -> expiresProducers() && !topic.equals(TOPIC));
     groups.verify(end);
     comparison.verify(end);
     checks.checkWholeLogs(true);
@@ -500,6 +518,7 @@ public final class Simulation {
     comparisons++;
     for (ClusterChecks one : link == null ? List.of(checks) : List.of(checks, link.checks())) {
       one.compareLogs();
+      coverage.addCommittedConfigs(one.image().configs());
       if (comparisons % WHOLE_LOGS_EVERY == 0) {
         one.checkWholeLogs(false);
       }

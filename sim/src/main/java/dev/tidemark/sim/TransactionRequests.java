@@ -115,13 +115,23 @@ public final class TransactionRequests {
   }
 
   public Call produce(int partition, int acks, MemoryRecords batch) {
+    return produce(acks, Map.of(partition, batch));
+  }
+
+  /** A Produce request with a batch for each partition. */
+  public Call produce(int acks, Map<Integer, MemoryRecords> batches) {
     var data =
         new ProduceRequestData()
             .setTransactionalId(id)
             .setAcks((short) acks)
             .setTimeoutMs(PRODUCE_TIMEOUT_MS);
-    var records = new PartitionProduceData().setIndex(partition).setRecords(batch);
-    data.topicData().add(new TopicProduceData().setName(topic).setPartitionData(List.of(records)));
+    var topicData = new TopicProduceData().setName(topic);
+    batches.forEach(
+        (partition, batch) ->
+            topicData
+                .partitionData()
+                .add(new PartitionProduceData().setIndex(partition).setRecords(batch)));
+    data.topicData().add(topicData);
     return new Call(version2 ? 12 : 10, data);
   }
 

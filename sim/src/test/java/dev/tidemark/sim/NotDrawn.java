@@ -2,10 +2,14 @@ package dev.tidemark.sim;
 
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.SupportedConfigs;
-import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.EffectiveTopicConfig;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.metadata.TidemarkTopicKeys;
+import dev.tidemark.sim.load.LinkedSite;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -16,13 +20,13 @@ final class NotDrawn {
   private static final Map<String, String> REASONS =
       Map.ofEntries(
           Map.entry(
-              "ApiVersions SaslHandshake SaslAuthenticate tidemark\\.(http|ssl|sasl)\\..*",
-              "The simulated network has no TLS, SASL or HTTP, and its clients know the versions"),
+              "SaslHandshake SaslAuthenticate tidemark\\.(http|ssl|sasl)\\..*",
+              "The simulated network has no TLS, SASL or HTTP"),
           Map.entry(
               "StreamsGroupTopologyDescriptionUpdate \\w*DelegationToken \\w*Telemetry\\w* UnregisterController ControllerRegistration LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown",
               "Tidemark does not serve it, or only rejects it"),
           Map.entry(
-              "Describe(Groups|Acls|Quorum) (Share|Streams)GroupDescribe ListConfigResources",
+              "Describe(Groups|Acls) (Share|Streams)GroupDescribe ListConfigResources",
               "It changes nothing, and no model predicts its response"),
           Map.entry(
               "JoinGroup SyncGroup Heartbeat LeaveGroup DeleteGroups OffsetDelete",
@@ -35,6 +39,9 @@ final class NotDrawn {
           Map.entry(
               "tidemark.link.config.dir",
               "The simulator gives each process its links' addresses itself"),
+          Map.entry(
+              "tidemark.link.*[.](topics|groups|sync.interval.ms)",
+              "They configure the copying of topics and offsets, which needs an admin client"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(
               "segment.bytes",
@@ -48,23 +55,42 @@ final class NotDrawn {
   /**
    * The APIs, topic configs and {@code tidemark.*} keys that are unused and have no reason listed.
    */
-  static List<String> withoutReason(Coverage reach) {
-    Stream<String> apis =
-        Stream.of(ApiKeys.values()).filter(api -> !reach.apis().contains(api)).map(api -> api.name);
-    Stream<String> configs =
-        Stream.of(
-                EffectiveTopicConfig.keys().stream(),
-                Stream.of(CommitConfig.SLACK),
-                SupportedConfigs.all().stream()
-                    .map(ConfigDefinition::name)
-                    .filter(name -> name.startsWith("tidemark.")))
-            .flatMap(keys -> keys)
-            .filter(key -> !reach.configs().contains(key));
-    return Stream.concat(apis, configs)
-        .filter(
-            name ->
-                REASONS.keySet().stream()
-                    .noneMatch(patterns -> name.matches(patterns.replace(' ', '|'))))
+  static List<String> withoutReason(Coverage coverage) {
+    Set<String> used = used(coverage);
+    return all()
+        .filter(name -> !used.contains(name) && patterns().noneMatch(name::matches))
         .toList();
+  }
+
+  /** The listed names and patterns that match something in use, or nothing at all. */
+  static List<String> outdated(Coverage coverage) {
+    Set<String> used = used(coverage);
+    return patterns()
+        .filter(
+            pattern ->
+                all().noneMatch(name -> name.matches(pattern))
+                    || used.stream().anyMatch(name -> name.matches(pattern)))
+        .toList();
+  }
+
+  private static Stream<String> patterns() {
+    return REASONS.keySet().stream().flatMap(patterns -> Stream.of(patterns.split(" ")));
+  }
+
+  private static Set<String> used(Coverage coverage) {
+    return Stream.concat(coverage.apis().stream().map(api -> api.name), coverage.configs().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<String> all() {
+    return Stream.of(
+            Stream.of(ApiKeys.values()).map(api -> api.name),
+            EffectiveTopicConfig.keys().stream(),
+            TidemarkTopicKeys.names().stream(),
+            LinkConfig.keys(LinkedSite.LINK).stream(),
+            SupportedConfigs.all().stream()
+                .map(ConfigDefinition::name)
+                .filter(name -> name.startsWith("tidemark.")))
+        .flatMap(names -> names);
   }
 }

@@ -47,6 +47,9 @@ class SimulationTest {
     assertThat(NotDrawn.withoutReason(batch.report().total()))
         .as("draw these, or give a reason in NotDrawn")
         .isEmpty();
+    assertThat(NotDrawn.outdated(batch.report().total()))
+        .as("remove these from NotDrawn")
+        .isEmpty();
     if (IS_LONG) {
       assertThat(batch.missedProbes()).isEmpty();
     }

@@ -529,7 +529,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   }
 
   public ReplicaSurvey survey() {
-    return new ReplicaSurvey(this::replicas, metadata, violations);
+    return new ReplicaSurvey(this::replicas, this::purgedEndOffset, metadata, violations);
   }
 
   private Stream<ReplicaTracker> replicas() {

@@ -59,6 +59,23 @@ final class CommittedLog {
     return id;
   }
 
+  /**
+   * The ids of the producers whose state a new copy cannot rebuild, as in Kafka: their last records
+   * are deleted, or compaction has removed their last marker.
+   */
+  Set<Long> producersLostInCopies(long startOffset, long purgedEndOffset) {
+    Set<Long> producerIds = new HashSet<>();
+    for (CommittedBatch one : batches) {
+      boolean isMarker = one.batch.isControlBatch();
+      if (one.baseOffset < startOffset || (isMarker && one.baseOffset < purgedEndOffset)) {
+        producerIds.add(one.batch.producerId());
+      } else if (!isMarker) {
+        producerIds.remove(one.batch.producerId());
+      }
+    }
+    return producerIds;
+  }
+
   /** Calls {@code listener} for each transaction when its marker is committed. */
   void onMarker(Consumer<TransactionSpan> listener) {
     onMarker = listener;

@@ -8,21 +8,29 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
 /** Queries the open replicas of all nodes, for the checks at the end of a run. */
 public final class ReplicaSurvey {
   private final Supplier<Stream<ReplicaTracker>> all;
+  private final ToLongFunction<LogId> purgedEndOffsets;
   private final CommittedMetadata metadata;
   private final Violations violations;
 
   ReplicaSurvey(
-      Supplier<Stream<ReplicaTracker>> all, CommittedMetadata metadata, Violations violations) {
+      Supplier<Stream<ReplicaTracker>> all,
+      ToLongFunction<LogId> purgedEndOffsets,
+      CommittedMetadata metadata,
+      Violations violations) {
     this.all = all;
+    this.purgedEndOffsets = purgedEndOffsets;
     this.metadata = metadata;
     this.violations = violations;
   }
@@ -39,17 +47,48 @@ public final class ReplicaSurvey {
 
   private boolean hasDiverged(LogId id) {
     List<PartitionLog> logs = replicas(id.topic(), id.partition()).map(one -> one.log).toList();
-    for (PartitionLog one : logs) {
-      long last = one.logEndOffset() - 1;
-      for (PartitionLog other : logs) {
-        if (last >= Math.max(one.logStartOffset(), other.logStartOffset())
-            && last < other.logEndOffset()
-            && one.epochForOffset(last) != other.epochForOffset(last)) {
-          return true;
-        }
+    return logs.stream()
+        .anyMatch(one -> logs.stream().anyMatch(other -> divergingOffset(one, other) >= 0));
+  }
+
+  /** The first offset that two logs have in different leader epochs; -1 if there is none. */
+  private static long divergingOffset(PartitionLog one, PartitionLog other) {
+    return LongStream.range(
+            Math.max(one.logStartOffset(), other.logStartOffset()),
+            Math.min(one.logEndOffset(), other.logEndOffset()))
+        .filter(offset -> one.epochForOffset(offset) != other.epochForOffset(offset))
+        .findFirst()
+        .orElse(-1);
+  }
+
+  /**
+   * Checks that an offline partition with diverged logs needs an operator. It does not if one
+   * replica has the latest epoch, and is the only one whose high watermark has passed the
+   * divergence.
+   */
+  public void requireUndecidable(LogId id, int assigned) {
+    List<ReplicaTracker> replicas =
+        replicas(id.topic(), id.partition()).filter(ReplicaTracker::serves).toList();
+    for (ReplicaTracker one : replicas) {
+      if (replicas.size() == assigned
+          && replicas.stream().allMatch(other -> supersedes(one, other))) {
+        violations.add(
+            Invariant.CLEAN_ELECTION,
+            "%s is offline, although node %d provably has all committed records"
+                .formatted(id, one.nodeId));
       }
     }
-    return false;
+  }
+
+  private static boolean supersedes(ReplicaTracker one, ReplicaTracker other) {
+    long offset = divergingOffset(one.log, other.log);
+    return offset < 0
+        ? one.log.logEndOffset() >= other.log.logEndOffset()
+            && one.log.logStartOffset() < other.log.logEndOffset()
+        : one.replica.highWatermark() > offset
+            && other.replica.highWatermark() <= offset
+            && one.log.epochForOffset(one.log.logEndOffset() - 1)
+                > other.log.epochForOffset(other.log.logEndOffset() - 1);
   }
 
   /** The highest log start offset among the replicas of a partition. */
@@ -98,21 +137,47 @@ public final class ReplicaSurvey {
         .toList();
   }
 
+  /** The partitions that have an open replica. */
+  public List<LogId> partitions() {
+    return all.get().map(one -> one.model.id).distinct().toList();
+  }
+
+  public boolean haveSameEnd(LogId id) {
+    return replicas(id.topic(), id.partition())
+            .map(one -> one.log.logEndOffset())
+            .distinct()
+            .count()
+        <= 1;
+  }
+
   /**
-   * Checks that the replicas of a partition have the same producer state. Call once they all have
-   * the same log. A replica that has evicted producers may lack some.
+   * Checks that the replicas of a partition have the same producer state. Call while they have the
+   * same log end offset. A replica may lack the producers that it has evicted or expired.
    */
-  public void compareProducers(String topic, int partition, Predicate<Long> candidates) {
-    List<PartitionLog> evicting =
-        replicas(topic, partition).map(one -> one.log).filter(ReplicaSurvey::hasEvicted).toList();
-    Predicate<Long> producerIds =
-        candidates.and(id -> evicting.stream().allMatch(log -> log.producers().contains(id)));
+  public void compareProducers(LogId id, boolean mayExpire) {
+    List<ReplicaTracker> replicas = replicas(id.topic(), id.partition()).toList();
+    if (replicas.isEmpty()) {
+      return; // the topic was deleted meanwhile
+    }
+    CommittedLog model = replicas.get(0).model.committed;
+    Set<Long> compared = new TreeSet<>();
+    replicas.forEach(
+        one -> one.log.producers().entries().forEach(entry -> compared.add(entry.producerId())));
+    compared.removeAll(
+        model.producersLostInCopies(
+            startOffset(id.topic(), id.partition()), purgedEndOffsets.applyAsLong(id)));
+    for (ReplicaTracker one : replicas) {
+      if (mayExpire || hasEvicted(one.log)) {
+        compared.removeIf(producerId -> !one.log.producers().contains(producerId));
+      }
+    }
+    // A marker recreates an expired producer's state without its sequence number.
+    boolean hasSequences = !mayExpire || model.spans().isEmpty();
     Map<List<String>, Integer> known = new LinkedHashMap<>();
-    replicas(topic, partition)
-        .forEach(one -> known.putIfAbsent(producers(one.log, producerIds), one.nodeId));
+    replicas.forEach(
+        one -> known.putIfAbsent(producers(one.log, compared, hasSequences), one.nodeId));
     if (known.size() > 1) {
-      violations.add(
-          Invariant.SAME_PRODUCERS, "%s-%d: by node %s".formatted(topic, partition, known));
+      violations.add(Invariant.SAME_PRODUCERS, "%s: by node %s".formatted(id, known));
     }
   }
 
@@ -124,10 +189,16 @@ public final class ReplicaSurvey {
     }
   }
 
-  private static List<String> producers(PartitionLog log, Predicate<Long> producerIds) {
+  private static List<String> producers(
+      PartitionLog log, Set<Long> producerIds, boolean hasSequences) {
     return log.producers().entries().stream()
-        .filter(one -> producerIds.test(one.producerId()))
-        .map(one -> one.producerId() + "/" + one.epoch() + " to " + one.lastSequence())
+        .filter(one -> producerIds.contains(one.producerId()))
+        .map(
+            one ->
+                one.producerId()
+                    + "/"
+                    + one.epoch()
+                    + (hasSequences ? " to " + one.lastSequence() : ""))
         .sorted()
         .toList();
   }

@@ -82,14 +82,23 @@ final class AdminOperations {
     reassign(context.topic, partition, null);
   }
 
-  void reassignAndCancel(int durationMs, Runnable onDone) {
-    int partition = context.randomness.nextInt(context.partitions);
-    reassign(partition);
+  /** Draws the main topic or, if the run has it, the transactional one. */
+  String drawTopic(boolean hasTransactions) {
+    return hasTransactions && context.randomness.chance(50)
+        ? TransactionHistory.TOPIC
+        : context.topic;
+  }
+
+  void reassignAndCancel(String topic, int durationMs, Runnable onDone) {
+    int partition =
+        context.randomness.nextInt(
+            topic.equals(context.topic) ? context.partitions : TransactionHistory.PARTITIONS);
+    reassign(topic, partition, drawReplicas());
     context.after(
         context.randomness.nextInt(1 + durationMs / 10),
         "cancel",
         () -> {
-          cancel(partition);
+          reassign(topic, partition, null);
           onDone.run();
         });
   }
@@ -147,16 +156,16 @@ final class AdminOperations {
    * Sets min ISR to 2 or 3. With 1, the leader could be the only replica with an acknowledged
    * record, and lose it with its unsynced writes.
    */
-  void alterMinIsr() {
-    alter("min.insync.replicas", context.randomness.chance(PERCENT_ALL) ? "3" : "2");
+  void alterMinIsr(String topic) {
+    alter(topic, "min.insync.replicas", context.randomness.chance(PERCENT_ALL) ? "3" : "2");
   }
 
-  void switchCommitRule() {
-    alter(CommitConfig.SLACK, context.randomness.chance(50) ? "1" : "0");
+  void switchCommitRule(String topic) {
+    alter(topic, CommitConfig.SLACK, context.randomness.chance(50) ? "1" : "0");
   }
 
-  private void alter(String key, String value) {
-    var request = AdminRequests.alterConfig(ConfigResource.Type.TOPIC, context.topic, key, value);
+  private void alter(String topic, String key, String value) {
+    var request = AdminRequests.alterConfig(ConfigResource.Type.TOPIC, topic, key, value);
     send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
   }
 

@@ -111,9 +111,9 @@ public enum FaultKind {
   /** A reassignment is canceled soon after it has started. */
   CANCEL_REASSIGNMENT(Lane.REQUESTS),
 
-  /** The main topic's min.insync.replicas changes. */
+  /** The min.insync.replicas of the main or the transactional topic changes. */
   MIN_ISR(Lane.REQUESTS),
-  /** The main topic is switched between ISR-based commit and quorum commit. */
+  /** The main or the transactional topic is switched between ISR-based and quorum commit. */
   COMMIT_RULE(Lane.REQUESTS),
   /** Topics are created, deleted, and given more partitions. */
   TOPICS(Lane.REQUESTS),

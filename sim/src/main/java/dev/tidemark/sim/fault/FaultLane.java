@@ -23,6 +23,7 @@ final class FaultLane {
 
   private static final int PERCENT = 100;
   private static final int PERCENT_FROZEN = 20;
+  private static final int PERCENT_CRASH_WITH_DISK_FAULT = 40;
   private static final int PERCENT_WITHOUT_POWER = 60;
   private static final int PERCENT_IN_TRANSACTION = 85;
   private static final int MAX_JUMP_MS = 600_000;
@@ -42,7 +43,7 @@ final class FaultLane {
   private final CommittedState committed;
   private final ProcessFaults processes;
   private final LinkFaults links;
-  private final TransientDiskFaults disks;
+
   private final ContainedExceptions contained;
   private final int firstNumber;
   private int count;
@@ -72,7 +73,6 @@ final class FaultLane {
     this.firstNumber = lane.firstNumber;
     this.processes = new ProcessFaults(context, this::pause);
     this.links = new LinkFaults(context, this::pause);
-    this.disks = new TransientDiskFaults(context, this::pause);
   }
 
   void start() {
@@ -200,9 +200,9 @@ final class FaultLane {
       case LOST_REPLICA -> damage.remove(one, durationMs);
       case FREEZE -> processes.freeze(one, durationMs);
       case FREEZE_AND_KILL -> processes.freezeAndKill(one, other, durationMs);
-      case SLOW_DISK -> disks.slow(one, durationMs);
-      case DISK_ERRORS -> disks.errors(one, durationMs);
-      case FULL_DISK -> disks.full(one, durationMs);
+      case SLOW_DISK -> diskFault(nodes, durationMs).slow(one, durationMs);
+      case DISK_ERRORS -> diskFault(nodes, durationMs).errors(one, durationMs);
+      case FULL_DISK -> diskFault(nodes, durationMs).full(one, durationMs);
       case CLOCK_JUMP -> jumpClock(one);
       case CUT_TWO -> links.cutTwo(one, other, durationMs);
       case CUT_ONE_WAY -> links.cutOneWay(one, other, durationMs);
@@ -221,14 +221,54 @@ final class FaultLane {
       case REPEATED_REQUESTS -> metadata.repeatRequests(durationMs);
       case ELECT -> sendRequest(administration::elect);
       case REASSIGN -> sendRequest(() -> administration.reassign(hasTransactions));
-      case CANCEL_REASSIGNMENT -> administration.reassignAndCancel(durationMs, this::pause);
+      case CANCEL_REASSIGNMENT ->
+          administration.reassignAndCancel(
+              administration.drawTopic(hasTransactions), durationMs, this::pause);
       case MOVE_LOG_DIR -> sendRequest(() -> administration.moveLogDir(nodes));
-      case MIN_ISR -> sendRequest(administration::alterMinIsr);
-      case COMMIT_RULE -> sendRequest(administration::switchCommitRule);
+      case MIN_ISR ->
+          sendRequest(() -> administration.alterMinIsr(administration.drawTopic(hasTransactions)));
+      case COMMIT_RULE ->
+          sendRequest(
+              () -> administration.switchCommitRule(administration.drawTopic(hasTransactions)));
       case RECREATE_TOPIC -> recreation.run(durationMs, this::pause);
       case CHANGE_VOTERS -> VoterChange.inject(context, nodes, durationMs, this::pause);
       case TOPICS -> sendRequest(administration::changeTopics);
     }
+  }
+
+  /**
+   * Prepares a disk fault of the first node. Sometimes that node or another one also crashes, and
+   * restarts while the disk is still faulty.
+   */
+  private TransientDiskFaults diskFault(List<ClusterNode> nodes, int durationMs) {
+    if (durationMs > 1
+        && kinds.contains(FaultKind.KILL)
+        && context.randomness.chance(PERCENT_CRASH_WITH_DISK_FAULT)) {
+      ClusterNode victim = nodes.get(context.randomness.nextInt(2));
+      boolean losesPower =
+          mix.syncs() && kinds.contains(FaultKind.POWER_LOSS) && context.randomness.chance(50);
+      int atMs = context.randomness.nextInt(durationMs - 1);
+      int downMs = context.randomness.nextInt(durationMs - 1 - atMs);
+      mix.details()
+          .accept(
+              "%s of %s after %d ms"
+                  .formatted(
+                      (losesPower ? FaultKind.POWER_LOSS : FaultKind.KILL).word(),
+                      victim.host(),
+                      atMs));
+      ProcessFaults crash = new ProcessFaults(context, () -> {});
+      context.after(
+          atMs,
+          "crash",
+          () -> {
+            if (losesPower) {
+              crash.powerLoss(List.of(victim), downMs);
+            } else {
+              crash.kill(List.of(victim), downMs);
+            }
+          });
+    }
+    return new TransientDiskFaults(context, this::pause);
   }
 
   private boolean allowsOutage() {

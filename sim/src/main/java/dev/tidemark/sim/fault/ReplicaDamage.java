@@ -1,12 +1,15 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.check.ClusterChecks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -40,11 +43,35 @@ final class ReplicaDamage {
    * that differs from the others.
    */
   void remove(ClusterNode node, int durationMs) {
-    processes.stop(node, durationMs, () -> removePartitionDir(node));
+    PartitionReplica replica = drawReplica(node);
+    if (replica == null) {
+      awaitRepair.run();
+    } else {
+      processes.stop(
+          node, durationMs, () -> removePartitionDir(node, replica.log().id().dirName()));
+    }
   }
 
-  private void removePartitionDir(ClusterNode node) {
-    String name = context.topic + "-" + context.randomness.nextInt(context.partitions);
+  /** Draws a replica that has peers, of any topic but the one that may lose records anyway. */
+  private @Nullable PartitionReplica drawReplica(ClusterNode node) {
+    NodeInsight insight = node.insight();
+    if (insight == null) {
+      return null;
+    }
+    List<LogId> ids = new ArrayList<>();
+    insight.forEachReplica(replica -> ids.add(replica.log().id()));
+    ids.removeIf(
+        id ->
+            id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
+                || committed.isr(id.topic(), id.partition()).size() < 2);
+    if (ids.isEmpty()) {
+      return null;
+    }
+    LogId id = context.pick(ids);
+    return insight.replica(id.topic(), id.partition());
+  }
+
+  private void removePartitionDir(ClusterNode node, String name) {
     try {
       Directory logDir = node.logDirOf(name);
       if (logDir.exists(name)) {
@@ -58,11 +85,7 @@ final class ReplicaDamage {
   }
 
   void remount(ClusterNode node) {
-    NodeInsight insight = node.insight();
-    PartitionReplica replica =
-        insight == null
-            ? null
-            : insight.replica(context.topic, context.randomness.nextInt(context.partitions));
+    PartitionReplica replica = drawReplica(node);
     if (replica == null) {
       awaitRepair.run();
       return;

@@ -1,5 +1,7 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster.Sent;
@@ -35,8 +37,28 @@ final class TopicRecreation {
   private static final int WAIT_MS = 5_000;
   private static final int MAX_BYTES = 1 << 16;
   private static final int PERCENT_RECREATED = 12;
+  private static final int PERCENT_TOMBSTONES = 20;
   private static final int PRODUCE_BY_NAME = 9;
   private static final int FETCH_BY_ID = 13;
+
+  private static final int KEYS = 4;
+
+  /** Each incarnation draws one, so that a broker must not keep those of the deleted topic. */
+  private static final List<Map<String, String>> CONFIGS =
+      List.of(
+          Map.of(),
+          Map.of(CommitConfig.SLACK, "1"),
+          Map.of(ReadConfig.MAX_STALENESS_MS, "0", "flush.messages", "1"),
+          Map.of(
+              "cleanup.policy",
+              "compact",
+              "internal.segment.bytes",
+              "1024",
+              "min.cleanable.dirty.ratio",
+              "0.1",
+              "delete.retention.ms",
+              "0"),
+          Map.of("internal.segment.bytes", "1024", "retention.bytes", "0"));
 
   private record Call(Sent sent, Consumer<@Nullable ApiMessage> then) {}
 
@@ -91,7 +113,8 @@ final class TopicRecreation {
   }
 
   private void create() {
-    var request = AdminRequests.createTopic(TOPIC, 1, 3, Map.of()).setTimeoutMs(WAIT_MS);
+    var request =
+        AdminRequests.createTopic(TOPIC, 1, 3, context.pick(CONFIGS)).setTimeoutMs(WAIT_MS);
     send(anyBroker(), ApiKeys.CREATE_TOPICS, 7, request, this::onCreated);
   }
 
@@ -105,7 +128,12 @@ final class TopicRecreation {
 
   private ProduceRequestData produce(ClusterNode broker) {
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(records++).array();
-    SimpleRecord record = new SimpleRecord(broker.machine().clock().wallMs(), value);
+    byte[] key = {(byte) context.randomness.nextInt(KEYS)};
+    SimpleRecord record =
+        new SimpleRecord(
+            broker.machine().clock().wallMs(),
+            key,
+            context.randomness.chance(PERCENT_TOMBSTONES) ? null : value);
     var partition =
         new ProduceRequestData.PartitionProduceData()
             .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
@@ -149,7 +177,8 @@ final class TopicRecreation {
   }
 
   private void onRead(Uuid readIn, Record record) {
-    Uuid first = topicIdsByRecord.putIfAbsent(record.value().getLong(), readIn);
+    Uuid first =
+        !record.hasValue() ? null : topicIdsByRecord.putIfAbsent(record.value().getLong(), readIn);
     if (first != null && !first.equals(readIn)) {
       throw new AssertionError(
           "%s: the record at offset %d was read under the topic ids %s and %s"

@@ -1,10 +1,13 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.PartitionHistory;
+import dev.tidemark.sim.fault.EventExceptions;
 import dev.tidemark.virtual.Departure;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimNode;
@@ -13,6 +16,7 @@ import dev.tidemark.virtual.VirtualDialer;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -56,6 +60,7 @@ final class ClusterClient {
   private final Map<Integer, Leader> leaders = new TreeMap<>();
   private Uuid topicId = Uuid.ZERO_UUID;
   private long refreshAtNs;
+  private Set<Errors> expected = Set.of();
 
   private record Leader(int nodeId, int epoch) {}
 
@@ -85,6 +90,11 @@ final class ClusterClient {
   /** The topic's id; zero until a Metadata response has provided it. */
   Uuid topicId() {
     return topicId;
+  }
+
+  /** Declares the errors that later requests may get besides those in {@link ResponseErrors}. */
+  void expect(Set<Errors> errors) {
+    expected = errors;
   }
 
   void setClockAhead(int ms) {
@@ -185,7 +195,7 @@ final class ClusterClient {
         connect(nodeId, ClusterNode.CONTROLLER_PORT), api, version, request, TIMEOUT_MS, then);
   }
 
-  private static void sendAndClose(
+  private void sendAndClose(
       PeerConnection peer,
       ApiKeys api,
       int version,
@@ -204,13 +214,14 @@ final class ClusterClient {
         });
   }
 
-  private static void send(
+  private void send(
       PeerConnection peer,
       ApiKeys api,
       int version,
       ApiMessage request,
       long timeoutMs,
       Consumer<@Nullable ApiMessage> then) {
+    Set<Errors> allowed = expected;
     peer.send(
         api,
         (short) version,
@@ -219,6 +230,11 @@ final class ClusterClient {
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
+            for (Errors error : ResponseErrors.unexplained(response, allowed)) {
+              cluster.violations.add(
+                  Invariant.WRONG_ERROR,
+                  "%s got %s for %s: %s".formatted(name, error, api, response));
+            }
             then.accept(response);
           }
 
@@ -247,6 +263,16 @@ final class ClusterClient {
               .formatted(Invariant.ANSWER_UNDER_LEASE.word(), nodeId, name, departure.atNs()));
     }
     return departure.atNs();
+  }
+
+  /** Checks the error of a read through the operations behind the HTTP API. */
+  void checkError(ContractRead read, RecordResult.Rejected rejected) {
+    boolean isInjected =
+        rejected.error() == Errors.UNKNOWN_SERVER_ERROR && EventExceptions.haveOccurred(nodes);
+    if (!isInjected && !ResponseErrors.isPossibleForRead(rejected.error())) {
+      cluster.violations.add(
+          Invariant.WRONG_ERROR, "%s got %s for %s".formatted(name, rejected, read));
+    }
   }
 
   /** When the response being handled was sent. */

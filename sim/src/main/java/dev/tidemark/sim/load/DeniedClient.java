@@ -3,6 +3,7 @@ package dev.tidemark.sim.load;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.Violations;
+import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -19,6 +20,7 @@ public final class DeniedClient {
   public DeniedClient(SimulatedCluster cluster, String topic, Violations violations) {
     this.client = new ClusterClient(cluster, "denied", topic);
     this.violations = violations;
+    client.expect(Set.of(Errors.TOPIC_AUTHORIZATION_FAILED));
     client.execute(this::next);
   }
 

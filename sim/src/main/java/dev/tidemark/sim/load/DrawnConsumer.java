@@ -1,7 +1,6 @@
 package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
-import dev.tidemark.sim.check.Violations;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
 import java.util.Objects;
@@ -34,16 +33,14 @@ public final class DrawnConsumer {
 
   private final ClusterClient client;
   private final SeededRandomness randomness;
-  private final Violations violations;
 
   /** By partition, the highest offset seen in a response. */
   private final long[] endOffsets;
 
-  public DrawnConsumer(
-      SimulatedCluster cluster, String topic, int partitions, Violations violations) {
+  public DrawnConsumer(SimulatedCluster cluster, String topic, int partitions) {
     this.client = new ClusterClient(cluster, "from-" + topic, topic);
     this.randomness = client.randomness();
-    this.violations = violations;
+
     this.endOffsets = new long[partitions];
     client.execute(this::next);
   }
@@ -102,10 +99,8 @@ public final class DrawnConsumer {
             .setMinBytes(randomness.nextInt(MAX_BYTES))
             .setMaxBytes(1 + randomness.nextInt(MAX_BYTES))
             .setTopics(List.of(topic));
-    Set<Errors> expected =
-        version < FETCH_ZSTD_VERSION
-            ? Set.of(Errors.OFFSET_OUT_OF_RANGE, Errors.UNSUPPORTED_COMPRESSION_TYPE)
-            : Set.of(Errors.OFFSET_OUT_OF_RANGE);
+    client.expect(
+        version < FETCH_ZSTD_VERSION ? Set.of(Errors.UNSUPPORTED_COMPRESSION_TYPE) : Set.of());
     client.call(
         node,
         ApiKeys.FETCH,
@@ -122,7 +117,7 @@ public final class DrawnConsumer {
                                     updateEndOffset(
                                         partition.partitionIndex(), partition.highWatermark())));
           }
-          scheduleNext(ResponseErrors.any(client, response, expected, violations));
+          scheduleNext(ResponseErrors.any(response));
         });
   }
 
@@ -171,7 +166,7 @@ public final class DrawnConsumer {
                                     updateEndOffset(
                                         partition.partitionIndex(), partition.offset())));
           }
-          scheduleNext(ResponseErrors.any(client, response, Set.of(), violations));
+          scheduleNext(ResponseErrors.any(response));
         });
   }
 

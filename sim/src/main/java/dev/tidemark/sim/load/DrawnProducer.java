@@ -60,6 +60,8 @@ public final class DrawnProducer {
   private final Options options;
   private final Violations violations;
   private int requests;
+  private int acknowledged;
+  private boolean isQuiesced;
   private boolean isFinishing;
   private int successesInARow;
   private long nextProducerId = FIRST_PRODUCER_ID;
@@ -88,7 +90,17 @@ public final class DrawnProducer {
     client.execute(this::next);
   }
 
-  /** From now on sends only valid batches, and stops after a series of successes. */
+  /** From now on sends only small, valid batches without a producer id. */
+  public void quiesce() {
+    isQuiesced = true;
+  }
+
+  /** How many {@code acks=all} requests have succeeded for all their partitions. */
+  public int acknowledged() {
+    return acknowledged;
+  }
+
+  /** Stops after a series of successes. */
   public void finish() {
     isFinishing = true;
   }
@@ -108,11 +120,11 @@ public final class DrawnProducer {
     }
     int version = client.anyVersion(ApiKeys.PRODUCE);
     boolean isLarge =
-        !isFinishing
+        !isQuiesced
             && options.compresses
             && version >= FIRST_ZSTD_VERSION
             && randomness.nextInt(LARGE_EVERY) == 0;
-    boolean isInvalid = !isFinishing && options.sendsInvalid && randomness.chance(PERCENT_INVALID);
+    boolean isInvalid = !isQuiesced && options.sendsInvalid && randomness.chance(PERCENT_INVALID);
     var topic = new ProduceRequestData.TopicProduceData();
     if (version >= Requests.PRODUCE_BY_ID_VERSION) {
       topic.setTopicId(client.topicId());
@@ -138,10 +150,10 @@ public final class DrawnProducer {
             .setTimeoutMs(Requests.WAIT_MS);
     request.topicData().add(topic);
     requests++;
-    Set<Errors> expected =
+    client.expect(
         isInvalid || (isLarge && options.sendsInvalid)
             ? InvalidBatches.ERRORS
-            : isLarge ? Set.of(Errors.RECORD_LIST_TOO_LARGE) : Set.of();
+            : isLarge ? Set.of(Errors.RECORD_LIST_TOO_LARGE) : Set.of());
     client.call(
         leader,
         ApiKeys.PRODUCE,
@@ -152,7 +164,8 @@ public final class DrawnProducer {
             violations.add(
                 Invariant.WRONG_ERROR, "%s for the invalid %s".formatted(response, request));
           }
-          boolean hasFailed = ResponseErrors.any(client, response, expected, violations);
+          boolean hasFailed = ResponseErrors.any(response);
+          acknowledged += !hasFailed && request.acks() == Requests.ACKS_ALL ? 1 : 0;
           successesInARow = isFinishing && !hasFailed ? successesInARow + 1 : 0;
           scheduleNext(hasFailed);
         });
@@ -177,7 +190,7 @@ public final class DrawnProducer {
             ? CODECS.get(randomness.nextInt(CODECS.size() - (version < FIRST_ZSTD_VERSION ? 1 : 0)))
             : CompressionType.NONE;
     Compression compression = Compression.of(codec).build();
-    return options.changesProducerId && !isFinishing
+    return options.changesProducerId && !isQuiesced
         ? MemoryRecords.withIdempotentRecords(compression, nextProducerId++, (short) 0, 0, records)
         : MemoryRecords.withRecords(compression, records);
   }

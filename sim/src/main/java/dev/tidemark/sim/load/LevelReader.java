@@ -83,6 +83,8 @@ public final class LevelReader {
       }
     } else if (result instanceof TokenRejected rejected) {
       checks.onRejected(node.host(), arrival, Objects.requireNonNull(read.token()), rejected);
+    } else if (result instanceof RecordResult.Rejected rejected) {
+      client.checkError(read, rejected);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.Violations;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -42,6 +43,8 @@ public final class Operator {
       List<String> drawnTopics,
       Violations violations) {
     this.client = new ClusterClient(cluster, "operator", TopicRequests.OWN.get(0));
+    // It sends wrong requests on purpose, and judges the responses itself.
+    client.expect(EnumSet.allOf(Errors.class));
     this.violations = violations;
     requests.addAll(new TopicRequests(client, topics, lossyTopics).all());
     requests.addAll(new ConfigRequests(client).all());

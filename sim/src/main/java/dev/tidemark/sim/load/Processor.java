@@ -9,6 +9,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.Transaction;
 import dev.tidemark.sim.check.TransactionHistory;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Consume-transform-produce: writes one output for each committed input, and commits the group's
@@ -61,8 +62,7 @@ final class Processor extends TransactionalApp {
     Runnable end = () -> producer.end(transaction, !misbehaves(PERCENT_ABORTS), () -> {});
     producer.write(
         transaction,
-        OUTPUT_PARTITION,
-        outputs,
+        Map.of(OUTPUT_PARTITION, outputs),
         () -> producer.sendOffset(INPUT_PARTITION, nextOffset, end));
   }
 }

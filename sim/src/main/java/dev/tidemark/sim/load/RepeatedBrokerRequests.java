@@ -27,6 +27,7 @@ final class RepeatedBrokerRequests implements Consumer<SentFrame> {
 
   RepeatedBrokerRequests(SimulatedCluster cluster) {
     this.client = new ClusterClient(cluster, "repeater", TransactionHistory.TOPIC);
+    client.expect(Transactor.EXPECTED);
     cluster.brokers().forEach(node -> brokersByHost.put(node.host(), node.id()));
   }
 

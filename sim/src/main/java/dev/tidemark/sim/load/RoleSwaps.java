@@ -59,8 +59,8 @@ public final class RoleSwaps {
   public RoleSwaps(LinkedSite source, LinkedSite mirror, Violations violations) {
     this.violations = violations;
     this.clock = source.client;
-    this.active = new Side(source, new SiteWriter(source.cluster, acknowledged, violations));
-    this.standby = new Side(mirror, new SiteWriter(mirror.cluster, acknowledged, violations));
+    this.active = new Side(source, new SiteWriter(source.cluster, acknowledged));
+    this.standby = new Side(mirror, new SiteWriter(mirror.cluster, acknowledged));
     standby.writer.restart(-1);
     swapLater();
   }

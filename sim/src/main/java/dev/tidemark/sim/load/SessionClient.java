@@ -13,17 +13,13 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReadChecks;
 import dev.tidemark.sim.check.StoredRecord;
-import dev.tidemark.sim.fault.EventExceptions;
 import dev.tidemark.virtual.SeededRandomness;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
@@ -45,7 +41,7 @@ public final class SessionClient {
   private final ReadChecks checks;
   private final int writtenPartitions;
   private final List<Position> tokens = new ArrayList<>();
-  private final Set<Boolean> confirmations = new HashSet<>();
+
   private long written;
   private boolean quiesced;
 
@@ -66,14 +62,6 @@ public final class SessionClient {
 
   void stopWriting() {
     quiesced = true;
-  }
-
-  /**
-   * Whether linearizable reads of both kinds, confirmed by lease and by a round of requests, have
-   * been served since {@link #stopWriting}.
-   */
-  public boolean isServed() {
-    return confirmations.size() == 2;
   }
 
   private void next() {
@@ -170,18 +158,14 @@ public final class SessionClient {
       MemoryRecords.readableRecords(served.batches())
           .records()
           .forEach(record -> history.seen(record.offset(), StoredRecord.keyOf(record)));
-      if (quiesced && read.maxStalenessMs() == 0) {
-        confirmations.add(read.confirmByRound());
-      }
+
       if (served.position() != null && random.chance(5)) {
         remember(served.position());
       }
     } else if (result instanceof TokenRejected rejected) {
       checks.onRejected(host, arrival, Objects.requireNonNull(read.token()), rejected);
-    } else if (result instanceof RecordResult.Rejected rejected
-        && rejected.error() == Errors.UNKNOWN_SERVER_ERROR
-        && !EventExceptions.haveOccurred(client.nodes())) {
-      history.violation("%s failed on %s".formatted(read, host));
+    } else if (result instanceof RecordResult.Rejected rejected) {
+      client.checkError(read, rejected);
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.ClusterChecks;
-import dev.tidemark.sim.check.Violations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -35,16 +34,17 @@ final class SiteWriter {
 
   private final ClusterClient client;
   private final List<Acknowledged> acknowledged;
-  private final Violations violations;
+
   private int term;
   private int sequence;
   private int written;
   private boolean isStopped;
 
-  SiteWriter(SimulatedCluster cluster, List<Acknowledged> acknowledged, Violations violations) {
+  SiteWriter(SimulatedCluster cluster, List<Acknowledged> acknowledged) {
     this.client = new ClusterClient(cluster, "swapped-writer", ClusterChecks.SWAPPED_TOPIC);
+    client.expect(Set.of(Errors.POLICY_VIOLATION, Errors.DUPLICATE_SEQUENCE_NUMBER));
     this.acknowledged = acknowledged;
-    this.violations = violations;
+
     client.execute(this::next);
   }
 
@@ -117,8 +117,6 @@ final class SiteWriter {
       client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
       return;
     }
-    boolean unused =
-        ResponseErrors.any(client, response, Set.of(Errors.POLICY_VIOLATION), violations);
     retry(value, sentTerm);
   }
 

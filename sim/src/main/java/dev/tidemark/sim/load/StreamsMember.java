@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
@@ -49,6 +48,8 @@ public final class StreamsMember {
     this.coordinator = new CoordinatorLink(client, GROUP);
     this.history = history;
     this.violations = violations;
+    // A member also leaves if its first heartbeat, which creates the group, has failed.
+    client.expect(Set.of(Errors.GROUP_ID_NOT_FOUND));
     client.execute(this::later);
   }
 
@@ -119,22 +120,15 @@ public final class StreamsMember {
               && result.errorCode() == Errors.NONE.code()) {
             onHeartbeat(result, sentAtMs);
           } else {
-            if (response instanceof StreamsGroupHeartbeatResponseData result) {
-              checkError(Errors.forCode(result.errorCode()));
+            if (response instanceof StreamsGroupHeartbeatResponseData result
+                && result.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
+              violations.add(
+                  Invariant.WRONG_ERROR, "the group of %s has disappeared".formatted(id()));
             }
             coordinator.forget();
             startOver();
           }
         });
-  }
-
-  private void checkError(Errors error) {
-    if (!(error.exception() instanceof RetriableException)
-        && error != Errors.UNKNOWN_MEMBER_ID
-        && error != Errors.FENCED_MEMBER_EPOCH) {
-      violations.add(
-          Invariant.WRONG_ERROR, "the heartbeat of %s failed with %s".formatted(id(), error));
-    }
   }
 
   private void onHeartbeat(StreamsGroupHeartbeatResponseData result, long sentAtMs) {

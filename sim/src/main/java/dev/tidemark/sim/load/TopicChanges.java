@@ -1,5 +1,6 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.replica.PartitionLeader;
@@ -9,25 +10,32 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An admin client that changes a topic while other clients use it. It ignores the responses, since
  * the model follows whatever takes effect.
  */
 public final class TopicChanges {
-  private static final int MAX_PAUSE_MS = 6_000;
+  private static final int MAX_PAUSE_MS = 4_000;
+  private static final int MAX_CANCEL_MS = 500;
   private static final int MAX_KEPT_OFFSETS = 60;
   private static final int REPLICAS = 3;
   private static final int PERCENT_TWO_REPLICAS = 40;
 
   public enum Change {
     REASSIGN,
+    CANCEL_REASSIGNMENT,
     DELETE_RECORDS,
     CLEANUP_POLICY,
+    COMMIT_RULE,
+    MIN_ISR,
     /** Sets {@code flush.messages} to 1, or returns it to the broker's value. */
     SYNCS
   }
@@ -44,6 +52,7 @@ public final class TopicChanges {
     this.randomness = client.randomness();
     this.partitions = partitions;
     this.changes = changes;
+    client.expect(Set.of(Errors.POLICY_VIOLATION)); // DeleteRecords on a compacted topic
     scheduleNext();
   }
 
@@ -62,8 +71,16 @@ public final class TopicChanges {
     switch (client.pick(changes)) {
       case REASSIGN -> reassign(client.pick(partitions));
       case DELETE_RECORDS -> deleteRecords(client.pick(partitions));
-      case CLEANUP_POLICY -> setPolicy(client.pick(List.of("compact", "delete", "compact,delete")));
-      case SYNCS -> setSyncs(randomness.chance(50));
+      case CANCEL_REASSIGNMENT -> reassignAndCancel(client.pick(partitions));
+      case CLEANUP_POLICY ->
+          alter(
+              TopicConfig.CLEANUP_POLICY_CONFIG,
+              client.pick(List.of("compact", "delete", "compact,delete")));
+      case COMMIT_RULE -> alter(CommitConfig.SLACK, client.pick(List.of("0", "1")));
+      case MIN_ISR ->
+          alter(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, client.pick(List.of("2", "2", "3")));
+      case SYNCS ->
+          alter(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, randomness.chance(50) ? "1" : null);
     }
     scheduleNext();
   }
@@ -88,21 +105,17 @@ public final class TopicChanges {
     }
   }
 
-  private void setPolicy(String policy) {
-    send(
-        client.anyNode(),
-        AdminRequests.alterConfig(
-            ConfigResource.Type.TOPIC, client.topic(), TopicConfig.CLEANUP_POLICY_CONFIG, policy));
+  private void reassignAndCancel(int partition) {
+    reassign(partition);
+    var request =
+        AdminRequests.reassign(client.topic(), partition, null).setTimeoutMs(Requests.WAIT_MS);
+    client.after(randomness.nextInt(MAX_CANCEL_MS), () -> send(client.anyNode(), request));
   }
 
-  private void setSyncs(boolean isOn) {
+  private void alter(String key, @Nullable String value) {
     send(
         client.anyNode(),
-        AdminRequests.alterConfig(
-            ConfigResource.Type.TOPIC,
-            client.topic(),
-            TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG,
-            isOn ? "1" : null));
+        AdminRequests.alterConfig(ConfigResource.Type.TOPIC, client.topic(), key, value));
   }
 
   private void send(int nodeId, ApiMessage request) {

@@ -20,7 +20,7 @@ public final class TransactionWorkload {
    */
   public TransactionWorkload(
       SimulatedCluster cluster, TransactionHistory history, boolean version2) {
-    // These ids use both partitions of __transaction_state.
+    // Without a drawn ending, these ids use both partitions of __transaction_state.
     this.writers =
         List.of(
             new TransactionalWriter(cluster, "teller1", false, history),
@@ -50,7 +50,7 @@ public final class TransactionWorkload {
     processor.expectExpiry();
   }
 
-  /** Stops the clients' misbehavior, and lets the writers finish. */
+  /** Stops the clients' misbehavior. */
   public void quiesce() {
     writers.forEach(TransactionalApp::quiesce);
     processor.quiesce();
@@ -58,6 +58,11 @@ public final class TransactionWorkload {
     if (pruner != null) {
       pruner.stop();
     }
+  }
+
+  /** Lets the writers finish. */
+  public void finish() {
+    writers.forEach(TransactionalWriter::finish);
   }
 
   public boolean isWritten() {

@@ -6,6 +6,7 @@ import dev.tidemark.sim.TransactionRequests.Call;
 import dev.tidemark.sim.check.TransactionHistory;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -24,9 +25,14 @@ abstract class TransactionalApp {
    */
   private static final int PERCENT_OLD_INSTANCES = 20;
 
+  /** Endings that make an id long, or need more than one byte per character. */
+  private static final List<String> ID_ENDINGS =
+      List.of("", "", " /\0\u00e9\ud83c\udf0a", "-".repeat(200));
+
   final ClusterClient client;
   final TransactionHistory history;
   final int timeoutMs;
+  private final String id;
   private final boolean version2;
   private final Map<CoordinatorType, Integer> coordinators = new EnumMap<>(CoordinatorType.class);
   private final Map<Long, Short> newestEpochs = new HashMap<>();
@@ -36,8 +42,10 @@ abstract class TransactionalApp {
   private boolean mayExpire;
 
   TransactionalApp(
-      SimulatedCluster cluster, String id, boolean version2, TransactionHistory history) {
-    this.client = new ClusterClient(cluster, id, TransactionHistory.TOPIC);
+      SimulatedCluster cluster, String name, boolean version2, TransactionHistory history) {
+    this.client = new ClusterClient(cluster, name, TransactionHistory.TOPIC);
+    client.expect(Transactor.EXPECTED);
+    this.id = name + client.pick(ID_ENDINGS);
     this.history = history;
     this.version2 = version2;
     this.timeoutMs = MIN_TIMEOUT_MS + client.randomness().nextInt(MAX_TIMEOUT_MS - MIN_TIMEOUT_MS);
@@ -64,8 +72,9 @@ abstract class TransactionalApp {
     return mayExpire;
   }
 
-  final boolean isQuiesced() {
-    return quiesced;
+  /** The transactional id, which is also the group id. */
+  final String id() {
+    return id;
   }
 
   /** Randomly decides whether to inject a client-side fault. */
@@ -75,8 +84,7 @@ abstract class TransactionalApp {
 
   final void replaceInstance(int afterMs) {
     boolean usesVersion2 = version2 && !misbehaves(PERCENT_OLD_INSTANCES);
-    current =
-        new Transactor(this, new TransactionRequests(client.name(), client.topic(), usesVersion2));
+    current = new Transactor(this, new TransactionRequests(id, client.topic(), usesVersion2));
     client.after(afterMs, current::next);
   }
 
@@ -92,10 +100,7 @@ abstract class TransactionalApp {
     return epoch < newestEpochs.getOrDefault(producerId, epoch);
   }
 
-  /**
-   * The node that a request goes to; null until it is looked up. The group id equals the
-   * transactional id.
-   */
+  /** The node that a request goes to; null until it is looked up. */
   final @Nullable Integer nodeFor(Call call) {
     if (call.data() instanceof ProduceRequestData produce) {
       return client.leaderOf(produce.topicData().iterator().next().partitionData().get(0).index());
@@ -111,7 +116,7 @@ abstract class TransactionalApp {
       return;
     }
     CoordinatorType type = coordinatorType(failed);
-    Call find = TransactionRequests.findCoordinator(type, client.name());
+    Call find = TransactionRequests.findCoordinator(type, id);
     client.call(
         client.anyNode(),
         find.api(),

@@ -6,11 +6,13 @@ import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Writes transactions of a few batches to random partitions, and aborts some. After the faults have
- * ended it commits one more transaction, and then leaves a last one open, which the coordinator
- * must time out.
+ * Writes transactions of a few batches to random partitions, and aborts some. After {@link #finish}
+ * it commits one more transaction, and then leaves a last one open, which the coordinator must time
+ * out.
  */
 final class TransactionalWriter extends TransactionalApp {
   private static final int MAX_BATCHES = 4;
@@ -18,14 +20,20 @@ final class TransactionalWriter extends TransactionalApp {
   private static final int SHARED_KEYS = 4;
   private static final int PERCENT_SHARED_KEY = 50;
   private static final int PERCENT_ABORTS = 30;
+  private static final int PERCENT_ANOTHER_PARTITION = 25;
 
   private int keys;
-  private boolean committedWhenQuiesced;
+  private boolean isFinishing;
+  private boolean hasCommittedLast;
   private boolean finished;
 
   TransactionalWriter(
       SimulatedCluster cluster, String id, boolean version2, TransactionHistory history) {
     super(cluster, id, version2, history);
+  }
+
+  void finish() {
+    isFinishing = true;
   }
 
   boolean isFinished() {
@@ -35,7 +43,7 @@ final class TransactionalWriter extends TransactionalApp {
   @Override
   void transact(Transactor producer) {
     Transaction transaction = history.begin(client.name());
-    if (committedWhenQuiesced) {
+    if (hasCommittedLast) {
       writeBatch(producer, transaction, () -> finished = true);
     } else {
       write(producer, transaction, 1 + client.randomness().nextInt(MAX_BATCHES));
@@ -47,11 +55,20 @@ final class TransactionalWriter extends TransactionalApp {
       writeBatch(producer, transaction, () -> write(producer, transaction, batches - 1));
     } else {
       boolean commit = !misbehaves(PERCENT_ABORTS);
-      producer.end(transaction, commit, () -> committedWhenQuiesced |= commit && isQuiesced());
+      producer.end(transaction, commit, () -> hasCommittedLast |= commit && isFinishing);
     }
   }
 
   private void writeBatch(Transactor producer, Transaction transaction, Runnable then) {
+    SeededRandomness randomness = client.randomness();
+    Map<Integer, List<String>> batches = new TreeMap<>();
+    do {
+      batches.computeIfAbsent(randomness.nextInt(TransactionHistory.PARTITIONS), any -> drawKeys());
+    } while (randomness.chance(PERCENT_ANOTHER_PARTITION));
+    producer.write(transaction, batches, then);
+  }
+
+  private List<String> drawKeys() {
     SeededRandomness randomness = client.randomness();
     List<String> batch = new ArrayList<>();
     for (int remaining = randomness.nextInt(MAX_RECORDS); remaining >= 0; remaining--) {
@@ -61,6 +78,6 @@ final class TransactionalWriter extends TransactionalApp {
               ? "shared-" + randomness.nextInt(SHARED_KEYS)
               : TransactionHistory.INPUT + client.name() + "-" + keys++);
     }
-    producer.write(transaction, randomness.nextInt(TransactionHistory.PARTITIONS), batch, then);
+    return batch;
   }
 }

@@ -1,20 +1,29 @@
 package dev.tidemark.sim.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.sim.TransactionRequests;
 import dev.tidemark.sim.TransactionRequests.Call;
 import dev.tidemark.sim.check.Transaction;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +57,13 @@ final class Transactor {
           Errors.INVALID_TXN_STATE,
           Errors.TRANSACTION_ABORTABLE);
 
+  /** The errors that {@link #onResponse} judges, and the retriable ones of transactions. */
+  static final Set<Errors> EXPECTED =
+      ResponseErrors.with(
+          ResponseErrors.OF_TRANSACTIONS,
+          Stream.concat(ENDS_TRANSACTION.stream(), Stream.of(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER))
+              .toArray(Errors[]::new));
+
   private final TransactionalApp app;
   private final ClusterClient client;
   private final TransactionRequests requests;
@@ -79,28 +95,79 @@ final class Transactor {
     app.transact(this);
   }
 
-  void write(Transaction transaction, int partition, List<String> keys, Runnable then) {
-    if (!requests.isVersion2() && added.add(partition)) {
-      send(requests.addPartition(partition), response -> write(transaction, partition, keys, then));
-      return;
+  /** Writes a batch with the given keys to each partition. */
+  void write(Transaction transaction, Map<Integer, List<String>> keysByPartition, Runnable then) {
+    for (int partition : keysByPartition.keySet()) {
+      if (!requests.isVersion2() && added.add(partition)) {
+        send(
+            requests.addPartition(partition),
+            response -> write(transaction, keysByPartition, then));
+        return;
+      }
     }
     byte[] value = transaction.name().getBytes(UTF_8);
-    SimpleRecord[] records =
-        keys.stream()
-            .map(key -> new SimpleRecord(client.wallMs(), key.getBytes(UTF_8), value))
-            .toArray(SimpleRecord[]::new);
+    NavigableMap<Integer, MemoryRecords> batches = new TreeMap<>();
+    keysByPartition.forEach(
+        (partition, keys) ->
+            batches.put(
+                partition,
+                requests.batch(
+                    partition,
+                    keys.stream()
+                        .map(key -> new SimpleRecord(client.wallMs(), key.getBytes(UTF_8), value))
+                        .toArray(SimpleRecord[]::new))));
     int acks = client.randomness().chance(PERCENT_ACKS_1) ? 1 : Requests.ACKS_ALL;
-    send(
-        requests.produce(partition, acks, requests.batch(partition, records)),
+    IntConsumer onWritten =
+        partition -> {
+          batches.remove(partition);
+          transaction.onWritten(requireNonNull(keysByPartition.get(partition)));
+        };
+    Runnable writeRest = () -> writeEach(batches, acks, onWritten, then);
+    Integer leader = client.leaderOf(batches.firstKey());
+    if (batches.size() == 1 || leader == null) {
+      writeRest.run();
+      return;
+    }
+    // Partitions with another leader fail here, and are then written on their own.
+    Call together = inAnyVersion(requests.produce(acks, batches));
+    client.call(
+        leader,
+        together.api(),
+        together.version(),
+        together.data(),
         response -> {
-          transaction.onWritten(keys);
-          then.run();
+          if (response instanceof ProduceResponseData produced) {
+            produced.responses().iterator().next().partitionResponses().stream()
+                .filter(one -> one.errorCode() == Errors.NONE.code())
+                .forEach(one -> onWritten.accept(one.index()));
+          } else {
+            mayStillArrive(together);
+          }
+          runUnlessCrashed(writeRest);
+        });
+  }
+
+  private void writeEach(
+      NavigableMap<Integer, MemoryRecords> batches,
+      int acks,
+      IntConsumer onWritten,
+      Runnable then) {
+    Map.Entry<Integer, MemoryRecords> first = batches.firstEntry();
+    if (first == null) {
+      then.run();
+      return;
+    }
+    send(
+        requests.produce(first.getKey(), acks, first.getValue()),
+        response -> {
+          onWritten.accept(first.getKey());
+          writeEach(batches, acks, onWritten, then);
         });
   }
 
   void fetchOffset(int partition, LongConsumer then) {
     send(
-        requests.fetchStableOffset(client.name(), partition),
+        requests.fetchStableOffset(app.id(), partition),
         response -> {
           var group = ((OffsetFetchResponseData) response).groups().get(0);
           then.accept(Math.max(0, group.topics().get(0).partitions().get(0).committedOffset()));
@@ -109,11 +176,11 @@ final class Transactor {
 
   void sendOffset(int partition, long offset, Runnable then) {
     Runnable commit =
-        () -> send(requests.commitOffset(client.name(), partition, offset), response -> then.run());
+        () -> send(requests.commitOffset(app.id(), partition, offset), response -> then.run());
     if (requests.isVersion2()) {
       commit.run();
     } else {
-      send(requests.addOffsets(client.name()), response -> commit.run());
+      send(requests.addOffsets(app.id()), response -> commit.run());
     }
   }
 
@@ -150,7 +217,8 @@ final class Transactor {
     attempt(call, 1, response -> runUnlessCrashed(() -> then.accept(response)));
   }
 
-  private void attempt(Call call, int number, Consumer<ApiMessage> then) {
+  private void attempt(Call fixed, int number, Consumer<ApiMessage> then) {
+    Call call = inAnyVersion(fixed);
     Integer node = app.nodeFor(call);
     if (node == null) {
       retry(call, number, then);
@@ -168,6 +236,25 @@ final class Transactor {
           call.data(),
           response -> onResponse(call, number, response, then));
     }
+  }
+
+  /** Draws a version among those that have the request's fields and this instance's protocol. */
+  private Call inAnyVersion(Call call) {
+    List<Integer> versions =
+        switch (call.api()) {
+          case PRODUCE -> requests.isVersion2() ? List.of(12, 13) : List.of(3, 7, 9, 10, 11);
+          case INIT_PRODUCER_ID -> List.of(3, 4, 5);
+          case ADD_PARTITIONS_TO_TXN -> List.of(0, 1, 2, 3);
+          case ADD_OFFSETS_TO_TXN -> List.of(0, 1, 2, 3, 4);
+          case END_TXN, TXN_OFFSET_COMMIT ->
+              requests.isVersion2() ? List.of(call.version()) : List.of(0, 1, 2, 3, 4);
+          default -> List.of(call.version());
+        };
+    if (call.data() instanceof ProduceRequestData produce) {
+      // Each version writes either the name or the id.
+      produce.topicData().forEach(topic -> topic.setTopicId(client.topicId()));
+    }
+    return new Call(client.pick(versions), call.data());
   }
 
   private void sendLate(int node, Call call) {
@@ -205,7 +292,7 @@ final class Transactor {
       // In the older protocol, a late request from this producer may have ended the transaction.
       if (!needsInit || error != Errors.INVALID_TXN_STATE) {
         app.history.onFenced(
-            client.name(),
+            app.id(),
             requests.producerId(),
             requests.epoch(),
             error,

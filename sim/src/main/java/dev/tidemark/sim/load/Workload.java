@@ -129,10 +129,6 @@ public final class Workload {
     return reader;
   }
 
-  public SessionClient sessions() {
-    return sessions;
-  }
-
   /**
    * Declares that brokers may run out of memory for producer state, and then reject new producers
    * for a while.

@@ -96,6 +96,8 @@ public final class Writer {
     this.maxPauseMs =
         Math.max(1, MAX_PAUSE_MS_AT_RATE_1 * (histories.size() - 1) / recordsPerSecond);
     this.client = new ClusterClient(cluster, name, topic);
+    // Whether a sequence error has a cause depends on the batches in flight.
+    client.expect(Set.of(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, Errors.DUPLICATE_SEQUENCE_NUMBER));
     this.histories = histories;
     this.namesTopicById = client.randomness().chance(PERCENT_BY_ID);
     for (int i = 0; i < histories.size(); i++) {
