@@ -36,10 +36,10 @@ final class CommittedMetadata {
   private final Map<LogId, List<PartitionRegistration>> states = new HashMap<>();
 
   /**
-   * Kept because a node with stale metadata may open a deleted topic's replica after the topic's
-   * configs are gone.
+   * Kept because a node with stale metadata may serve a deleted topic's replica after the topic's
+   * configs are gone, or belong to a new topic of that name.
    */
-  private final Map<Uuid, Integer> slackOfDeletedTopics = new HashMap<>();
+  private final Map<Uuid, Map<String, String>> configsOfDeletedTopics = new HashMap<>();
 
   private MetadataImage newest = MetadataImage.EMPTY;
   private IntPredicate isHealthy = broker -> false;
@@ -65,15 +65,22 @@ final class CommittedMetadata {
   }
 
   int slack(LogId id) {
-    Integer last = slackOfDeletedTopics.get(id.topicId());
-    return last != null ? last : CommitConfig.of(newest, id.topic()).slack();
+    return CommitConfig.of(configs(id)).slack();
   }
 
   String config(LogId id, String key, String defaultValue) {
-    return newest
+    return configs(id).getOrDefault(key, defaultValue);
+  }
+
+  private Map<String, String> configs(LogId id) {
+    Map<String, String> last = configsOfDeletedTopics.get(id.topicId());
+    return last != null ? last : configsIn(newest, id.topic());
+  }
+
+  private static Map<String, String> configsIn(MetadataImage image, String topic) {
+    return image
         .configs()
-        .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic()))
-        .getOrDefault(key, defaultValue);
+        .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic));
   }
 
   boolean allowsUncleanElection(LogId id) {
@@ -102,7 +109,7 @@ final class CommittedMetadata {
     if (image.topics() != before.topics()) {
       for (TopicImage topic : before.topics().topicsById().values()) {
         if (image.topics().getTopic(topic.id()) == null) {
-          slackOfDeletedTopics.put(topic.id(), CommitConfig.of(before, topic.name()).slack());
+          configsOfDeletedTopics.put(topic.id(), configsIn(before, topic.name()));
         }
       }
       for (TopicImage topic : image.topics().topicsByName().values()) {

@@ -173,7 +173,7 @@ final class ResponseErrors {
 
   private ResponseErrors() {}
 
-  static Set<Errors> with(Set<Errors> errors, Errors... more) {
+  private static Set<Errors> with(Set<Errors> errors, Errors... more) {
     Set<Errors> all = EnumSet.copyOf(errors);
     all.addAll(List.of(more));
     return all;

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
@@ -57,12 +58,17 @@ final class Transactor {
           Errors.INVALID_TXN_STATE,
           Errors.TRANSACTION_ABORTABLE);
 
-  /** The errors that {@link #onResponse} judges, and the retriable ones of transactions. */
+  /**
+   * The retriable errors of transactions, and those that a late request may get. {@link
+   * #onResponse} requires a cause for the latter.
+   */
   static final Set<Errors> EXPECTED =
-      ResponseErrors.with(
-          ResponseErrors.OF_TRANSACTIONS,
-          Stream.concat(ENDS_TRANSACTION.stream(), Stream.of(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER))
-              .toArray(Errors[]::new));
+      Stream.of(
+              ResponseErrors.OF_TRANSACTIONS,
+              ENDS_TRANSACTION,
+              Set.of(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, Errors.DUPLICATE_SEQUENCE_NUMBER))
+          .flatMap(Set::stream)
+          .collect(Collectors.toSet());
 
   private final TransactionalApp app;
   private final ClusterClient client;
