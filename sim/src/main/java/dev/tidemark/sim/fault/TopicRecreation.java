@@ -22,6 +22,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +171,11 @@ final class TopicRecreation {
     if (response instanceof FetchResponseData fetched) {
       for (var topic : fetched.responses()) {
         if (topic.partitions().get(0).records() instanceof Records read) {
-          read.records().forEach(record -> onRead(topic.topicId(), record));
+          for (RecordBatch batch : read.batches()) {
+            if (!batch.isControlBatch()) {
+              batch.forEach(record -> onRead(topic.topicId(), record));
+            }
+          }
         }
       }
     }
