@@ -21,8 +21,8 @@ import picocli.CommandLine;
  * Checks that the simulator catches planted bugs. Each build tries a few, and the nightly profile
  * all. {@code -Dtidemark.planted.seeds=200} sets the seeds per bug, and {@code
  * -Dtidemark.planted.only=REGEX} selects bugs by name. With {@code
- * -Dtidemark.planted.unaided=true}, seeds must find them without scenarios and without replica
- * comparison.
+ * -Dtidemark.planted.unaided=true}, seeds must find them, by default {@link #REVERTED_FIXES},
+ * without scenarios and without replica comparison.
  */
 @Tag("slow")
 class PlantedBugsTest {
@@ -35,6 +35,21 @@ class PlantedBugsTest {
   /** The bugs that one of the first seeds catches. */
   private static final String QUICK =
       "consumers read beyond the high watermark|nobody waits for an old leader|any replica is elected";
+
+  /** The fixed faults of release b2ce1a1 that seeds must find unaided. */
+  private static final List<String> REVERTED_FIXES =
+      List.of(
+          "a follower appends batches of any epoch",
+          "a move keeps what its source has truncated",
+          "an exception while a request to a coordinator is sent is only logged",
+          "a truncation replays only producers that are still known",
+          "a follower goes on above tombstones and markers that were removed",
+          "only the connection's shard remembers a batch for an unknown topic id",
+          "a missing segment passes for retention or compaction",
+          "compaction removes the batch that starts a leader epoch",
+          "a topic is recreated while the deleted one is served",
+          "a new controller waits only for the replicas and renews any lease",
+          "the last resort goes by the epoch alone");
 
   private static final Path BUGS = Path.of("src", "test", "resources", "planted");
 
@@ -67,6 +82,9 @@ class PlantedBugsTest {
     if (ONLY != null) {
       return bug.name().matches(ONLY);
     }
+    if (IS_UNAIDED) {
+      return REVERTED_FIXES.contains(bug.name());
+    }
     return IS_LONG || !bug.scenarios().isEmpty() || bug.name().matches(QUICK);
   }
 
@@ -83,13 +101,14 @@ class PlantedBugsTest {
     }
     assertThat(String.join("\n\n", faults)).isEmpty();
     assertThat(bugs).hasSizeGreaterThanOrEqualTo(40);
+    assertThat(bugs).extracting(PlantedBug::name).containsAll(REVERTED_FIXES);
   }
 
   @Test
   void eachBugIsCaught(@TempDir Path folder) throws Exception {
     List<String> missed = new ArrayList<>();
     List<PlantedBug> bugs =
-        (ONLY == null ? all() : allWithReleased())
+        (ONLY == null && !IS_UNAIDED ? all() : allWithReleased())
             .stream().filter(PlantedBugsTest::isSelected).toList();
     assertThat(bugs).isNotEmpty();
     ReusedClasses reused = new ReusedClasses(Files.createDirectory(folder.resolve("none")));
