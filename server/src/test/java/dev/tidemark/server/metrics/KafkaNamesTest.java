@@ -165,24 +165,18 @@ class KafkaNamesTest {
 
     String end = "kafka.log:type=Log,name=LogEndOffset,topic=t,partition=0";
     String raft = "kafka.server:type=raft-metrics";
-    Await.until(
-        "the MBeans",
-        () ->
-            JMX.isRegistered(new ObjectName(end))
-                && JMX.isRegistered(new ObjectName(raft))
-                && attribute(end, "Value").equals(1L));
+    String sockets =
+        "kafka.server:type=socket-server-metrics,listener=PLAINTEXT,networkProcessor=0";
+    String fetches = "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchConsumer";
+    // An update registers its MBeans one at a time, in no particular order.
+    for (String name : List.of(end, raft, sockets, fetches)) {
+      Await.until(name, () -> JMX.isRegistered(new ObjectName(name)));
+    }
+    Await.until("the write", () -> attribute(end, "Value").equals(1L));
     assertThat(JMX.queryNames(new ObjectName(end), null)).singleElement().hasToString(end);
     assertThat(attribute(raft, "current-state")).isEqualTo("leader");
-    assertThat(
-            attribute(
-                "kafka.server:type=socket-server-metrics,listener=PLAINTEXT,networkProcessor=0",
-                "connection-count"))
-        .isEqualTo(0.0);
-    assertThat(
-            attribute(
-                "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchConsumer",
-                "999thPercentile"))
-        .isEqualTo(0.0);
+    assertThat(attribute(sockets, "connection-count")).isEqualTo(0.0);
+    assertThat(attribute(fetches, "999thPercentile")).isEqualTo(0.0);
 
     node.controlledShutdown();
     assertThat(metrics(node)).contains("brokerstate 7.0");
