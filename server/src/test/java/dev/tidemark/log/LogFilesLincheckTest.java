@@ -70,7 +70,7 @@ class LogFilesLincheckTest {
   void deferredRenamesRunOnceAndInOrderBeforeAnyCallerSeesTheDirectory() {
     explore(
         () -> {
-          StringBuffer ran = new StringBuffer();
+          StringBuilder ran = new StringBuilder();
           var directory = new DeferredRenames(null);
           directory.defer(List.of("a"), dir -> ran.append('a'));
           inParallel(
