@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -223,12 +224,10 @@ public final class GroupMember {
         later(this::fetch);
         return;
       }
-      client.call(
-          leader,
-          ApiKeys.FETCH,
-          PartitionFetch.VERSION,
-          PartitionFetch.request(client.topic(), partition, position),
-          this::onRecords);
+      FetchRequestData request = PartitionFetch.request(client.topic(), partition, position);
+      // Without the epoch, a former leader would go on serving the member as a follower.
+      request.topics().get(0).partitions().get(0).setCurrentLeaderEpoch(client.epochOf(partition));
+      client.call(leader, ApiKeys.FETCH, PartitionFetch.VERSION, request, this::onRecords);
     }
 
     private void onRecords(@Nullable ApiMessage response) {
