@@ -14,6 +14,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the partition changes that follow from changed configs to the same batch. With a lower
@@ -50,13 +51,12 @@ final class ConfigEffects {
     if (minIsrTopics.isEmpty() && uncleanTopics.isEmpty() && switched.isEmpty()) {
       return decision;
     }
-    MetadataDraft draft = context.draft(after(image, decision.records()));
-    boolean done =
-        review(draft, minIsrTopics, context.index().withEligible())
-            && review(draft, uncleanTopics, context.index().leaderless());
-    if (!done) {
-      // These records may commit ahead of the config change: they only shrink ELRs or elect leaders
-      // that the new config allows.
+    // Unclean elections wait until the config that allows them has committed.
+    List<ApiMessageAndVersion> others =
+        decision.records().stream().filter(record -> !uncleanTopics.isSetBy(record)).toList();
+    MetadataDraft draft = context.draft(after(image, others));
+    if (!review(draft, minIsrTopics, context.index().withEligible())) {
+      // These records may commit ahead of the config change, since they only shrink ELRs.
       return Decision.first(draft.records(), redo);
     }
     for (String topic : switched) {
@@ -65,7 +65,16 @@ final class ConfigEffects {
     }
     List<ApiMessageAndVersion> records = new ArrayList<>(decision.records());
     records.addAll(draft.records());
-    return new Decision<>(records, decision.response(), null);
+    return uncleanTopics.isEmpty()
+        ? new Decision<>(records, decision.response(), null)
+        : Decision.first(records, later -> elect(later, uncleanTopics, decision.response()));
+  }
+
+  private <T> Decision<T> elect(MetadataImage image, Topics topics, @Nullable T response) {
+    MetadataDraft draft = context.draft(image);
+    return review(draft, topics, context.index().leaderless())
+        ? new Decision<>(draft.records(), response, null)
+        : Decision.first(draft.records(), later -> elect(later, topics, response));
   }
 
   private static boolean mayStartEpochs(ConfigRecord config) {
@@ -116,6 +125,10 @@ final class ConfigEffects {
       } else if (type == ConfigResource.Type.BROKER) {
         all = true;
       }
+    }
+
+    boolean isSetBy(ApiMessageAndVersion record) {
+      return record.message() instanceof ConfigRecord config && config.name().equals(key);
     }
 
     boolean isEmpty() {

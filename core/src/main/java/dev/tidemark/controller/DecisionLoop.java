@@ -81,6 +81,10 @@ final class DecisionLoop {
   private final Set<Uuid> replayedDeletions = new HashSet<>();
   private boolean inFlight;
   private boolean isRunningWaiting;
+
+  /** The next batch of the current operation, which runs before all queued ones. */
+  private @Nullable Runnable continuation;
+
   private Leadership leadership = Leadership.UNKNOWN;
   private int activeEpoch;
   private boolean isActive;
@@ -169,7 +173,7 @@ final class DecisionLoop {
 
   /** Runs the operation now, or queues it behind the batch in flight. */
   <T> void decide(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
-    if (!inFlight) {
+    if (!inFlight && continuation == null) {
       decideNow(decider, reply);
     } else if (waiting.size() < MAX_WAITING) {
       waiting.add(() -> decideNow(decider, reply));
@@ -209,7 +213,8 @@ final class DecisionLoop {
     Function<MetadataImage, Decision<T>> next = decision.next();
     T response = decision.response();
     if (next != null) {
-      decideNow(next, reply);
+      continuation = () -> decideNow(next, reply);
+      runWaiting();
     } else if (response != null) {
       reply.succeed(response);
     } else {
@@ -227,8 +232,10 @@ final class DecisionLoop {
     }
     isRunningWaiting = true;
     try {
-      while (!inFlight && !waiting.isEmpty()) {
-        waiting.remove().run();
+      while (!inFlight && (continuation != null || !waiting.isEmpty())) {
+        Runnable next = continuation != null ? continuation : waiting.remove();
+        continuation = null;
+        next.run();
       }
     } finally {
       isRunningWaiting = false;

@@ -171,6 +171,10 @@ final class MetadataDraft {
     return counted.size() >= context.batchPartitions();
   }
 
+  Set<PartitionKey> changedPartitions() {
+    return changes.keySet();
+  }
+
   /** True when a decision that cannot be split must reject further partitions. */
   boolean isAtLimit() {
     return changes.size() >= MAX_CHANGES;

@@ -5,6 +5,7 @@ import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.SyncedTopicsField;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -38,15 +39,23 @@ final class RegistrationDecision {
   private final BrokerRegistrationRequestData request;
   private final boolean isLocal;
 
+  /**
+   * The partitions that earlier batches have changed. A standalone node is elected again at once,
+   * so the metadata does not show which still need their new leader epoch.
+   */
+  private final Set<PartitionKey> handled;
+
   private RegistrationDecision(
       MetadataImage image,
       ElectionContext context,
       BrokerRegistrationRequestData request,
-      boolean isLocal) {
+      boolean isLocal,
+      Set<PartitionKey> handled) {
     this.context = context;
     this.draft = context.draft(image);
     this.request = request;
     this.isLocal = isLocal;
+    this.handled = handled;
   }
 
   /**
@@ -79,7 +88,7 @@ final class RegistrationDecision {
           "Broker %d was unregistered, but may serve until its lease expires: try again."
               .formatted(request.brokerId()));
     }
-    return decide(image, context, request, false, nextOffset);
+    return decide(image, context, request, false, new HashSet<>(), nextOffset);
   }
 
   /**
@@ -92,7 +101,7 @@ final class RegistrationDecision {
       BrokerRegistrationRequestData request,
       Function<MetadataImage, Long> nextOffset) {
     RegistrationRules.checkRequest(image, request);
-    return decide(image, context, request, true, nextOffset);
+    return decide(image, context, request, true, new HashSet<>(), nextOffset);
   }
 
   /**
@@ -129,10 +138,12 @@ final class RegistrationDecision {
       ElectionContext context,
       BrokerRegistrationRequestData request,
       boolean isLocal,
+      Set<PartitionKey> handled,
       Function<MetadataImage, Long> nextOffset) {
-    return new RegistrationDecision(image, context, request, isLocal)
+    return new RegistrationDecision(image, context, request, isLocal, handled)
         .run(
-            nextOffset.apply(image), later -> decide(later, context, request, isLocal, nextOffset));
+            nextOffset.apply(image),
+            later -> decide(later, context, request, isLocal, handled, nextOffset));
   }
 
   private Decision<Registered> run(
@@ -145,6 +156,7 @@ final class RegistrationDecision {
     boolean afterCleanShutdown =
         existing != null && existing.epoch() == request.previousBrokerEpoch();
     if (!leavePartitions(afterCleanShutdown)) {
+      handled.addAll(draft.changedPartitions());
       return Decision.first(draft.records(), redo);
     }
     // This is the first record of the batch, so its offset equals the broker epoch.
@@ -161,7 +173,9 @@ final class RegistrationDecision {
       Probe.UNCLEAN_STOP.reached();
       Set<Uuid> synced = SyncedTopicsField.get(request);
       if (!BrokerTransitions.stopUncleanly(
-          draft, request.brokerId(), key -> !synced.contains(key.topicId()))) {
+          draft,
+          request.brokerId(),
+          key -> !synced.contains(key.topicId()) && !handled.contains(key))) {
         return false;
       }
       if (!SyncedTopicsField.isPresent(request)

@@ -57,6 +57,7 @@ final class ControlledCluster {
   final Map<Integer, String> racks = new TreeMap<>();
   Controller controller;
   private int runs;
+  private int batchPartitions = MetadataDraft.MAX_CHANGES;
 
   /** A probe that the controller has started and the test completes. */
   record PendingProbe(int brokerId, Consumer<BrokerProbe.Outcome> whenDone) {}
@@ -88,6 +89,11 @@ final class ControlledCluster {
     start();
   }
 
+  /** Sets {@code tidemark.controller.batch.partitions} from the next failover on. */
+  void setBatchPartitions(int partitions) {
+    batchPartitions = partitions;
+  }
+
   /** Adds a listener to the views of this controller and all later ones. */
   void addListener(MetadataListener listener) {
     listeners.add(listener);
@@ -102,7 +108,7 @@ final class ControlledCluster {
         view,
         control,
         data,
-        new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
+        new ControllerConfig(9, 1, OptionalInt.empty(), true, batchPartitions, Map.of()),
         new BrokerControlConfig(
             CLUSTER_ID,
             settings.sessionTimeoutMs(),

@@ -23,6 +23,10 @@ public class FakeMetadataLog implements MetadataLog {
   private @Nullable Listener listener;
   private boolean holding;
   private boolean failing;
+
+  /** Runs at the start of each append. */
+  Runnable onAppend = () -> {};
+
   private long endOffset;
   private int epoch;
   private final List<Reply<Long>> completions = new ArrayList<>();
@@ -72,6 +76,7 @@ public class FakeMetadataLog implements MetadataLog {
 
   @Override
   public void append(List<ApiMessageAndVersion> records, Reply<Long> completion) {
+    onAppend.run();
     if (listener == null) {
       completion.fail(new NotControllerException("deposed"));
       return;

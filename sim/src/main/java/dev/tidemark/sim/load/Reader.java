@@ -5,6 +5,7 @@ import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -21,6 +22,16 @@ public final class Reader {
   private static final int PERCENT_REREADS = 2;
   private static final int PERCENT_ANY_NODE = 5;
   private static final int FINAL_FETCH_BYTES = 20_000;
+
+  /** The errors after which the consumer retries; an unexpected error is a violation. */
+  private static final Set<Errors> RETRIABLE =
+      Set.of(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.LEADER_NOT_AVAILABLE,
+          Errors.OFFSET_NOT_AVAILABLE,
+          Errors.REPLICA_NOT_AVAILABLE,
+          Errors.KAFKA_STORAGE_ERROR);
 
   private final ClusterClient client;
   private final List<PartitionHistory> histories;
@@ -106,6 +117,11 @@ public final class Reader {
         EarliestOffset.lookUp(
             client, leader == null ? client.anyNode() : leader, partition, this::resumeFrom);
       } else {
+        if (!RETRIABLE.contains(error)) {
+          histories
+              .get(partition)
+              .violation("a fetch at %d failed with %s".formatted(position, error));
+        }
         retry();
       }
     }

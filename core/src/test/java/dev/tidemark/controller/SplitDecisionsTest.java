@@ -1,0 +1,109 @@
+package dev.tidemark.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+
+/** Decisions that need several metadata batches. */
+class SplitDecisionsTest {
+  private static final String UNCLEAN = "unclean.leader.election.enable";
+
+  private static ControlledCluster withBatchesOfOne(int brokers) {
+    ControlledCluster cluster = new ControlledCluster();
+    cluster.setBatchPartitions(1);
+    cluster.failOver();
+    IntStream.rangeClosed(1, brokers).forEach(cluster::join);
+    return cluster;
+  }
+
+  @Test
+  void aStandaloneNodeRegistersAfterAnUncleanShutdownWithOneNewEpochPerPartition() {
+    ControlledCluster cluster = withBatchesOfOne(0);
+    cluster.failOver(ControlledCluster.STANDALONE);
+    cluster.register(cluster.registration(1)).get();
+    cluster.create("t", Collections.nCopies(3, List.of(1)));
+    cluster.failOver(ControlledCluster.STANDALONE);
+    cluster.log.hold();
+
+    CapturedReply<Long> reply = cluster.register(cluster.registrationAfterPowerLoss(1));
+    for (int batch = 0; batch < 20 && cluster.log.heldCommits() > 0; batch++) {
+      cluster.log.releaseOne();
+      cluster.data.runAll();
+    }
+
+    assertThat(reply.isDone()).isTrue();
+    for (int index = 0; index < 3; index++) {
+      assertThat(cluster.partition("t", index).leader).isEqualTo(1);
+      assertThat(cluster.partition("t", index).leaderEpoch).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void batchesThatCommitAtOnceDoNotNest() {
+    ControlledCluster cluster = withBatchesOfOne(2);
+    cluster.create("t", Collections.nCopies(50, List.of(1, 2)));
+    List<Integer> depths = new ArrayList<>();
+    cluster.log.onAppend = () -> depths.add(Thread.currentThread().getStackTrace().length);
+
+    cluster.register(cluster.registration(1)).get();
+
+    assertThat(depths).hasSizeGreaterThanOrEqualTo(50);
+    assertThat(depths.get(49)).isEqualTo(depths.get(2));
+  }
+
+  private static ControlledCluster withOnlyAStaleReplica() {
+    ControlledCluster cluster = withBatchesOfOne(3);
+    cluster.setConfig(ConfigResource.Type.BROKER, "", "min.insync.replicas", "1");
+    cluster.create("t", Collections.nCopies(3, List.of(1, 2)));
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000, 1, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000, 3);
+    cluster.join(2);
+    assertThat(cluster.partition("t").hasLeader()).isFalse();
+    return cluster;
+  }
+
+  @Test
+  void noUncleanElectionCommitsBeforeTheConfigThatAllowsIt() {
+    ControlledCluster cluster = withOnlyAStaleReplica();
+    cluster.log.hold();
+
+    var reply = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", UNCLEAN, "true");
+    cluster.log.releaseOne();
+    cluster.data.runAll();
+
+    assertThat(
+            cluster
+                .view
+                .image()
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, "t")))
+        .containsEntry(UNCLEAN, "true");
+    cluster.log.releaseAll();
+    cluster.data.runAll();
+    assertThat(reply.isDone()).isTrue();
+    assertThat(IntStream.range(0, 3).map(index -> cluster.partition("t", index).leader))
+        .containsOnly(2);
+  }
+
+  @Test
+  void theNextControllerFinishesTheElectionsThatAConfigAllows() {
+    ControlledCluster cluster = withOnlyAStaleReplica();
+    cluster.log.hold();
+    var unused = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", UNCLEAN, "true");
+    cluster.log.failNext();
+    cluster.log.releaseAll();
+    cluster.data.runAll();
+    assertThat(cluster.partition("t", 2).hasLeader()).isFalse();
+
+    cluster.failOver();
+    cluster.advance(2 * ControlledCluster.SESSION_MS, 2, 3);
+
+    assertThat(IntStream.range(0, 3).map(index -> cluster.partition("t", index).leader))
+        .containsOnly(2);
+  }
+}
