@@ -61,14 +61,15 @@ final class ResponseErrors {
           Errors.KAFKA_STORAGE_ERROR,
           Errors.REQUEST_TIMED_OUT);
 
-  /** The model decides whether an offset is out of range. */
-  private static final Set<Errors> OF_READS =
+  private static final Set<Errors> OF_LOOKUPS =
       with(
           OF_PARTITIONS,
           Errors.FENCED_LEADER_EPOCH,
           Errors.UNKNOWN_LEADER_EPOCH,
-          Errors.OFFSET_NOT_AVAILABLE,
-          Errors.OFFSET_OUT_OF_RANGE);
+          Errors.OFFSET_NOT_AVAILABLE);
+
+  /** The model and the main reader decide whether an offset is out of range. */
+  private static final Set<Errors> OF_READS = with(OF_LOOKUPS, Errors.OFFSET_OUT_OF_RANGE);
 
   private static final Set<Errors> OF_WRITES =
       with(
@@ -108,7 +109,7 @@ final class ResponseErrors {
               ApiKeys.LIST_OFFSETS,
               ListOffsetsResponseData.class,
               ListOffsetsResponse::new,
-              OF_READS),
+              OF_LOOKUPS),
           rule(
               ApiKeys.DELETE_RECORDS,
               DeleteRecordsResponseData.class,

@@ -143,9 +143,14 @@ final class Transactor {
         together.data(),
         response -> {
           if (response instanceof ProduceResponseData produced) {
-            produced.responses().iterator().next().partitionResponses().stream()
-                .filter(one -> one.errorCode() == Errors.NONE.code())
-                .forEach(one -> onWritten.accept(one.index()));
+            for (var one : produced.responses().iterator().next().partitionResponses()) {
+              Errors error = Errors.forCode(one.errorCode());
+              if (error == Errors.NONE) {
+                onWritten.accept(one.index());
+              } else if (ENDS_TRANSACTION.contains(error)) {
+                requireCause(together, error);
+              }
+            }
           } else {
             mayStillArrive(together);
           }
@@ -295,15 +300,7 @@ final class Transactor {
     } else if (error.exception() instanceof RetriableException) {
       retry(call, number, then);
     } else if (ENDS_TRANSACTION.contains(error)) {
-      // In the older protocol, a late request from this producer may have ended the transaction.
-      if (!needsInit || error != Errors.INVALID_TXN_STATE) {
-        app.history.onFenced(
-            app.id(),
-            requests.producerId(),
-            requests.epoch(),
-            error,
-            "%s got %s for %s".formatted(client.name(), error, call.api()));
-      }
+      requireCause(call, error);
       recover(call, error);
     } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
         && app.mayExpire()
@@ -312,6 +309,18 @@ final class Transactor {
       recover(call, error);
     } else {
       app.history.onUnexpected("%s got %s for %s".formatted(client.name(), error, call.api()));
+    }
+  }
+
+  private void requireCause(Call call, Errors error) {
+    // In the older protocol, a late request from this producer may have ended the transaction.
+    if (!needsInit || error != Errors.INVALID_TXN_STATE) {
+      app.history.onFenced(
+          app.id(),
+          requests.producerId(),
+          requests.epoch(),
+          error,
+          "%s got %s for %s".formatted(client.name(), error, call.api()));
     }
   }
 
