@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds the partition changes that follow from changed configs to the same batch. With a lower
  * min.insync.replicas the high watermark may advance without the ELR members, so they leave the ELR
- * (KIP-966). If unclean elections become allowed, leaderless partitions get a leader.
+ * (KIP-966). If unclean elections become allowed, leaderless partitions get a leader in the batches
+ * that follow.
  */
 final class ConfigEffects {
   private final ElectionContext context;
