@@ -44,9 +44,6 @@ final class NotDrawn {
               "They configure the copying of topics and offsets, which needs an admin client"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(
-              "segment.bytes",
-              "internal.segment.bytes sets the same, without the minimum of 1 MiB"),
-          Map.entry(
               "compression\\..*\\.level",
               "It changes only the bytes of a batch that the broker compresses"));
 

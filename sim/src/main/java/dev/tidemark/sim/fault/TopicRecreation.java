@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -115,7 +116,8 @@ final class TopicRecreation {
 
   private void create() {
     var request =
-        AdminRequests.createTopic(TOPIC, 1, 3, context.pick(CONFIGS)).setTimeoutMs(WAIT_MS);
+        AdminRequests.createTopic(TOPIC, 1, 3, new TreeMap<>(context.pick(CONFIGS)))
+            .setTimeoutMs(WAIT_MS);
     send(anyBroker(), ApiKeys.CREATE_TOPICS, 7, request, this::onCreated);
   }
 
