@@ -22,7 +22,9 @@ final class BrokerUnderTest implements AutoCloseable {
   private static final Pattern READY =
       Pattern.compile(
           "Tidemark is ready at localhost:(\\d+)(?:,localhost:\\d+)*, data in (/.*), \\d+\\.\\d\\d s after its start\\. Try:");
-  private static final int TIMEOUT_SECONDS = 60;
+
+  /** Only detects a hang: recovering thousands of logs on a busy disk can take most of a minute. */
+  private static final int TIMEOUT_SECONDS = 180;
 
   private final Process process;
   private final Path log;

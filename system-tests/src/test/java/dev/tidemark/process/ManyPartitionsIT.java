@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ten thousand partitions on one node. The bounds are several times what an idle machine needs,
- * since a build shares its machine.
+ * Ten thousand partitions on one node. Times are printed but not asserted, since they depend on the
+ * machine's file system; {@code bench/run} measures them.
  */
 @Tag("slow")
 class ManyPartitionsIT {
@@ -33,10 +33,6 @@ class ManyPartitionsIT {
 
   /** The files that a broker without partitions has open, including jars, plus a margin. */
   private static final int FEW_FILES = 150;
-
-  private static final long CREATED_WITHIN_MS = 30_000;
-  private static final long READY_WITHIN_MS = 15_000;
-  private static final long READY_AFTER_KILL_WITHIN_MS = 30_000;
 
   @Test
   void partitionsAreCreatedWrittenLeftIdleAndSurviveAShutdownAndAKill() throws Exception {
@@ -50,7 +46,6 @@ class ManyPartitionsIT {
 
     BrokerUnderTest again = BrokerUnderTest.start(data);
     report("ready after a stop", again.readyAfterMs());
-    assertThat(again.readyAfterMs()).isLessThan(READY_WITHIN_MS);
     assertThat(openFiles(again)).isLessThan(FEW_FILES);
     assertEnds(again, 1);
     write(again);
@@ -58,7 +53,6 @@ class ManyPartitionsIT {
 
     try (BrokerUnderTest third = BrokerUnderTest.start(data)) {
       report("ready after a kill", third.readyAfterMs());
-      assertThat(third.readyAfterMs()).isLessThan(READY_AFTER_KILL_WITHIN_MS);
       assertEnds(third, 2);
     }
     // Deletes the many files here, so that the end of the test run does not wait for them. There is
@@ -83,7 +77,6 @@ class ManyPartitionsIT {
                 assertThat(partitions).hasSize(PARTITIONS).allMatch(p -> p.leader() != null);
               });
       report("created and led", ms);
-      assertThat(ms).isLessThan(CREATED_WITHIN_MS);
     }
   }
 
