@@ -30,5 +30,13 @@ public enum FollowerStep {
   AWAIT_METADATA,
 
   /** Stop fetching, because the log has failed or the role has ended. */
-  NONE
+  NONE;
+
+  /** Whether the step takes only a write to disk or a round trip, after which a fetch follows. */
+  public boolean isShort() {
+    return this == LIST_OFFSETS
+        || this == AWAIT_SYNC
+        || this == AWAIT_TRUNCATION
+        || this == AWAIT_ROLL;
+  }
 }

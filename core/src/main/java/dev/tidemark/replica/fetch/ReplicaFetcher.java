@@ -32,16 +32,16 @@ import org.slf4j.LoggerFactory;
  * depends on the number of changed partitions, not on the total. Owned by the shard.
  *
  * <p>A follower that cannot proceed leaves the session, so that the leader does not resend the same
- * data. That applies during a backoff, a ListOffsets request, a sync, a roll or throttling. While a
- * sync or roll is running, Fetch requests are sent with a max wait of 0: both are short, and a
- * request parked at the leader would delay the next one, which has that follower's position.
+ * data. That applies during a backoff, throttling or a {@linkplain FollowerStep#isShort short
+ * step}. During the latter, Fetch requests are sent with a max wait of 0, because a request parked
+ * at the leader would delay the connection's next ones, which that follower needs.
  */
 public final class ReplicaFetcher {
   // Differs from the class name, because logger names must stay the same across releases.
   private static final Logger LOG =
       LoggerFactory.getLogger("dev.tidemark.replica.fetch.FollowerFetcher");
 
-  /** How often the other followers fetch while one waits for a slow disk. */
+  /** How often the other followers fetch while a short step takes long. */
   private static final long POLL_MS = 20;
 
   private final int leaderId;
@@ -50,7 +50,7 @@ public final class ReplicaFetcher {
   private final ReplicaContext context;
   private final FetcherSession session;
   private final Map<PartitionKey, FollowerFetchState> followers = new LinkedHashMap<>();
-  private final Set<FollowerFetchState> syncing = new LinkedHashSet<>();
+  private final Set<FollowerFetchState> inShortStep = new LinkedHashSet<>();
   private final ThrottledFollowers throttled;
   private Timers.@Nullable Timer timeout;
 
@@ -127,7 +127,7 @@ public final class ReplicaFetcher {
 
   private void detach(FollowerFetchState state) {
     session.forget(state);
-    syncing.remove(state);
+    inShortStep.remove(state);
     setBytesAwaitingRoll(state, 0);
     throttled.remove(state);
     state.follower.setStepListener(() -> {});
@@ -163,9 +163,9 @@ public final class ReplicaFetcher {
 
   /** One sync of the journal covers many followers, so one request should report them all. */
   private void resumeSynced() {
-    while (!syncing.isEmpty()) {
-      FollowerFetchState oldest = syncing.iterator().next();
-      if (oldest.follower.step() != FollowerStep.FETCH) {
+    while (!inShortStep.isEmpty()) {
+      FollowerFetchState oldest = inShortStep.iterator().next();
+      if (oldest.suspended || oldest.follower.step() != FollowerStep.FETCH) {
         return;
       }
       applyStep(oldest, FollowerStep.FETCH);
@@ -182,7 +182,7 @@ public final class ReplicaFetcher {
     if (session.isEmpty() || bytesAwaitingRolls > config.maxBytes()) {
       return;
     }
-    if (syncing.isEmpty() || session.hasChanges()) {
+    if (inShortStep.isEmpty() || session.hasChanges()) {
       send();
     } else if (!isPollScheduled) {
       long number = fetchNumber;
@@ -219,7 +219,7 @@ public final class ReplicaFetcher {
                 new ReplicaState()
                     .setReplicaId(context.brokerId())
                     .setReplicaEpoch(context.brokers().ownEpoch()))
-            .setMaxWaitMs(syncing.isEmpty() ? config.maxWaitMs() : 0)
+            .setMaxWaitMs(inShortStep.isEmpty() ? config.maxWaitMs() : 0)
             .setMinBytes(config.minBytes())
             .setMaxBytes(config.maxBytes());
     session.fill(request);
@@ -362,8 +362,10 @@ public final class ReplicaFetcher {
 
   private void applyStep(FollowerFetchState state, FollowerStep step) {
     setBytesAwaitingRoll(state, state.follower.bytesAwaitingRoll());
-    if (step != FollowerStep.AWAIT_SYNC && step != FollowerStep.AWAIT_ROLL) {
-      syncing.remove(state);
+    if (step.isShort()) {
+      inShortStep.add(state);
+    } else {
+      inShortStep.remove(state);
     }
     if (step != FollowerStep.FETCH) {
       throttled.remove(state);
@@ -374,11 +376,11 @@ public final class ReplicaFetcher {
     }
     session.forget(state);
     switch (step) {
-      case AWAIT_SYNC, AWAIT_ROLL -> syncing.add(state);
       case BACK_OFF -> backOff(state);
       case LIST_OFFSETS -> listOffsets(state);
       default -> {
-        // The follower waits for metadata or its quota, or has stopped. A callback resumes it.
+        // The follower waits for its disk, metadata or its quota, or has stopped. A callback
+        // resumes it.
       }
     }
   }

@@ -192,6 +192,30 @@ class ReplicaFetcherTest {
     assertThat(end(0)).isEqualTo(5);
   }
 
+  /** Otherwise a leader whose log start offset advances within the max wait is never caught. */
+  @Test
+  void whileAFollowerListsOffsetsOrTruncatesNoFetchWaitsAtTheLeader() throws Exception {
+    start(2);
+    respondToAll(2);
+    brokers.leaders.get(0).log().truncateFullyAndStartAt(4);
+    leader.respondToFetch();
+    assertThat(leader.questions).hasSize(1);
+    assertThat(leader.fetches).as("while ListOffsets is in flight").isEmpty();
+
+    leader.respondToListOffsets();
+    assertThat(leader.fetches).as("while the truncation is written").isEmpty();
+    produce(1, "a");
+    timers.runNext();
+    assertThat(leader.last().maxWaitMs()).isZero();
+    leader.respondToFetch();
+    assertThat(end(1)).isEqualTo(1);
+    leader.respondToFetch();
+
+    brokers.background.runNext();
+    assertThat(leader.named()).containsExactly(0);
+    assertThat(leader.last().maxWaitMs()).isEqualTo(CONFIG.maxWaitMs());
+  }
+
   @Test
   void aListOffsetsRequestWithoutAResponseIsRetried() throws Exception {
     start(1);
