@@ -286,20 +286,38 @@ final class ClusterControl {
     if (delta.clusterDelta() != null) {
       delta.clusterDelta().changedBrokers().keySet().forEach(this::recordFencing);
     }
+    recordShutdownOffsets();
+    acks.onCommitted();
+    scheduleCheck();
+  }
+
+  /**
+   * Records whose leaderships have moved, since a decision with several batches may fail before the
+   * batch that fences them. Must be called before the handovers see the delta and end their waits.
+   */
+  void recordSuccessors(MetadataDelta delta) {
+    long offset = loop.image().offset();
     PartitionDeltas.forEach(
         delta,
         (key, before, after) -> {
-          // Record lost leaderships too: a decision with several batches may fail before the batch
-          // that fences the broker.
           if (before != null
               && after != null
               && after.hasLeader()
               && after.leader != before.leader) {
-            context.liveness().onDeposed(before.leader, loop.image().offset());
+            context.liveness().onDeposed(before.leader, offset);
+            context
+                .handovers()
+                .awaited(key)
+                .forEach(id -> context.liveness().onDeposed(id, offset));
           }
         });
-    recordShutdownOffsets();
-    acks.onCommitted();
+  }
+
+  /** Retries the elections that the missing batches of a failed operation may have held. */
+  void onInterrupted() {
+    context.index().leaderless().stream()
+        .filter(key -> context.handovers().awaited(key).isEmpty())
+        .forEach(context.handovers().ready()::add);
     scheduleCheck();
   }
 

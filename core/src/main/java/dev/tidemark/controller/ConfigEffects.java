@@ -52,10 +52,10 @@ final class ConfigEffects {
     if (minIsrTopics.isEmpty() && uncleanTopics.isEmpty() && switched.isEmpty()) {
       return decision;
     }
-    // Unclean elections wait until the config that allows them has committed.
-    List<ApiMessageAndVersion> others =
-        decision.records().stream().filter(record -> !uncleanTopics.isSetBy(record)).toList();
-    MetadataDraft draft = context.draft(after(image, others));
+    // Where their config changes, unclean elections wait until the new value has committed.
+    List<ApiMessageAndVersion> cleanOnly =
+        decision.records().stream().map(uncleanTopics::withValueFalse).toList();
+    MetadataDraft draft = context.draft(after(image, cleanOnly));
     if (!review(draft, minIsrTopics, context.index().withEligible())) {
       // These records may commit ahead of the config change, since they only shrink ELRs.
       return Decision.first(draft.records(), redo);
@@ -128,8 +128,10 @@ final class ConfigEffects {
       }
     }
 
-    boolean isSetBy(ApiMessageAndVersion record) {
-      return record.message() instanceof ConfigRecord config && config.name().equals(key);
+    ApiMessageAndVersion withValueFalse(ApiMessageAndVersion record) {
+      return record.message() instanceof ConfigRecord config && config.name().equals(key)
+          ? new ApiMessageAndVersion(config.duplicate().setValue("false"), record.version())
+          : record;
     }
 
     boolean isEmpty() {

@@ -357,6 +357,7 @@ public final class Controller {
       context.index().onMetadataUpdate(delta);
       context.lateReports().retain(context.index().leaderless());
       if (loop.isActive()) {
+        clusterControl.recordSuccessors(delta);
         context.handovers().onMetadataUpdate(delta, image, context.liveness()::isLocal);
       }
       data.execute(() -> view.publish(delta, image));
@@ -372,6 +373,11 @@ public final class Controller {
     @Override
     public void onAppendFailed() {
       clusterControl.onAppendFailed();
+    }
+
+    @Override
+    public void onInterrupted() {
+      clusterControl.onInterrupted();
     }
 
     @Override

@@ -47,6 +47,9 @@ final class DecisionLoop {
     /** The last append failed, or its outcome is unknown. */
     void onAppendFailed();
 
+    /** An operation has failed after some of its batches, and this node is still active. */
+    default void onInterrupted() {}
+
     /** The startup replay has been published, in a single {@link #onCommitted}. */
     void onReplayed();
 
@@ -213,7 +216,8 @@ final class DecisionLoop {
     Function<MetadataImage, Decision<T>> next = decision.next();
     T response = decision.response();
     if (next != null) {
-      continuation = () -> decideNow(next, reply);
+      Reply<T> continued = reply instanceof Continued<T> ? reply : new Continued<>(reply);
+      continuation = () -> decideNow(next, continued);
       runWaiting();
     } else if (response != null) {
       reply.succeed(response);
@@ -332,6 +336,28 @@ final class DecisionLoop {
     return new MetadataDelta.Builder().setImage(from).build();
   }
 
+  /** The reply of an operation whose first batch has committed. */
+  private final class Continued<T> implements Reply<T> {
+    private final Reply<T> reply;
+
+    Continued(Reply<T> reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void succeed(T result) {
+      reply.succeed(result);
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+      if (isActive) {
+        listener.onInterrupted();
+      }
+      reply.fail(cause);
+    }
+  }
+
   /** Completes the batch in flight. */
   private final class Commit<T> implements Reply<Long> {
     private final Decision<T> decision;
@@ -372,10 +398,14 @@ final class DecisionLoop {
         reply.fail(cause);
       } else {
         LOG.error("Failed to write to the metadata log: {}", cause.getMessage());
+        String outcome =
+            reply instanceof Continued<T>
+                ? "only some of the changes were made; repeat the request"
+                : "nothing was changed";
         reply.fail(
             new KafkaStorageException(
-                "The controller could not write its log, so nothing was changed: "
-                    + cause.getMessage(),
+                "The controller could not write its log, so %s: %s"
+                    .formatted(outcome, cause.getMessage()),
                 cause));
       }
       runWaiting();

@@ -48,6 +48,11 @@ final class LeadershipHandovers {
     return waited != null && !stopped.containsAll(waited);
   }
 
+  /** The brokers that the partition waits for, sorted by id. */
+  Set<Integer> awaited(PartitionKey key) {
+    return waits.getOrDefault(key, Set.of());
+  }
+
   /** The brokers that some partition waits for, sorted by id. */
   List<Integer> brokers() {
     return List.copyOf(byBroker.keySet());
