@@ -85,6 +85,7 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
                       follower.log().id(),
                       failure.toString());
                   follower.context().timers().schedule(ADOPT_RETRY_MS, follower::endAdoptingMark);
+                  follower.awaitRetry();
                 }));
   }
 }

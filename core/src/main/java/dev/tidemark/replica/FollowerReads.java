@@ -86,6 +86,22 @@ final class FollowerReads {
     return Divergence.ofAnyOffset(leader, fetch.fetchOffset(), fetch.lastFetchedEpoch());
   }
 
+  /**
+   * Whether a delayed request could match this log although its follower has since removed the
+   * records. Leader epochs usually reveal that, but not on a mirror, which copies truncated records
+   * again with their old epochs, nor after a follower has discarded records that the leader has.
+   */
+  boolean mayPredateTruncation(FollowerFetch fetch) {
+    ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
+    long offset = fetch.fetchOffset();
+    return follower != null
+        && offset > follower.endOffset()
+        && offset >= leader.log().logStartOffset()
+        && (follower.hasMovedBack()
+            || (leader.link().isMirror() && offset > leader.epochStartOffset()))
+        && divergingOutside(fetch) == null;
+  }
+
   Errors validate(FollowerFetch fetch) {
     Errors wrongEpoch = leader.checkEpoch(fetch.leaderEpoch());
     if (wrongEpoch != Errors.NONE) {

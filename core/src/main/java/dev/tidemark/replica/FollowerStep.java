@@ -20,6 +20,9 @@ public enum FollowerStep {
   /** Wait until the diverging records are saved as a lost tail and truncated. */
   AWAIT_TRUNCATION,
 
+  /** Wait until a truncation or a purge mark that could not be written is tried again. */
+  AWAIT_RETRY,
+
   /** Wait until the log has rolled a new segment and has appended the last records. */
   AWAIT_ROLL,
 

@@ -348,5 +348,6 @@ final class FollowerTruncation {
                 follower.onTruncationFailed();
               }
             });
+    follower.awaitRetry();
   }
 }

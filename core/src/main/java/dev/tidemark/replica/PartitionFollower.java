@@ -68,6 +68,7 @@ public final class PartitionFollower extends PartitionReplica {
   private State state;
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
+  private boolean hasWriteFailed;
   private int bytesAwaitingRoll;
   private Runnable stepListener = () -> {};
 
@@ -228,8 +229,8 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
     }
-    if (isWriting()) {
-      return FollowerStep.AWAIT_TRUNCATION;
+    if (isWriting() || state == State.TRUNCATING) {
+      return hasWriteFailed ? FollowerStep.AWAIT_RETRY : FollowerStep.AWAIT_TRUNCATION;
     }
     if (state == State.FETCHING && bytesAwaitingRoll > 0) {
       return FollowerStep.AWAIT_ROLL;
@@ -396,6 +397,13 @@ public final class PartitionFollower extends PartitionReplica {
   /** Suspends fetching while a purge mark is written. */
   void beginAdoptingMark() {
     isAdoptingMark = true;
+    hasWriteFailed = false;
+  }
+
+  /** The truncation or purge mark could not be written, and a timer retries it. */
+  void awaitRetry() {
+    hasWriteFailed = true;
+    stepListener.run();
   }
 
   void endAdoptingMark() {
@@ -518,6 +526,7 @@ public final class PartitionFollower extends PartitionReplica {
   /** Suspends fetching until the truncation that has just started ends. */
   void awaitTruncation() {
     transitionTo(State.TRUNCATING);
+    hasWriteFailed = false;
   }
 
   /** The log was truncated. Fetching resumes once the truncation is durable. */

@@ -468,6 +468,11 @@ public final class PartitionLeader extends PartitionReplica {
     return observers.count();
   }
 
+  /** See {@link FollowerReads#mayPredateTruncation}. */
+  public boolean mayPredateTruncation(FollowerFetch fetch) {
+    return reads().mayPredateTruncation(fetch);
+  }
+
   /**
    * Updates the follower's log end offset from its Fetch request. A request that is rejected or
    * diverges updates no follower state (KAFKA-13141).

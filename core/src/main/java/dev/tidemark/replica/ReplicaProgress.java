@@ -21,6 +21,7 @@ final class ReplicaProgress {
   private boolean inMaximalIsr;
   private boolean electable;
   private boolean awaitsFencing;
+  private boolean hasMovedBack;
   private FollowerProof proof;
 
   /**
@@ -70,6 +71,11 @@ final class ReplicaProgress {
     return endOffset;
   }
 
+  /** Whether one incarnation of the follower has reported a lower offset than before. */
+  boolean hasMovedBack() {
+    return hasMovedBack;
+  }
+
   /** The follower's log start offset, or {@link #UNKNOWN}. */
   long logStartOffset() {
     return logStartOffset;
@@ -105,6 +111,8 @@ final class ReplicaProgress {
    */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     awaitsFencing = false;
+    hasMovedBack =
+        fetch.brokerEpoch() == brokerEpoch && (hasMovedBack || fetch.fetchOffset() < endOffset);
     if (fetch.fetchOffset() < endOffset || fetch.brokerEpoch() != brokerEpoch) {
       proof = new FollowerProof(brokerId);
     }

@@ -386,7 +386,7 @@ class PartitionFollowerTest {
     PartitionFollower follower = cluster.follower(2);
     cluster.node(2).disk.faults().failNext(DiskFaults.Change.WRITE, 0);
     FollowerStep step = follower.onFetchResponse(follower.position(), diverging(0, 0));
-    assertThat(cluster.node(2).afterTruncation(step)).isEqualTo(FollowerStep.AWAIT_TRUNCATION);
+    assertThat(cluster.node(2).afterTruncation(step)).isEqualTo(FollowerStep.AWAIT_RETRY);
     assertThat(cluster.end(2)).isEqualTo(1);
     cluster.timers.advanceMs(1_000);
     assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);

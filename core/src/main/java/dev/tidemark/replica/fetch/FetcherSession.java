@@ -51,7 +51,6 @@ final class FetcherSession {
   /** Adds a follower to the session, or updates its position. */
   void include(FollowerFetchState follower) {
     included.put(follower.key, follower);
-    removed.remove(follower.key);
     if (follower.hasPositionChanged()) {
       changed.add(follower);
     }
@@ -86,6 +85,8 @@ final class FetcherSession {
       }
       FetchPosition position = state.follower.position();
       state.sentPosition = position;
+      removed.remove(
+          state.key); // not earlier, since the follower may leave again before it is sent
       topics
           .computeIfAbsent(state.key.topicId(), id -> new FetchTopic().setTopicId(id))
           .partitions()

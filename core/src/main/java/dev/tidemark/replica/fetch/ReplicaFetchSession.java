@@ -86,6 +86,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private final ArrayDeque<SessionPartition> changed = new ArrayDeque<>();
   private final ThrottledPartitions throttled;
   private final List<SessionPartition> sentFinalEnd = new ArrayList<>();
+  private final List<SessionPartition> unconfirmed = new ArrayList<>();
   private int sessionId;
   private int sessionEpoch;
   private int readsPerEvent = MAX_READS_PER_EVENT;
@@ -144,13 +145,19 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     // The next request of a session proves that the previous response has arrived.
     sentFinalEnd.forEach(SessionPartition::onFinalEndReceived);
     sentFinalEnd.clear();
+    unconfirmed.forEach(SessionPartition::confirm);
+    unconfirmed.forEach(this::enqueue);
+    unconfirmed.clear();
+    boolean isFull = request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH;
     for (ForgottenTopic topic : request.forgottenTopicsData()) {
       topic.partitions().forEach(partition -> forget(new PartitionKey(topic.topicId(), partition)));
     }
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition requested : topic.partitions()) {
         updatePartition(
-            new PartitionKey(topic.topicId(), requested.partition()), toFetch(request, requested));
+            new PartitionKey(topic.topicId(), requested.partition()),
+            toFetch(request, requested),
+            isFull);
       }
     }
     waiting = request;
@@ -192,10 +199,10 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     return Errors.NONE;
   }
 
-  private void updatePartition(PartitionKey key, FollowerFetch fetch) {
+  private void updatePartition(PartitionKey key, FollowerFetch fetch, boolean isFull) {
     SessionPartition partition =
         partitions.computeIfAbsent(key, one -> new SessionPartition(one, fetch, source, this));
-    partition.onRequest(fetch);
+    partition.onRequest(fetch, isFull);
     enqueue(partition);
     if (changed.size() <= readsPerEvent) {
       partition.recordRequest(); // otherwise it is recorded in the later step that reads it
@@ -229,6 +236,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     partitions.clear();
     changed.clear();
     sentFinalEnd.clear();
+    unconfirmed.clear();
     throttled.clear();
   }
 
@@ -277,6 +285,11 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   public void onMinorChange(SessionPartition partition) {
     enqueue(partition);
     lingerForMore();
+  }
+
+  @Override
+  public void onUnconfirmed(SessionPartition partition) {
+    unconfirmed.add(partition);
   }
 
   private void lingerForMore() {

@@ -34,6 +34,9 @@ final class SessionPartition implements LeaderObserver {
 
     /** The partition has a change that can wait to be sent with others. */
     void onMinorChange(SessionPartition partition);
+
+    /** The session's next request must {@linkplain #confirm confirm} the partition's position. */
+    void onUnconfirmed(SessionPartition partition);
   }
 
   final PartitionKey key;
@@ -46,6 +49,8 @@ final class SessionPartition implements LeaderObserver {
   private int sentError;
   private boolean sentFinalEnd;
   private boolean isRecorded;
+  private boolean isFromFullFetch;
+  private boolean isUnconfirmed;
   private boolean responseRequested;
   private boolean loading;
   private int loads;
@@ -67,8 +72,10 @@ final class SessionPartition implements LeaderObserver {
    * Applies a new request for the partition. It resets the state last sent, because a follower that
    * has seen a new epoch may have discarded an earlier error or high watermark.
    */
-  void onRequest(FollowerFetch newRequest) {
+  void onRequest(FollowerFetch newRequest, boolean isFullFetch) {
     request = newRequest;
+    isFromFullFetch = isFullFetch;
+    isUnconfirmed = false;
     loads = 0;
     sentError = Errors.NONE.code();
     sentHighWatermark = newRequest.highWatermark();
@@ -85,10 +92,24 @@ final class SessionPartition implements LeaderObserver {
     if (!isRecorded) {
       isRecorded = true;
       attach();
-      if (leader != null) {
+      if (leader == null) {
+        return;
+      }
+      // Only a full Fetch can arrive after its follower has given up on it, and still be accepted.
+      isUnconfirmed = isFromFullFetch && leader.mayPredateTruncation(request);
+      if (isUnconfirmed) {
+        owner.onUnconfirmed(this);
+      } else {
         leader.recordFetch(request);
       }
     }
+  }
+
+  /** The follower has continued the session, so the position of its full Fetch was current. */
+  void confirm() {
+    isFromFullFetch = false;
+    isUnconfirmed = false;
+    isRecorded = false;
   }
 
   private void attach() {
@@ -266,6 +287,7 @@ final class SessionPartition implements LeaderObserver {
   boolean isUrgent(PartitionData data) {
     return FetchResponse.recordsSize(data) > 0
         || responseRequested
+        || isUnconfirmed
         || data.errorCode() != sentError
         || (!sentFinalEnd && PrivateField.FINAL_END.isIn(data))
         || FetchResponse.isDivergingEpoch(data);

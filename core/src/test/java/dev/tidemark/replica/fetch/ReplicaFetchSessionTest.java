@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.FollowerStep;
 import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.PartitionLeader;
@@ -365,5 +366,18 @@ class ReplicaFetchSessionTest {
     assertThat(errors)
         .containsExactly(
             Errors.FETCH_SESSION_ID_NOT_FOUND.code(), Errors.INVALID_FETCH_SESSION_EPOCH.code());
+  }
+
+  @Test
+  void aPartitionThatLeavesTwiceBetweenRequestsLeavesTheLeadersSession() throws Exception {
+    start(2);
+    List.of(FetchHold.HELD, FetchHold.NONE, FetchHold.HELD).forEach(brokers.followers.get(0)::hold);
+    timers.advanceMs(2L * fetching.maxWaitMs());
+    wire.responses.clear();
+
+    brokers.produce(0, "a");
+    timers.advanceMs(2L * fetching.maxWaitMs());
+
+    assertThat(wire.responses).isNotEmpty().allMatch(response -> response.responses().isEmpty());
   }
 }

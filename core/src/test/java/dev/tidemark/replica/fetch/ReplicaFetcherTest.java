@@ -322,4 +322,22 @@ class ReplicaFetcherTest {
     timers.advanceMs(CONFIG.timeoutMs());
     assertThat(leader.fetches).isEmpty();
   }
+
+  @Test
+  void theOthersFetchAsUsualWhileAFailedTruncationAwaitsItsRetry() throws Exception {
+    start(2);
+    produce(0, "a");
+    respondToAll(4);
+    brokers.followerDisk.faults().failNext(DiskFaults.Change.WRITE, 0);
+    followers.get(0).discardFrom(0);
+    while (brokers.background.size() > 0) {
+      brokers.background.runNext();
+    }
+    assertThat(end(0)).isEqualTo(1);
+
+    leader.respondToFetch();
+
+    assertThat(leader.fetches).hasSize(1);
+    assertThat(leader.last().maxWaitMs()).isEqualTo(CONFIG.maxWaitMs());
+  }
 }
