@@ -34,7 +34,8 @@ final class CommitSwitch {
     for (int partition : new TreeSet<>(topic.partitions().keySet())) {
       PartitionChange change = draft.change(new PartitionKey(topic.id(), partition));
       change.renewEpoch();
-      change.updateElr();
+      change.shrinkElr();
+      change.electIfNeeded();
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.metadata.ConfigRecord;
@@ -52,11 +53,8 @@ final class ConfigEffects {
     if (minIsrTopics.isEmpty() && uncleanTopics.isEmpty() && switched.isEmpty()) {
       return decision;
     }
-    // Where their config changes, unclean elections wait until the new value has committed.
-    List<ApiMessageAndVersion> cleanOnly =
-        decision.records().stream().map(uncleanTopics::withValueFalse).toList();
-    MetadataDraft draft = context.draft(after(image, cleanOnly));
-    if (!review(draft, minIsrTopics, context.index().withEligible())) {
+    MetadataDraft draft = context.draft(after(image, decision.records()));
+    if (!review(draft, minIsrTopics, context.index().withEligible(), PartitionChange::shrinkElr)) {
       // These records may commit ahead of the config change, since they only shrink ELRs.
       return Decision.first(draft.records(), redo);
     }
@@ -73,7 +71,7 @@ final class ConfigEffects {
 
   private <T> Decision<T> elect(MetadataImage image, Topics topics, @Nullable T response) {
     MetadataDraft draft = context.draft(image);
-    return review(draft, topics, context.index().leaderless())
+    return review(draft, topics, context.index().leaderless(), PartitionChange::electIfNeeded)
         ? new Decision<>(draft.records(), response, null)
         : Decision.first(draft.records(), later -> elect(later, topics, response));
   }
@@ -84,7 +82,10 @@ final class ConfigEffects {
   }
 
   private static boolean review(
-      MetadataDraft draft, Topics topics, NavigableSet<PartitionKey> partitions) {
+      MetadataDraft draft,
+      Topics topics,
+      NavigableSet<PartitionKey> partitions,
+      Consumer<PartitionChange> step) {
     if (topics.isEmpty()) {
       return true;
     }
@@ -94,7 +95,7 @@ final class ConfigEffects {
         if (draft.isFull()) {
           return false;
         }
-        draft.change(key).updateElr();
+        step.accept(draft.change(key));
       }
     }
     return true;
@@ -126,12 +127,6 @@ final class ConfigEffects {
       } else if (type == ConfigResource.Type.BROKER) {
         all = true;
       }
-    }
-
-    ApiMessageAndVersion withValueFalse(ApiMessageAndVersion record) {
-      return record.message() instanceof ConfigRecord config && config.name().equals(key)
-          ? new ApiMessageAndVersion(config.duplicate().setValue("false"), record.version())
-          : record;
     }
 
     boolean isEmpty() {

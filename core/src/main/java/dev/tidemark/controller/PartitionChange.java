@@ -267,10 +267,9 @@ final class PartitionChange {
     directories.put(replica, directory);
   }
 
-  /** Recomputes the ELR against the current min ISR, and elects a leader if needed. */
-  void updateElr() {
+  /** Empties the ELR if the ISR reaches the current min ISR. Elects no leader. */
+  void shrinkElr() {
     replaceIsr(isr, List.of());
-    settle();
   }
 
   /** Starts a new leader epoch with the same leader. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Decisions that need several metadata batches. */
 class SplitDecisionsTest {
   private static final String UNCLEAN = "unclean.leader.election.enable";
+  private static final String MIN_ISR = "min.insync.replicas";
 
   private static ControlledCluster withBatchesOfOne(int brokers) {
     ControlledCluster cluster = new ControlledCluster();
@@ -61,7 +62,7 @@ class SplitDecisionsTest {
 
   private static ControlledCluster withOnlyAStaleReplica() {
     ControlledCluster cluster = withBatchesOfOne(3);
-    cluster.setConfig(ConfigResource.Type.BROKER, "", "min.insync.replicas", "1");
+    cluster.setConfig(ConfigResource.Type.BROKER, "", MIN_ISR, "1");
     cluster.create("t", Collections.nCopies(3, List.of(1, 2)));
     cluster.advance(ControlledCluster.SESSION_MS + 1_000, 1, 3);
     cluster.advance(ControlledCluster.SESSION_MS + 1_000, 3);
@@ -159,7 +160,7 @@ class SplitDecisionsTest {
 
     cluster.controller.incrementalAlterConfigs(
         AdminRequests.alterConfigs(
-            ConfigResource.Type.TOPIC, "t", Map.of(UNCLEAN, "false", "min.insync.replicas", "2")),
+            ConfigResource.Type.TOPIC, "t", Map.of(UNCLEAN, "false", MIN_ISR, "2")),
         new CapturedReply<>());
     cluster.advance(2_000, 2, 3);
 
@@ -209,5 +210,29 @@ class SplitDecisionsTest {
     var response = cluster.roundTrip(cluster.heartbeat(1).setCurrentMetadataOffset(offsetAsLeader));
 
     assertThat(response.errorCode() == 0 && !response.isFenced()).as("grants a lease").isFalse();
+  }
+
+  @Test
+  void noLeaderIsElectedUnderAMinIsrThatHasNotCommitted() {
+    ControlledCluster cluster = withBatchesOfOne(3);
+    cluster.create("t", Collections.nCopies(3, List.of(1, 2)));
+    cluster.setConfig(ConfigResource.Type.TOPIC, "t", MIN_ISR, "2");
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000, 1, 3);
+    cluster.advance(ControlledCluster.SESSION_MS + 1_000, 3);
+    cluster.setConfig(ConfigResource.Type.TOPIC, "t", MIN_ISR, "1");
+    failAppend(cluster, 3);
+    cluster.join(2);
+    assertThat(leaders(cluster)).containsExactly(2, -1, -1);
+    cluster.log.hold();
+
+    var unused = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", MIN_ISR, "2");
+    cluster.log.releaseOne();
+    cluster.data.runAll();
+
+    // Under the old min ISR, a leader would commit alone while broker 1 stays in the ELR.
+    assertThat(leaders(cluster)).containsExactly(2, -1, -1);
+    cluster.log.releaseAll();
+    cluster.advance(2_000, 2, 3);
+    assertThat(leaders(cluster)).containsOnly(2);
   }
 }
