@@ -21,6 +21,7 @@ public final class FollowerProof {
   private long fullPassDueMs = Long.MIN_VALUE;
   private long differenceOffset;
   private boolean awaitsDiscard;
+  private boolean wasToldToDiscard;
 
   FollowerProof(int brokerId) {
     this.brokerId = brokerId;
@@ -73,6 +74,11 @@ public final class FollowerProof {
   /** While a request to truncate may be in flight, the follower cannot join the ISR. */
   public void setAwaitsDiscard(boolean value) {
     awaitsDiscard = value;
+    wasToldToDiscard |= value;
+  }
+
+  boolean wasToldToDiscard() {
+    return wasToldToDiscard;
   }
 
   void transitionToProven() {

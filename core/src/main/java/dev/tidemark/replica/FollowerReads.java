@@ -88,17 +88,15 @@ final class FollowerReads {
 
   /**
    * Whether a delayed request could match this log although its follower has since removed the
-   * records. Leader epochs usually reveal that, but not on a mirror, which copies truncated records
-   * again with their old epochs, nor after a follower has discarded records that the leader has.
+   * records. Leader epochs do not always reveal that: a mirror copies truncated records again with
+   * their old epochs, an empty follower has no epoch, and a repair discards records that match.
    */
   boolean mayPredateTruncation(FollowerFetch fetch) {
     ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
-    long offset = fetch.fetchOffset();
     return follower != null
-        && offset > follower.endOffset()
-        && offset >= leader.log().logStartOffset()
-        && (follower.hasMovedBack()
-            || (leader.link().isMirror() && offset > leader.epochStartOffset()))
+        && follower.mayHaveTruncated()
+        && fetch.fetchOffset() > follower.endOffset()
+        && fetch.fetchOffset() >= leader.log().logStartOffset()
         && divergingOutside(fetch) == null;
   }
 

@@ -475,7 +475,7 @@ public final class PartitionLeader extends PartitionReplica {
 
   /**
    * Updates the follower's log end offset from its Fetch request. A request that is rejected or
-   * diverges updates no follower state (KAFKA-13141).
+   * diverges does not count as progress (KAFKA-13141).
    */
   public void recordFetch(FollowerFetch fetch) {
     ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
@@ -489,9 +489,11 @@ public final class PartitionLeader extends PartitionReplica {
       }
       if (diverging == null) {
         updateFollower(follower, fetch);
+      } else {
+        follower.onMismatch();
       }
     } catch (LogOffsetOutOfRangeException e) {
-      // The read for this request reports the error.
+      follower.onMismatch(); // the read for this request reports the error
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }

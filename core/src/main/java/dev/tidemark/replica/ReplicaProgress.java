@@ -21,7 +21,7 @@ final class ReplicaProgress {
   private boolean inMaximalIsr;
   private boolean electable;
   private boolean awaitsFencing;
-  private boolean hasMovedBack;
+  private boolean mayHaveTruncated;
   private FollowerProof proof;
 
   /**
@@ -71,9 +71,14 @@ final class ReplicaProgress {
     return endOffset;
   }
 
-  /** Whether one incarnation of the follower has reported a lower offset than before. */
-  boolean hasMovedBack() {
-    return hasMovedBack;
+  /** Whether the follower has had a reason to remove records, or has reported a lower offset. */
+  boolean mayHaveTruncated() {
+    return mayHaveTruncated || proof.wasToldToDiscard();
+  }
+
+  /** Records a fetch that diverges or is out of range. */
+  void onMismatch() {
+    mayHaveTruncated = true;
   }
 
   /** The follower's log start offset, or {@link #UNKNOWN}. */
@@ -111,8 +116,7 @@ final class ReplicaProgress {
    */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     awaitsFencing = false;
-    hasMovedBack =
-        fetch.brokerEpoch() == brokerEpoch && (hasMovedBack || fetch.fetchOffset() < endOffset);
+    mayHaveTruncated |= fetch.brokerEpoch() == brokerEpoch && fetch.fetchOffset() < endOffset;
     if (fetch.fetchOffset() < endOffset || fetch.brokerEpoch() != brokerEpoch) {
       proof = new FollowerProof(brokerId);
     }

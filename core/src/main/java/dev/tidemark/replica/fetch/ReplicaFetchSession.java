@@ -422,7 +422,8 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     int bytes = 0;
     for (Part part : parts) {
       int size = FetchResponse.recordsSize(part.data());
-      if (size == 0 && part.partition().isUrgent(part.data())) {
+      if (part.partition().isUnconfirmed()
+          || (size == 0 && part.partition().isUrgent(part.data()))) {
         return true;
       }
       bytes += size;

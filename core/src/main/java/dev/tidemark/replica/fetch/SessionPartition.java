@@ -105,6 +105,10 @@ final class SessionPartition implements LeaderObserver {
     }
   }
 
+  boolean isUnconfirmed() {
+    return isUnconfirmed;
+  }
+
   /** The follower has continued the session, so the position of its full Fetch was current. */
   void confirm() {
     isFromFullFetch = false;

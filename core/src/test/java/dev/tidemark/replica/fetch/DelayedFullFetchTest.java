@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class DelayedFullFetchTest implements LedPartitions {
   private final TwoBrokers brokers = new TwoBrokers();
   private final List<FetchResponseData> responses = new ArrayList<>();
+  private int minBytes = 1;
   private PartitionLeader leader;
   private ReplicaFetchSession session;
 
@@ -44,20 +45,24 @@ class DelayedFullFetchTest implements LedPartitions {
             this, ReplicaSessionConfig.defaults(), brokers.leaderThrottle, brokers.context(1));
   }
 
-  private static FetchRequestData request() {
+  private FetchRequestData request() {
     return new FetchRequestData()
         .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(2).setReplicaEpoch(12))
         .setMaxWaitMs(500)
-        .setMinBytes(1)
+        .setMinBytes(minBytes)
         .setMaxBytes(1 << 20);
   }
 
   private void startSessionAt(long offset) {
+    startSessionAt(offset, 0);
+  }
+
+  private void startSessionAt(long offset, int lastEpoch) {
     var partition =
         new FetchRequestData.FetchPartition()
             .setCurrentLeaderEpoch(leader.leaderEpoch())
             .setFetchOffset(offset)
-            .setLastFetchedEpoch(0)
+            .setLastFetchedEpoch(lastEpoch)
             .setLogStartOffset(0)
             .setPartitionMaxBytes(1 << 20);
     var topic =
@@ -88,6 +93,7 @@ class DelayedFullFetchTest implements LedPartitions {
     assertThat(responses.get(0).responses().get(0).partitions().get(0).divergingEpoch().endOffset())
         .isEqualTo(1);
     startSessionAt(1);
+    continueSession();
     leader.log().append(Batches.plain(brokers.clock.wallMs(), "b"), 0, AppendOrigin.CLIENT);
 
     startSessionAt(2);
@@ -109,5 +115,45 @@ class DelayedFullFetchTest implements LedPartitions {
 
     continueSession();
     assertThat(brokers.proposals).as("once the follower confirms").hasSize(1);
+  }
+
+  @Test
+  void anEmptyFollowerThatHasRestartedAtALowerOffsetCommitsNothing() throws Exception {
+    brokers.commitIsr(0, List.of(1));
+    startSessionAt(2, -1);
+    startSessionAt(1);
+    brokers.commitIsr(0, TwoBrokers.REPLICAS);
+    brokers.produce(0, "b");
+
+    startSessionAt(2, -1);
+
+    assertThat(leader.highWatermark()).isEqualTo(1);
+  }
+
+  @Test
+  void theConfirmationDoesNotWaitForMinBytes() throws Exception {
+    brokers.produce(0, "b");
+    startSessionAt(2);
+    startSessionAt(1);
+    brokers.produce(0, "c");
+    minBytes = 10_000;
+    responses.clear();
+
+    startSessionAt(2);
+
+    assertThat(responses).hasSize(1);
+  }
+
+  @Test
+  void aDiscardCountsEvenIfItEndsAtTheLastReportedOffset() throws Exception {
+    brokers.commitIsr(0, List.of(1));
+    brokers.produce(0, "b");
+    startSessionAt(1);
+    leader.followerProofs().get(0).setAwaitsDiscard(true);
+    leader.followerProofs().get(0).setAwaitsDiscard(false);
+
+    startSessionAt(2);
+
+    assertThat(leader.followerEndOffset(2)).isEqualTo(1);
   }
 }
