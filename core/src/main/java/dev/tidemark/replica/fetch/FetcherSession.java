@@ -85,8 +85,8 @@ final class FetcherSession {
       }
       FetchPosition position = state.follower.position();
       state.sentPosition = position;
-      removed.remove(
-          state.key); // not earlier, since the follower may leave again before it is sent
+      // Not in include(), since the follower may leave again before a request is sent.
+      removed.remove(state.key);
       topics
           .computeIfAbsent(state.key.topicId(), id -> new FetchTopic().setTopicId(id))
           .partitions()
