@@ -3,6 +3,7 @@ package dev.tidemark.share;
 import dev.tidemark.env.Probe;
 import dev.tidemark.shard.ShardCalls;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.share.persister.PartitionData;
 
 /**
@@ -10,6 +11,8 @@ import org.apache.kafka.server.share.persister.PartitionData;
  * it throws, since its state may then be half changed.
  */
 final class PartitionEvents {
+  private static final int INTERNAL_ERROR_RETRIES = 3;
+
   private final ShareContext context;
   private final Consumer<Runnable> runner;
 
@@ -46,18 +49,24 @@ final class PartitionEvents {
     context.services().call(0, call, callback(done), this::fail);
   }
 
-  /** Repeats a call to the share coordinator until its result is final. */
+  /**
+   * Repeats a call to the share coordinator until its result is final. An internal error is retried
+   * a few times only, since it may be permanent, as for a state that is too large to store.
+   */
   void callState(StateCall call, Consumer<PartitionData> done) {
-    callState(call, 0, done);
+    callState(call, 0, INTERNAL_ERROR_RETRIES, done);
   }
 
-  private void callState(StateCall call, int failures, Consumer<PartitionData> done) {
+  private void callState(
+      StateCall call, int failures, int retriesLeft, Consumer<PartitionData> done) {
     this.<PartitionData>callServices(
         (services, result) -> services.state().send(call, result),
         result -> {
           if (call.isRetriable(result, context.view().image())) {
             Probe.SHARE_STATE_RETRIED.reached();
-            retry(failures, () -> callState(call, failures + 1, done));
+            retry(failures, () -> callState(call, failures + 1, retriesLeft, done));
+          } else if (result.errorCode() == Errors.UNKNOWN_SERVER_ERROR.code() && retriesLeft > 0) {
+            retry(failures, () -> callState(call, failures + 1, retriesLeft - 1, done));
           } else {
             done.accept(result);
           }

@@ -243,9 +243,11 @@ final class ShareClient {
   }
 
   Errors acknowledge(int broker, long first, long lastOffset, AcknowledgeType type) {
-    var response =
-        (ShareAcknowledgeResponseData)
-            cluster.awaitResult(startAcknowledging(broker, first, lastOffset, type));
+    return errorOf(startAcknowledging(broker, first, lastOffset, type));
+  }
+
+  Errors errorOf(ClusterDriver.Exchange acknowledgement) {
+    var response = (ShareAcknowledgeResponseData) cluster.awaitResult(acknowledgement);
     return Errors.forCode(
         response.errorCode() != 0
             ? response.errorCode()

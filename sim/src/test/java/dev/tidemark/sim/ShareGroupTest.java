@@ -126,18 +126,43 @@ class ShareGroupTest extends ShareGroupFixture {
   }
 
   @Test
-  void anInternalErrorOfTheShareCoordinatorDoesNotEndTheConsumer() throws IOException {
+  void anInternalErrorOfTheShareCoordinatorEndsNoLock() throws IOException {
     start(3, Map.of());
     ShareClient a = member("a");
-    produce(1);
-    assertThat(a.fetch(1)).containsExactly("0-0#1");
+    ShareClient b = member("b");
+    produce(2);
+    assertThat(a.fetch(1)).containsExactly("0-1#1");
     ExceptionTrap trap = ExceptionTrap.within("HostedOffsetsPartitions", PortCall.CLOCK);
     cluster.broker(2).machine().setTrap(trap, (shard, failure) -> {});
 
     Errors result = a.acknowledge(1, 0, 0, RELEASE);
 
     assertThat(trap.thrown()).isNotNull();
-    assertThat(result).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(b.until(() -> b.fetch(1), all -> !all.isEmpty())).containsExactly("0-0#2");
+    assertThat(result).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void repeatedInternalErrorsOfTheShareCoordinatorDoNotEndTheConsumer() throws IOException {
+    start(3, Map.of());
+    ShareClient a = member("a");
+    produce(1);
+    assertThat(a.fetch(1)).containsExactly("0-0#1");
+    ExceptionTrap trap = ExceptionTrap.within("HostedOffsetsPartitions", PortCall.CLOCK);
+
+    var release = a.startAcknowledging(1, 0, 0, RELEASE);
+    for (int attempt = 0; attempt < 4; attempt++) {
+      for (int id = 1; id <= 3; id++) { // each failure moves the coordinator
+        cluster.broker(id).machine().setTrap(trap, (shard, failure) -> {});
+      }
+      for (int ms = 0; ms < 3_000 && trap.thrown() == null; ms++) {
+        cluster.runForMs(1);
+      }
+      assertThat(trap.thrown()).as("attempt %d", attempt).isNotNull();
+      trap = trap.again();
+    }
+
+    assertThat(a.errorOf(release)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(a.until(() -> a.fetch(1), all -> !all.isEmpty()))
         .singleElement()
         .asString()
