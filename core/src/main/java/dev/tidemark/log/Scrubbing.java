@@ -4,6 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Reply;
+import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -64,7 +65,7 @@ public final class Scrubbing {
    */
   public boolean patch(
       RangeScan scan, Damage damage, byte[] batches, Background background, Runnable onSynced) {
-    if (!isCurrent(scan) || !fits(scan.rules, damage, ByteBuffer.wrap(batches))) {
+    if (!isCurrent(scan) || !fits(scan, damage, ByteBuffer.wrap(batches))) {
       return false;
     }
     String name = scan.segment.name();
@@ -102,10 +103,21 @@ public final class Scrubbing {
    * epochs and CRCs is enough, since batches with the same offset and leader epoch are identical on
    * all replicas (KIP-101).
    */
-  private static boolean fits(StoredBatchRules rules, Damage damage, ByteBuffer batches) {
+  private static boolean fits(RangeScan scan, Damage damage, ByteBuffer batches) {
     return batches.limit() > 0
         && batches.limit() == damage.bytes()
-        && rules.violationIn(batches, damage.startOffset(), damage.endOffset()) == null;
+        && scan.rules.violationIn(batches, damage.startOffset(), damage.endOffset()) == null
+        // Otherwise the next startup would take the segment for a shortened one.
+        && (damage.position() + damage.bytes() < scan.segment.size()
+            || endOffset(batches) == damage.endOffset());
+  }
+
+  private static long endOffset(ByteBuffer batches) {
+    BatchHeader batch = new BatchHeader().wrap(batches, 0);
+    for (long at = batch.sizeInBytes(); at < batches.limit(); at += batch.sizeInBytes()) {
+      batch = batch.wrap(batches, (int) at);
+    }
+    return batch.lastOffset() + 1;
   }
 
   /**
