@@ -75,7 +75,8 @@ final class StateWriter implements Persister {
       ReadShareGroupStateParameters request) {
     return CompletableFuture.completedFuture(
         new ReadShareGroupStateResult.Builder()
-            .setTopicsData(List.of(new TopicData<>(topicId, List.of(loaded))))
+            .setTopicsData(
+                List.of(new TopicData<>(topicId, List.of(StoredCounts.fromStored(loaded)))))
             .build());
   }
 
@@ -88,7 +89,7 @@ final class StateWriter implements Persister {
     latest = change;
     startOffset = change.startOffset();
     finishedCount = change.startOffset() + change.deliveryCompleteCount();
-    change.stateBatches().forEach(this::add);
+    change.stateBatches().forEach(batch -> add(StoredCounts.toStored(batch)));
     CompletableFuture<WriteShareGroupStateResult> future = new CompletableFuture<>();
     afterQueued.add(
         () ->
