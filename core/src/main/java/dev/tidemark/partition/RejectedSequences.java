@@ -108,13 +108,20 @@ final class RejectedSequences {
         || leader.log().producers().contains(header.producerId())) {
       return null;
     }
-    int rejectedSequence = lowestRejected(key(topic, partition), leader);
+    Rejection rejection =
+        lowest.computeIfPresent(
+            key(topic, partition), (same, old) -> isObsolete(old, leader) ? null : old);
+    int rejectedSequence = rejection == null ? Integer.MAX_VALUE : rejection.sequence;
     if (rejectedSequence < header.baseSequence()) {
+      // An earlier leader may have accepted the retry, and a promotion may have removed the
+      // producer since. This batch is then in order, and a sequence error can be fatal.
       return new AppendRejectedException(
-          Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+          rejection != null && leader.tookOverWithin(ageMs(rejection))
+              ? Errors.NOT_LEADER_OR_FOLLOWER
+              : Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "An earlier batch of this producer for "
               + leader.log().id()
-              + " was rejected and has not been retried yet.");
+              + " was rejected and has not been retried on this broker yet.");
     }
     // After a leader change, the producer's earlier batches may have gone to the old leader, so
     // this batch is rejected once. Its retry is accepted, since clients retry a batch only after
@@ -127,13 +134,6 @@ final class RejectedSequences {
               + " has changed and has no earlier batch of this producer; retry in sequence order.");
     }
     return null;
-  }
-
-  /** Returns {@link Integer#MAX_VALUE} if no batch awaits its retry. */
-  private int lowestRejected(Key key, PartitionLeader leader) {
-    Rejection rejection =
-        lowest.computeIfPresent(key, (same, old) -> isObsolete(old, leader) ? null : old);
-    return rejection == null ? Integer.MAX_VALUE : rejection.sequence;
   }
 
   /**

@@ -73,4 +73,20 @@ class RejectedSequencesTest {
     refused.onRejected("t", 0, plain, plain.position());
     assertThat(refused.size()).isZero();
   }
+
+  @Test
+  void aRejectionFromBeforeTheElectionCausesOnlyARetriableError() throws IOException {
+    ByteBuffer acceptedElsewhere = Batches.of(1, 0, 6, 1, "v");
+    refused.onRejected("t", 0, acceptedElsewhere, 0);
+    local.clock.advanceMs(50_000);
+    PartitionLeader leader = local.open(0, 3, List.of(1, 2));
+
+    ByteBuffer later = Batches.of(1, 0, 8, 1, "v");
+    assertThat(refused.checkOrder("t", 0, later, 0, leader).error())
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    local.clock.advanceMs(10_000);
+    refused.onRejected("t", 0, later, 0);
+
+    assertThat(refused.checkOrder("t", 0, later, 0, leader)).isNull();
+  }
 }
