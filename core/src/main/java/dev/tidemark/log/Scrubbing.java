@@ -29,7 +29,19 @@ public final class Scrubbing {
    * watermark, which may be unable to advance until damage above it is repaired.
    */
   public RangeScan plan(long startOffset, long endOffset, long highWatermark) {
-    long from = Math.max(startOffset, state.logStartOffset);
+    return planFrom(Math.max(startOffset, state.logStartOffset), endOffset, highWatermark);
+  }
+
+  /**
+   * Like {@link #plan}, including batches below the log start offset that are still stored. Damage
+   * on another replica may span that offset.
+   */
+  public RangeScan planStored(long startOffset, long endOffset, long highWatermark) {
+    long from = Math.max(startOffset, state.segments.first().baseOffset());
+    return planFrom(from, endOffset, highWatermark);
+  }
+
+  private RangeScan planFrom(long from, long endOffset, long highWatermark) {
     long committed = Math.min(highWatermark, state.logEndOffset);
     int index = Math.max(0, state.segments.floor(from));
     Segment segment = state.segments.get(index);
@@ -72,7 +84,7 @@ public final class Scrubbing {
     try {
       // Opening a missing file would create a new one, while the segment still appends to the
       // deleted file through its open handle.
-      if (!state.dir.exists(name)) {
+      if (!state.dir.exists(name) || shortensSegment(scan, damage, ByteBuffer.wrap(batches))) {
         return false;
       }
       try (LogFile file = state.dir.open(name, OpenMode.READ_WRITE)) {
@@ -106,10 +118,24 @@ public final class Scrubbing {
   private static boolean fits(RangeScan scan, Damage damage, ByteBuffer batches) {
     return batches.limit() > 0
         && batches.limit() == damage.bytes()
-        && scan.rules.violationIn(batches, damage.startOffset(), damage.endOffset()) == null
-        // Otherwise the next startup would take the segment for a shortened one.
-        && (damage.position() + damage.bytes() < scan.segment.size()
-            || endOffset(batches) == damage.endOffset());
+        && scan.rules.violationIn(batches, damage.startOffset(), damage.endOffset()) == null;
+  }
+
+  /** Whether the next startup would take the patched segment for one that has lost records. */
+  private boolean shortensSegment(RangeScan scan, Damage damage, ByteBuffer batches)
+      throws IOException {
+    return damage.position() + damage.bytes() >= scan.segment.size()
+        && endOffset(batches) < damage.endOffset()
+        && !mayEndInGap(scan.segment.baseOffset(), damage.endOffset());
+  }
+
+  /** A roll looks for a gap when it starts, and marks it. */
+  private boolean mayEndInGap(long baseOffset, long endOffset) throws IOException {
+    if (baseOffset < state.segments.active().baseOffset()) {
+      return state.dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, endOffset));
+    }
+    return endOffset == state.truncatedEndOffset
+        && (state.background == null || !state.background.isRolling());
   }
 
   private static long endOffset(ByteBuffer batches) {

@@ -8,6 +8,8 @@ import dev.tidemark.virtual.VirtualDisk;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that is compacted differently may have another batch of the damaged size. */
 class SegmentEndPatchTest {
@@ -19,8 +21,7 @@ class SegmentEndPatchTest {
     return bytes;
   }
 
-  @Test
-  void aPatchOfASegmentsLastBatchMustEndAtTheNextSegment() throws Exception {
+  private static PartitionLog logWith(long... offsets) throws Exception {
     LogId id = new LogId("events", 0, new Uuid(1, 1));
     PartitionLog log =
         PartitionLog.open(
@@ -29,15 +30,39 @@ class SegmentEndPatchTest {
             LogConfig.defaults(),
             LogOpenOptions.unknown(),
             new VirtualClock(1));
-    log.appendReplicated(ByteBuffer.wrap(stored(0)));
-    log.appendReplicated(ByteBuffer.wrap(stored(2)));
-    log.roll();
-    Scrubbing scrubbing = log.scrubbing();
-    RangeScan scan = scrubbing.plan(0, 3, 3);
-    int size = stored(0).length;
-    Damage damage = new Damage(scan.segment.name(), size, size, 1, 3, "checksum mismatch");
+    for (long offset : offsets) {
+      log.appendReplicated(ByteBuffer.wrap(stored(offset)));
+    }
+    return log;
+  }
 
-    assertThat(scrubbing.patch(scan, damage, stored(1), new HeldBackground(), () -> {})).isFalse();
-    assertThat(scrubbing.patch(scan, damage, stored(2), new HeldBackground(), () -> {})).isTrue();
+  /** Patches the second batch, which is the first segment's last. */
+  private static boolean patch(PartitionLog log, long endOffset, long patchOffset) {
+    RangeScan scan = log.scrubbing().plan(0, endOffset, endOffset);
+    int size = stored(0).length;
+    Damage damage = new Damage(scan.segment.name(), size, size, 1, endOffset, "checksum mismatch");
+    return log.scrubbing().patch(scan, damage, stored(patchOffset), new HeldBackground(), () -> {});
+  }
+
+  @Test
+  void aPatchOfASegmentsLastBatchMustEndAtTheNextSegment() throws Exception {
+    PartitionLog log = logWith(0, 2, 3);
+    log.truncateTo(3);
+    log.roll();
+
+    assertThat(patch(log, 3, 1)).isFalse();
+    assertThat(patch(log, 3, 2)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSegmentThatWasTruncatedIntoAGapIsPatched(boolean rolls) throws Exception {
+    PartitionLog log = logWith(0, 1, 5);
+    log.truncateTo(4);
+    if (rolls) {
+      log.roll();
+    }
+
+    assertThat(patch(log, 4, 1)).isTrue();
   }
 }
