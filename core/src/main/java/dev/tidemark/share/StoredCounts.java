@@ -9,7 +9,7 @@ import org.apache.kafka.server.share.persister.PersisterStateBatch;
  * Converts delivery counts to and from their stored form. Of two states of a record, the share
  * coordinator keeps the one with the higher count. A load in the same leader epoch fences no write
  * in flight, which may have a higher count than the load has read. So the stored count also ranks
- * the state, and such a write cannot undo an accept or a reject.
+ * the state, and such a write cannot undo an accept or a reject, or drop a dead letter.
  */
 final class StoredCounts {
   /** Above every delivery count limit. */
@@ -21,8 +21,9 @@ final class StoredCounts {
     int rank =
         switch (RecordState.forId(batch.deliveryState())) {
           case AVAILABLE, ACQUIRED -> 0;
-          case ARCHIVING -> 1;
-          case ACKNOWLEDGED, ARCHIVED -> 2;
+          case ACKNOWLEDGED -> 1;
+          case ARCHIVING -> 2;
+          case ARCHIVED -> 3;
         };
     return withCount(batch, rank * RANK_STEP + batch.deliveryCount());
   }
