@@ -47,9 +47,6 @@ final class LogState {
    */
   int truncations;
 
-  /** The log end offset after the latest truncation, which may lie in a gap; -1 before any. */
-  long truncatedEndOffset = -1;
-
   /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
   boolean changed = true;
 

@@ -29,19 +29,7 @@ public final class Scrubbing {
    * watermark, which may be unable to advance until damage above it is repaired.
    */
   public RangeScan plan(long startOffset, long endOffset, long highWatermark) {
-    return planFrom(Math.max(startOffset, state.logStartOffset), endOffset, highWatermark);
-  }
-
-  /**
-   * Like {@link #plan}, including batches below the log start offset that are still stored. Damage
-   * on another replica may span that offset.
-   */
-  public RangeScan planStored(long startOffset, long endOffset, long highWatermark) {
-    long from = Math.max(startOffset, state.segments.first().baseOffset());
-    return planFrom(from, endOffset, highWatermark);
-  }
-
-  private RangeScan planFrom(long from, long endOffset, long highWatermark) {
+    long from = Math.max(startOffset, state.logStartOffset);
     long committed = Math.min(highWatermark, state.logEndOffset);
     int index = Math.max(0, state.segments.floor(from));
     Segment segment = state.segments.get(index);
@@ -126,16 +114,7 @@ public final class Scrubbing {
       throws IOException {
     return damage.position() + damage.bytes() >= scan.segment.size()
         && endOffset(batches) < damage.endOffset()
-        && !mayEndInGap(scan.segment.baseOffset(), damage.endOffset());
-  }
-
-  /** A roll looks for a gap when it starts, and marks it. */
-  private boolean mayEndInGap(long baseOffset, long endOffset) throws IOException {
-    if (baseOffset < state.segments.active().baseOffset()) {
-      return state.dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, endOffset));
-    }
-    return endOffset == state.truncatedEndOffset
-        && (state.background == null || !state.background.isRolling());
+        && !state.dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, damage.endOffset()));
   }
 
   private static long endOffset(ByteBuffer batches) {

@@ -153,7 +153,6 @@ final class Truncation {
   private void setLogEndOffset(long offset) {
     state.logEndOffset = offset;
     state.truncations++;
-    state.truncatedEndOffset = offset;
     state.compactionProgress.onTruncated(offset);
     state.changed = true;
     state.logStartOffset = Math.min(state.logStartOffset, offset);

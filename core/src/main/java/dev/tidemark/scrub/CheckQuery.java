@@ -5,8 +5,7 @@ package dev.tidemark.scrub;
  *
  * @param endOffset exclusive; capped at the replica's log end offset
  * @param withBatches whether to return the valid batches too
- * @param isCommittedOnly whether {@code endOffset} is also capped at the high watermark. If not,
- *     {@code withBatches} includes stored batches below the log start offset
+ * @param isCommittedOnly whether {@code endOffset} is also capped at the high watermark
  */
 public record CheckQuery(
     String topic,

@@ -53,10 +53,7 @@ final class LocalChecks {
     long highWatermark = replica.highWatermark();
     long endOffset =
         query.isCommittedOnly() ? Math.min(query.endOffset(), highWatermark) : query.endOffset();
-    RangeScan scan =
-        query.withBatches() && !query.isCommittedOnly()
-            ? log.scrubbing().planStored(query.startOffset(), endOffset, highWatermark)
-            : log.scrubbing().plan(query.startOffset(), endOffset, highWatermark);
+    RangeScan scan = log.scrubbing().plan(query.startOffset(), endOffset, highWatermark);
     background.run(
         QUEUE,
         () -> scan.run(query.withBatches()),

@@ -44,24 +44,24 @@ class SegmentEndPatchTest {
     return log.scrubbing().patch(scan, damage, stored(patchOffset), new HeldBackground(), () -> {});
   }
 
-  @Test
-  void aPatchOfASegmentsLastBatchMustEndAtTheNextSegment() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPatchOfASegmentsLastBatchMustReachItsEndOffset(boolean rolls) throws Exception {
     PartitionLog log = logWith(0, 2, 3);
     log.truncateTo(3);
-    log.roll();
+    if (rolls) {
+      log.roll();
+    }
 
     assertThat(patch(log, 3, 1)).isFalse();
     assertThat(patch(log, 3, 2)).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aSegmentThatWasTruncatedIntoAGapIsPatched(boolean rolls) throws Exception {
+  @Test
+  void aSegmentBeforeAMarkedGapIsPatched() throws Exception {
     PartitionLog log = logWith(0, 1, 5);
     log.truncateTo(4);
-    if (rolls) {
-      log.roll();
-    }
+    log.roll();
 
     assertThat(patch(log, 4, 1)).isTrue();
   }

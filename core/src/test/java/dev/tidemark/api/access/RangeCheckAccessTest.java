@@ -19,10 +19,8 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
-import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
@@ -79,32 +77,5 @@ class RangeCheckAccessTest {
     assertThat(forReader.highWatermark()).isEqualTo(1);
     assertThat(forReader.batches()).isEqualTo(committed.batches());
     assertThat(forReader.checksum()).isEqualTo(committed.checksum());
-  }
-
-  @Test
-  void onlyABrokerGetsBatchesBelowTheLogStartOffset() throws IOException {
-    addClusterAcl(AclOperation.ALL, AclPermissionType.ALLOW);
-    client.create(TOPIC);
-    client.produce(TOPIC, 1);
-    byte[] deleted = check(Long.MAX_VALUE).batches();
-    client.produce(TOPIC, 1);
-    byte[] both = check(Long.MAX_VALUE).batches();
-    var deletion = new DeleteRecordsRequestData().setTimeoutMs(1_000);
-    deletion
-        .topics()
-        .add(
-            new DeleteRecordsRequestData.DeleteRecordsTopic()
-                .setName(TOPIC)
-                .setPartitions(
-                    List.of(new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(1))));
-    node.send(new DeleteRecordsRequest.Builder(deletion).build());
-    node.advanceMs(100);
-
-    RangeCheck forBroker = check(Long.MAX_VALUE);
-    addClusterAcl(AclOperation.CLUSTER_ACTION, AclPermissionType.DENY);
-
-    assertThat(forBroker.logStartOffset()).isEqualTo(1);
-    assertThat(forBroker.batches()).as("to patch damage across the log start").isEqualTo(both);
-    assertThat(check(Long.MAX_VALUE).batches()).hasSize(both.length - deleted.length);
   }
 }
