@@ -56,8 +56,6 @@ final class Mirror implements LeaderObserver {
   /** Each attempt takes a leader epoch. */
   private static final long TRUNCATION_RETRY_MS = 20_000;
 
-  private static final long UNKNOWN_HORIZON = Long.MAX_VALUE;
-
   enum State {
     UNROUTED,
     COMPARING,
@@ -98,7 +96,7 @@ final class Mirror implements LeaderObserver {
 
   private long sourceStartOffset;
   private long sourceHighWatermark = -1;
-  private long sourceHorizon = UNKNOWN_HORIZON;
+  private final SourceHorizon horizon = new SourceHorizon();
   private boolean hasRequestedEpoch;
 
   /** While verifying: where the log would end or restart, and what the source must have before. */
@@ -515,7 +513,7 @@ final class Mirror implements LeaderObserver {
     long endOffset = log.logEndOffset();
     ByteBuffer trusted = gaps.trusted(batches, endOffset);
     if (SourceBatches.areCompacted(trusted, endOffset)) {
-      sourceHorizon = UNKNOWN_HORIZON;
+      horizon.forget();
       compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);
     }
     if (trusted.hasRemaining()) {
@@ -540,7 +538,11 @@ final class Mirror implements LeaderObserver {
     wantedPoints.clear();
     // A point below what was copied in this source epoch is that of a new topic of the same name.
     long endOffset = log.logEndOffset();
-    return taken == null ? null : offset -> taken.accept(offset < endOffset ? -1 : offset);
+    return taken == null
+        ? null
+        : horizon
+            .onPointRequested()
+            .andThen(offset -> taken.accept(offset < endOffset ? -1 : offset));
   }
 
   boolean wantsQuery() {
@@ -551,17 +553,18 @@ final class Mirror implements LeaderObserver {
 
   void onSourceHighWatermark(long offset) {
     sourceHighWatermark = Math.max(sourceHighWatermark, offset);
-    // Only a read point will do: in a Fetch response, a new leader's high watermark may be too low.
-    if (sourceHorizon == UNKNOWN_HORIZON) {
-      sourceHorizon = sourceHighWatermark;
-    }
   }
 
   // --- the leader ---
 
   @Override
   public long sourceHorizon() {
-    return sourceHorizon;
+    return horizon.offset();
+  }
+
+  @Override
+  public void onFirstFetch() {
+    horizon.forget(); // as a deposed leader, the follower may have copied until now
   }
 
   @Override

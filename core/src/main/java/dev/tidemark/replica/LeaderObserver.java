@@ -20,6 +20,9 @@ public interface LeaderObserver {
   /** The role has ended, or continues in a new leader epoch. */
   void onLeadershipChanged(PartitionLeader partition);
 
+  /** A follower's log has matched the leader's for the first time in this leader epoch. */
+  default void onFirstFetch() {}
+
   /** A follower needs a Fetch response for the partition, even if nothing has changed. */
   default void onResponseRequested(int followerId) {}
 

@@ -62,6 +62,13 @@ final class LeaderObservers implements LeaderObserver {
   }
 
   @Override
+  public void onFirstFetch() {
+    for (LeaderObserver observer : all) {
+      observer.onFirstFetch();
+    }
+  }
+
+  @Override
   public void onResponseRequested(int followerId) {
     for (LeaderObserver observer : all) {
       observer.onResponseRequested(followerId);

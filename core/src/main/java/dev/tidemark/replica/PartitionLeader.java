@@ -517,6 +517,9 @@ public final class PartitionLeader extends PartitionReplica {
     long end = log().logEndOffset();
     context().contacts().recordFetch(fetch.replicaId(), log().id(), nowMs);
     long startBefore = follower.logStartOffset();
+    if (!follower.hasFetched()) {
+      observers.onFirstFetch();
+    }
     follower.onFetch(fetch, end, nowMs);
     logStart.onFetch(fetch, nowMs);
     isrState.maybeExpand(follower, highWatermark(), epochStartOffset, end, nowMs);

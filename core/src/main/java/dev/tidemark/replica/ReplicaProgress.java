@@ -96,6 +96,10 @@ final class ReplicaProgress {
     return lastFetchedEpoch;
   }
 
+  boolean hasFetched() {
+    return lastFetchMs != NEVER;
+  }
+
   /** Whether the follower is in the committed or the proposed ISR. */
   boolean isInMaximalIsr() {
     return inMaximalIsr;

@@ -7,27 +7,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.metadata.LinkConfig;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The source's cleaner may be ahead of everything that a mirror has. */
 class MirrorComparisonTest {
   private static final String T = "t";
+  private static final int CONTROLLER = 4;
 
   private long timestampMs = 1_700_000_000_000L;
+  private ClusterDriver source;
+  private ClusterDriver mirror;
 
-  @Test
-  void copiesFromBeforeAndAfterTheSourcesCompactionAreNoDifference() throws IOException {
+  @BeforeEach
+  void start() throws IOException {
     var both =
         new LinkedClusters(
             Map.of("tidemark.replica.compare.interval.ms", "5000", "replica.fetch.max.bytes", "1"));
-    ClusterDriver source = both.source;
-    ClusterDriver mirror = both.mirror;
+    source = both.source;
+    mirror = both.mirror;
     source.create(
         T,
         ALL,
@@ -39,6 +44,10 @@ class MirrorComparisonTest {
         "0.01");
     both.createMirror(T, "cleanup.policy", "compact");
     mirror.runForMs(3_000);
+  }
+
+  @Test
+  void copiesFromBeforeAndAfterTheSourcesCompactionAreNoDifference() throws IOException {
     mirror.cut(1, 2);
     put(source, "replaced", "kept");
     mirror.await(() -> mirror.endOffset(3, T) == 2);
@@ -66,6 +75,38 @@ class MirrorComparisonTest {
     assertThat(mirror.isr(T)).contains(3);
     assertThat(mirror.broker(2).insight().differences()).isEmpty();
     assertThat(LinkedClusters.lostTails(mirror, 3, T)).isEmpty();
+  }
+
+  @Test
+  void aDeposedLeaderThatCopiesAfterItsSuccessorHasNoDifference() throws IOException {
+    List.of(2, 3, CONTROLLER).forEach(id -> mirror.cut(1, id));
+    cutFromSource(1);
+    mirror.await(() -> mirror.leads(2, T));
+    put(source, "replaced", "kept");
+    mirror.await(() -> mirror.highWatermark(2, T) == 2);
+    mirror.runForMs(3_000);
+    cutFromSource(2);
+    put(source, "replaced");
+    timestampMs += 100_000;
+    put(source, "roll");
+    source.runForMs(25_000);
+    for (int id : ALL) {
+      source.cluster().network.healOneWay(source.broker(id).host(), mirror.broker(1).host());
+      source.cluster().network.healOneWay(mirror.broker(1).host(), source.broker(id).host());
+    }
+    mirror.await(() -> mirror.endOffset(1, T) >= 2);
+
+    mirror.heal();
+    cutFromSource(2);
+    mirror.await(() -> mirror.isr(T).contains(1));
+    mirror.runForMs(10_000);
+
+    assertThat(mirror.broker(2).insight().differences()).isEmpty();
+  }
+
+  private void cutFromSource(int broker) {
+    ALL.forEach(
+        id -> source.cluster().network.cut(source.broker(id).host(), mirror.broker(broker).host()));
   }
 
   private void put(ClusterDriver cluster, String... keys) {
