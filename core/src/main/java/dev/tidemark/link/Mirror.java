@@ -87,6 +87,7 @@ final class Mirror implements LeaderObserver {
   private @Nullable SourceBroker broker;
   private EpochComparison comparison;
   private final CopiedGaps gaps = new CopiedGaps();
+  private final MissedMarkers missedMarkers;
 
   /** The source's epoch and high watermark when compacted batches were last copied. */
   private @Nullable EpochEnd compactedBelow;
@@ -120,6 +121,7 @@ final class Mirror implements LeaderObserver {
     this.source = source;
     this.startMs = nowMs();
     this.sourceEpoch = log.latestEpoch();
+    this.missedMarkers = new MissedMarkers(log);
     this.comparison = new EpochComparison(log, -1);
   }
 
@@ -512,6 +514,13 @@ final class Mirror implements LeaderObserver {
     }
     long endOffset = log.logEndOffset();
     ByteBuffer trusted = gaps.trusted(batches, endOffset);
+    long unendedOffset = missedMarkers.findIn(trusted);
+    if (unendedOffset >= 0) {
+      diverge(
+          "The source no longer has the marker of the transaction in %s from offset %d, which may have been aborted. Compaction removes markers after delete.retention.ms."
+              .formatted(partition, unendedOffset));
+      return;
+    }
     if (SourceBatches.areCompacted(trusted, endOffset)) {
       horizon.forget();
       compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);

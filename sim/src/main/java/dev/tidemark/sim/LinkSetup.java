@@ -248,7 +248,7 @@ final class LinkSetup {
             () ->
                 site.equals(promoted)
                     ? isPromoted(site, partition)
-                    : site.hasCopied(requireNonNull(originals.get(site)), partition))) {
+                    : isComplete(site, partition))) {
           return;
         }
       }
@@ -258,6 +258,12 @@ final class LinkSetup {
     int passes = copy.passes();
     boolean unused =
         end.await(() -> "a copy of group offsets: " + copy, () -> copy.passes() > passes);
+  }
+
+  private boolean isComplete(LinkedSite mirror, int partition) {
+    LinkedSite source = requireNonNull(originals.get(mirror));
+    return mirror.hasCopied(source, partition)
+        || mirror.hasStoppedAtMissedMarker(source, partition);
   }
 
   private boolean isPromoted(LinkedSite site, int partition) {

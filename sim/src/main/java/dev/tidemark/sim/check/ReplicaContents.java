@@ -185,7 +185,7 @@ final class ReplicaContents {
    * Checks that the LSO is the first offset of the oldest transaction for which the replica has
    * records but no marker, or the log start offset if that is higher.
    */
-  void checkStableOffset(long highWatermark) {
+  void checkStableOffset(long highWatermark, boolean isMirror) {
     long actual = log.lastStableOffset(highWatermark);
     long expected = Math.max(log.logStartOffset(), model.lastStableOffset(highWatermark));
     boolean holds =
@@ -194,6 +194,8 @@ final class ReplicaContents {
                 && actual <= highWatermark
                 && model.spans().stream()
                     .filter(span -> span.firstOffset < actual && span.markerOffset >= highWatermark)
+                    // The model learns of a mirror's missed marker only when that offset commits.
+                    .filter(span -> !(isMirror && lacksExpiredMarker(span)))
                     .allMatch(span -> mayPass(span, actual, highWatermark)));
     if (!holds) {
       violations.add(
@@ -201,6 +203,18 @@ final class ReplicaContents {
           "%s has the LSO %d instead of %d, at the high watermark %d"
               .formatted(name(), actual, expected, highWatermark));
     }
+  }
+
+  /** Whether the log has passed the offset of a marker that compaction may remove, without it. */
+  boolean lacksExpiredMarker(TransactionSpan span) {
+    long offset = span.markerOffset;
+    if (offset >= log.logEndOffset()
+        || model.between(offset, offset + 1).stream().noneMatch(model::hasExpired)) {
+      return false;
+    }
+    List<RecordBatch> own = new ArrayList<>();
+    reader().read(offset, offset + 1, own::add);
+    return own.stream().noneMatch(batch -> batch.isControlBatch() && hasRecords(batch));
   }
 
   /**

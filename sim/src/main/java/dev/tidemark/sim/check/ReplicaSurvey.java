@@ -40,6 +40,17 @@ public final class ReplicaSurvey {
         .filter(one -> one.model.id.topic().equals(topic) && one.model.id.partition() == partition);
   }
 
+  /** Whether a replica has compacted away the marker of the transaction that has this offset. */
+  public boolean hasPurgedMarker(String topic, int partition, long offset) {
+    return replicas(topic, partition)
+        .anyMatch(
+            one ->
+                one.model.committed.between(offset, offset + 1).stream()
+                    .anyMatch(
+                        batch ->
+                            batch.span != null && one.contents.lacksExpiredMarker(batch.span)));
+  }
+
   /** Partitions with too few in-sync or eligible replicas, in which two logs have diverged. */
   public List<LogId> offlineAndDiverged() {
     return metadata.withoutEnoughEligibleReplicas().stream().filter(this::hasDiverged).toList();

@@ -97,7 +97,7 @@ final class ReplicaTracker {
     if (serves() && (end != endOffset || replica.highWatermark() != checkedHighWatermark)) {
       checkedHighWatermark = replica.highWatermark();
       if (!model.isUnpredictable()) {
-        contents.checkStableOffset(checkedHighWatermark);
+        contents.checkStableOffset(checkedHighWatermark, model.mirror != null);
       }
     }
     if (model.mirror != null && currentLeader != null && log.latestEpoch() >= leaderEpoch) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorStatus;
+import dev.tidemark.log.ProducerEntry;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
@@ -123,6 +124,24 @@ public final class LinkedSite {
         && (Math.max(own.log().logStartOffset(), original.log().logStartOffset()) == endOffset
             || own.log().epochForOffset(endOffset - 1)
                 == original.log().epochForOffset(endOffset - 1));
+  }
+
+  /** Whether this mirror has stopped within a transaction whose marker the source has removed. */
+  public boolean hasStoppedAtMissedMarker(LinkedSite source, int partition) {
+    PartitionLeader own = leader(partition);
+    MirrorStatus status = status(partition);
+    return own != null
+        && status != null
+        && status.hasStopped()
+        && own.log().producers().entries().stream()
+            .map(ProducerEntry::currentTxnFirstOffset)
+            .anyMatch(
+                offset ->
+                    offset >= 0
+                        && source
+                            .checks
+                            .survey()
+                            .hasPurgedMarker(client.topic(), partition, offset));
   }
 
   public int partitions() {
