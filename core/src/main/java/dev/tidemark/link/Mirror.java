@@ -547,11 +547,11 @@ final class Mirror implements LeaderObserver {
     wantedPoints.clear();
     // A point below what was copied in this source epoch is that of a new topic of the same name.
     long endOffset = log.logEndOffset();
-    return taken == null
-        ? null
-        : horizon
-            .onPointRequested()
-            .andThen(offset -> taken.accept(offset < endOffset ? -1 : offset));
+    if (taken == null) {
+      return null;
+    }
+    LongConsumer all = horizon.onPointRequested().andThen(taken);
+    return offset -> all.accept(offset < endOffset ? -1 : offset);
   }
 
   boolean wantsQuery() {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.link.MirrorProblem;
 import dev.tidemark.metadata.LinkConfig;
 import java.io.IOException;
+import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** A mirror pauses within a transaction, which its source then aborts and compacts. */
+/** A compacted mirror has the start of a transaction whose marker its source no longer has. */
 class MirrorMissedMarkerTest {
   private static final String T = "t";
 
@@ -31,38 +32,54 @@ class MirrorMissedMarkerTest {
   private InitProducerIdResponseData producer;
   private long timestampMs = 1_700_000_000_000L;
 
-  private void pauseWhileTheSourceCompacts(int deleteRetentionMs) throws IOException {
+  private void startWithOpenTransaction(int deleteRetentionMs, List<Integer> replicas)
+      throws IOException {
     both = new LinkedClusters();
     source = both.source;
     mirror = both.mirror;
     String[] configs =
         ("cleanup.policy compact segment.ms 60000 min.cleanable.dirty.ratio 0.01"
-                + " delete.retention.ms "
+                + " min.insync.replicas 1 unclean.leader.election.enable true delete.retention.ms "
                 + deleteRetentionMs)
             .split(" ");
-    source.create(T, ALL, configs);
+    source.create(T, replicas, configs);
     source.create(Topic.TRANSACTION_STATE_TOPIC_NAME, ALL);
     both.createMirror(T, configs);
     source.runForMs(2_000);
     producer = EmptyTransactions.initProducer(source);
-    produceInTransaction("aborted");
-    both.awaitEqual(T);
+    produceInTransaction("first");
+    mirror.await(() -> ALL.stream().allMatch(id -> mirror.highWatermark(id, T) == 1));
+  }
+
+  private void pauseWhileTheSourceCompacts(int deleteRetentionMs) throws IOException {
+    startWithOpenTransaction(deleteRetentionMs, ALL);
     setLink(mirror, LinkConfig.RATE, "0");
     source.runForMs(2_000);
-
     endTransaction(false);
+    commitInNewEpoch();
+    compact(source);
+    assertThat(records(source, 1, T)).doesNotContain("0:first");
+    setLink(mirror, LinkConfig.RATE, null);
+  }
+
+  private void commitInNewEpoch() {
     producer = EmptyTransactions.initProducer(source);
     produceInTransaction("committed");
     endTransaction(true);
+  }
+
+  private void compact(ClusterDriver cluster) {
     for (int pass = 0; pass < 4; pass++) {
       timestampMs += 100_000;
-      assertThat(
-              source.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, record("roll"))))
-          .isEqualTo(Errors.NONE);
-      source.runForMs(25_000);
+      put(cluster, "roll");
+      cluster.runForMs(25_000);
     }
-    assertThat(records(source, 1, T)).doesNotContain("0:aborted");
-    setLink(mirror, LinkConfig.RATE, null);
+  }
+
+  private void put(ClusterDriver cluster, String text) {
+    var batch = MemoryRecords.withRecords(Compression.NONE, record(text));
+    assertThat(cluster.produceAll(awaitLeader(cluster, T).brokerId(), T, batch))
+        .isEqualTo(Errors.NONE);
   }
 
   private SimpleRecord record(String text) {
@@ -74,11 +91,13 @@ class MirrorMissedMarkerTest {
     var batch =
         MemoryRecords.withTransactionalRecords(
             Compression.NONE, producer.producerId(), producer.producerEpoch(), 0, record(text));
-    call(ClusterDriver.produceRequest(T, -1, 5_000, batch).setTransactionalId("id"), 9);
+    var request = ClusterDriver.produceRequest(T, -1, 5_000, batch).setTransactionalId("id");
+    call(awaitLeader(source, T).brokerId(), request, 9);
   }
 
   private void endTransaction(boolean commits) {
     call(
+        1,
         new EndTxnRequestData()
             .setTransactionalId("id")
             .setProducerId(producer.producerId())
@@ -88,9 +107,9 @@ class MirrorMissedMarkerTest {
     source.runForMs(1_000);
   }
 
-  private void call(ApiMessage request, int version) {
+  private void call(int broker, ApiMessage request, int version) {
     source.awaitResult(
-        source.send(1, ApiKeys.forId(request.apiKey()), (short) version, request, any -> any));
+        source.send(broker, ApiKeys.forId(request.apiKey()), (short) version, request, any -> any));
   }
 
   @Test
@@ -112,5 +131,43 @@ class MirrorMissedMarkerTest {
     mirror.await(() -> awaitLeader(mirror, T).lastStableOffset() == source.endOffset(1, T));
 
     assertThat(records(mirror, 1, T)).contains("1:ABORT", "2:committed");
+  }
+
+  @Test
+  void anOldSourceStopsIfThePromotionsAbortMarkerIsGone() throws IOException {
+    startWithOpenTransaction(1_000, ALL);
+    ALL.forEach(id -> source.broker(id).kill());
+    LinkedClusters.setState(mirror, T, "writable");
+    compact(mirror);
+    assertThat(records(mirror, 1, T)).doesNotContain("0:first", "1:ABORT");
+    ALL.forEach(id -> source.broker(id).start());
+    source.runForMs(3_000);
+
+    both.reverse(T);
+    source.runForMs(10_000);
+
+    var leader = awaitLeader(source, T);
+    assertThat(leader.lastStableOffset()).isZero();
+    assertThat(source.broker(leader.brokerId()).insight().mirror(T, 0).hasStopped()).isTrue();
+  }
+
+  @Test
+  void theMirrorFollowsASourceThatLostTheMarkerInAnUncleanElection() throws IOException {
+    startWithOpenTransaction(600_000, List.of(2, 3));
+    put(source, "other");
+    source.broker(3).kill();
+    source.await(() -> source.isr(T).size() == 1);
+    endTransaction(true);
+    mirror.await(() -> mirror.highWatermark(1, T) == 3);
+    source.broker(2).kill();
+    source.broker(3).start();
+    source.await(() -> source.state(T).leader == 3);
+    source.broker(2).start();
+    source.runForMs(20_000);
+
+    commitInNewEpoch();
+    mirror.runForMs(5_000);
+
+    assertThat(records(mirror, 1, T)).contains("2:committed").isEqualTo(records(source, 3, T));
   }
 }
