@@ -116,7 +116,7 @@ final class RejectedSequences {
       // An earlier leader may have accepted the retry, and a promotion may have removed the
       // producer since. This batch is then in order, and a sequence error can be fatal.
       return new AppendRejectedException(
-          rejection != null && leader.tookOverWithin(ageMs(rejection))
+          rejection != null && leader.link().isPromoted() && leader.tookOverWithin(ageMs(rejection))
               ? Errors.NOT_LEADER_OR_FOLLOWER
               : Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "An earlier batch of this producer for "

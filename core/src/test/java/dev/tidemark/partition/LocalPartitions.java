@@ -38,6 +38,10 @@ public final class LocalPartitions {
 
   /** The other replicas are out of sync. */
   PartitionLeader open(int partition, int leaderEpoch, List<Integer> replicas) throws IOException {
+    return open(partition, new CommittedPartition(1, leaderEpoch, 0, replicas, List.of(1)));
+  }
+
+  PartitionLeader open(int partition, CommittedPartition state) throws IOException {
     LogId id = new LogId("events", partition, TOPIC);
     PartitionLog log =
         PartitionLog.open(
@@ -52,7 +56,7 @@ public final class LocalPartitions {
             0,
             SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock),
             RoleListener.NONE);
-    opened.apply(new CommittedPartition(1, leaderEpoch, 0, replicas, List.of(1)), 1);
+    opened.apply(state, 1);
     partitions.host(opened);
     return Objects.requireNonNull(opened.leader());
   }

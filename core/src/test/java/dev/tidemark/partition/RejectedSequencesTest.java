@@ -3,6 +3,8 @@ package dev.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
+import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,11 +77,16 @@ class RejectedSequencesTest {
   }
 
   @Test
-  void aRejectionFromBeforeTheElectionCausesOnlyARetriableError() throws IOException {
+  void aRejectionFromBeforeAPromotionCausesOnlyARetriableError() throws IOException {
     ByteBuffer acceptedElsewhere = Batches.of(1, 0, 6, 1, "v");
     refused.onRejected("t", 0, acceptedElsewhere, 0);
     local.clock.advanceMs(50_000);
-    PartitionLeader leader = local.open(0, 3, List.of(1, 2));
+    var promoted = new TopicLink("link", TopicLink.State.WRITABLE, List.of(), 3);
+    PartitionLeader leader =
+        local.open(
+            0,
+            new CommittedPartition(
+                1, 3, 0, List.of(1, 2), List.of(1), List.of(), 2, null, promoted));
 
     ByteBuffer later = Batches.of(1, 0, 8, 1, "v");
     assertThat(refused.checkOrder("t", 0, later, 0, leader).error())
