@@ -7,7 +7,9 @@ import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ final class FaultContext {
   final String topic;
 
   final int partitions;
+
+  /** The partition directories whose topic id a fault has damaged, as host and path. */
+  final Set<String> damagedTopicIds = new HashSet<>();
 
   private String controllerHost = "";
 

@@ -4,6 +4,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionFiles;
 import dev.tidemark.logdir.CleanerCheckpoint;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.node.NodeInsight;
@@ -84,6 +85,9 @@ final class FileDamage {
   /** A journal holds records of all replicas that sync, so each needs a peer that has them too. */
   private boolean mayLoseJournal;
 
+  /** The directory names of the node's replicas that may be lost. */
+  private List<String> withPeerInIsr = List.of();
+
   FileDamage(
       FaultContext context,
       CommittedState committed,
@@ -159,6 +163,12 @@ final class FileDamage {
     mayLoseJournal =
         replicas().stream()
             .allMatch(one -> !one.log().config().syncBeforeAck() || hasPeerInIsr(one.log().id()));
+    withPeerInIsr =
+        replicas().stream()
+            .map(one -> one.log().id())
+            .filter(this::hasPeerInIsr)
+            .map(LogId::dirName)
+            .toList();
     Runnable damage = () -> damage(replica);
     ProcessFaults processes = new ProcessFaults(context, this::awaitRepair);
     switch (moment) {
@@ -262,6 +272,10 @@ final class FileDamage {
         .filter(shared::contains)
         .forEach(one -> filesByKind.put(one, List.of(one)));
     filesByKind.remove(".log");
+    List<String> lostWithCheckpoint = lostWithCheckpoint(logDir);
+    if (!withPeerInIsr.containsAll(lostWithCheckpoint)) {
+      filesByKind.remove(LogDirCheckpoint.FILE);
+    }
     if (mayLoseJournal) {
       logDir.list().stream()
           .filter(JournalReplay::isJournalFile)
@@ -275,17 +289,37 @@ final class FileDamage {
     boolean isJournal = JournalReplay.isJournalFile(file);
     if (isJournal) {
       logDir.list().forEach(node::notifyDamage);
+    } else if (file.equals(LogDirCheckpoint.FILE)) {
+      lostWithCheckpoint.forEach(node::notifyDamage);
     }
     Directory parent = isJournal || shared.contains(file) ? logDir : dir;
     // A changed topic id would make this another topic's directory, which only an operator may move
     // away.
     boolean mayChange = !file.equals("partition.metadata");
+    if (!mayChange) {
+      context.damagedTopicIds.add(node.host() + dir.path());
+    }
     apply(
         name,
         parent,
         file,
         operation == Operation.CHANGE && !mayChange ? Operation.SHORTEN : operation,
         (int) parent.size(file));
+  }
+
+  /**
+   * The replicas whose topic id only the checkpoint has. A log that opens from the checkpoint does
+   * not notice an earlier fault's damage to its own copy.
+   */
+  private List<String> lostWithCheckpoint(Directory logDir) throws IOException {
+    List<String> lost = new ArrayList<>();
+    for (String name : moment == Moment.POWER_LOSS ? logDir.list() : List.<String>of()) {
+      if (context.damagedTopicIds.contains(node.host() + logDir.path() + "/" + name)
+          && PartitionFiles.hasRecordsWithoutTopicId(logDir.directory(name))) {
+        lost.add(name);
+      }
+    }
+    return lost;
   }
 
   /** Damages a file somewhere in its first {@code bytes}. */
