@@ -19,8 +19,6 @@ import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -53,9 +51,6 @@ import org.slf4j.LoggerFactory;
 final class Mirror implements LeaderObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
 
-  /** Each attempt takes a leader epoch. */
-  private static final long TRUNCATION_RETRY_MS = 20_000;
-
   enum State {
     UNROUTED,
     COMPARING,
@@ -86,18 +81,14 @@ final class Mirror implements LeaderObserver {
   private @Nullable MirrorProblem problem;
   private @Nullable SourceBroker broker;
   private EpochComparison comparison;
-  private final CopiedGaps gaps = new CopiedGaps();
-  private final MissedMarkers missedMarkers;
-
-  /** The source's epoch and high watermark when compacted batches were last copied. */
-  private @Nullable EpochEnd compactedBelow;
+  private final MirrorAppender appender;
+  private final SourceReadPoints points = new SourceReadPoints();
 
   /** The highest source epoch seen. A deposed leader may still answer in a lower one. */
   private int sourceEpoch;
 
   private long sourceStartOffset;
   private long sourceHighWatermark = -1;
-  private final SourceHorizon horizon = new SourceHorizon();
   private boolean hasRequestedEpoch;
 
   /** While verifying: where the log would end or restart, and what the source must have before. */
@@ -105,12 +96,6 @@ final class Mirror implements LeaderObserver {
 
   private boolean mustRestart;
   private @Nullable BatchHeader lastKeptBatch;
-
-  /** The log end offset before the last append. */
-  private long previousEndOffset;
-
-  /** The newest requests for a read point, with and without a confirmation round. */
-  private final Map<Boolean, LongConsumer> wantedPoints = new TreeMap<>();
 
   Mirror(HostedReplica replica, PartitionLeader leader, SourceCluster source) {
     this.replica = replica;
@@ -121,7 +106,7 @@ final class Mirror implements LeaderObserver {
     this.source = source;
     this.startMs = nowMs();
     this.sourceEpoch = log.latestEpoch();
-    this.missedMarkers = new MissedMarkers(log);
+    this.appender = new MirrorAppender(leader, partition, points::forgetHorizon);
     this.comparison = new EpochComparison(log, -1);
   }
 
@@ -166,7 +151,7 @@ final class Mirror implements LeaderObserver {
     }
     state = next;
     transitions++;
-    gaps.reset();
+    appender.reset();
     if (broker != null && (next == State.UNROUTED || isOver())) {
       broker.remove(this);
       broker = null;
@@ -215,6 +200,7 @@ final class Mirror implements LeaderObserver {
     broker = named;
     named.add(this);
     sourceStartOffset = 0;
+    EpochEnd compactedBelow = appender.compactedBelow();
     comparison = new EpochComparison(log, compactedBelow == null ? -1 : compactedBelow.epoch());
     transitionTo(State.COMPARING);
     verifyIfCompared();
@@ -251,9 +237,17 @@ final class Mirror implements LeaderObserver {
   }
 
   private void diverge(String cause) {
-    problem = MirrorProblem.diverged(cause);
-    transitionTo(State.DIVERGED);
-    LOG.error("[Partition {}] The mirror has stopped. {}", log.id(), problem.message());
+    stopIf(MirrorProblem.diverged(cause));
+  }
+
+  private void stopIf(@Nullable MirrorProblem cause) {
+    if (cause != null && cause.kind() == MirrorProblem.Kind.DIVERGED) {
+      problem = cause;
+      transitionTo(State.DIVERGED);
+      LOG.error("[Partition {}] The mirror has stopped. {}", log.id(), cause.message());
+    } else if (cause != null) {
+      fail(cause);
+    }
   }
 
   private boolean failsWith(Errors error) {
@@ -274,6 +268,7 @@ final class Mirror implements LeaderObserver {
       return;
     }
     int asked = comparison.nextEpoch();
+    EpochEnd compactedBelow = appender.compactedBelow();
     if (end.epoch() < 0 || end.epoch() > asked || end.endOffsetExclusive() < 0) {
       diverge("The source does not know leader epoch %d of %s.".formatted(asked, partition));
     } else if (asked == sourceEpoch && end.endOffsetExclusive() < comparison.endOffset()) {
@@ -366,16 +361,12 @@ final class Mirror implements LeaderObserver {
     if (leader.isDraining() || log.failure() != null) {
       return false;
     }
-    // Followers that get no more than two responses behind stay in the ISR.
-    return state == State.VERIFYING
-        || (state == State.COPYING
-            && !log.isRolling()
-            && leader.highWatermark() >= previousEndOffset);
+    return state == State.VERIFYING || (state == State.COPYING && appender.isReady());
   }
 
   long fetchOffset() {
     if (state == State.COPYING) {
-      return gaps.fetchOffset(log.logEndOffset());
+      return appender.fetchOffset();
     }
     if (mustRestart) {
       return sourceStartOffset;
@@ -421,47 +412,13 @@ final class Mirror implements LeaderObserver {
           "The source has another batch at offset %d of %s."
               .formatted(keptEndOffset - 1, partition));
     } else if (keptEndOffset < log.logEndOffset()) {
-      truncate();
+      stopIf(MirrorTruncation.tryTruncate(replica, leader, keptEndOffset, source.context()));
     } else if (mustRestart) {
       restart();
     } else {
       problem = null;
       source.context().truncations().remove(log.id());
       transitionTo(State.COPYING);
-    }
-  }
-
-  private void truncate() {
-    long nowMs = nowMs();
-    MirrorTruncation.Attempt last = source.context().truncations().get(log.id());
-    if (hasCompactedBeyond(keptEndOffset)) {
-      diverge(
-          "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced. Save them with 'tidemark consume' if you need them."
-              .formatted(partition, keptEndOffset));
-    } else if (last != null && last.hasFailed(log) && nowMs - last.atMs() < TRUNCATION_RETRY_MS) {
-      fail(
-          new MirrorProblem(
-              MirrorProblem.Kind.CANNOT_TRUNCATE,
-              "The source has lost %s from offset %d on, but broker %d could not keep those records as a lost tail. See its log, and free disk space if it has none."
-                  .formatted(partition, keptEndOffset, leader.brokerId())));
-    } else {
-      Probe.MIRROR_TRUNCATES.reached();
-      source
-          .context()
-          .truncations()
-          .put(
-              log.id(),
-              new MirrorTruncation.Attempt(log, log.logEndOffset(), log.latestEpoch(), nowMs));
-      MirrorTruncation.truncate(replica, keptEndOffset, source.context().epochs());
-    }
-  }
-
-  private boolean hasCompactedBeyond(long offset) {
-    try {
-      return offset < log.compaction().horizon();
-    } catch (IOException e) {
-      log.failureLog().warn("Reading the compaction horizon", e);
-      return log.config().compact();
     }
   }
 
@@ -483,7 +440,7 @@ final class Mirror implements LeaderObserver {
         return;
       }
       if (first != null) {
-        append(requireNonNull(records));
+        stopIf(appender.append(requireNonNull(records), sourceEpoch, sourceHighWatermark));
       }
       long startOffset = Math.min(sourceStartOffset, leader.highWatermark());
       if (state == State.COPYING && startOffset > log.logStartOffset()) {
@@ -502,62 +459,22 @@ final class Mirror implements LeaderObserver {
     }
   }
 
-  private void append(ByteBuffer records) throws AppendRejectedException, IOException {
-    ByteBuffer batches = SourceBatches.within(records, log.latestEpoch(), sourceEpoch);
-    if (batches == null || gaps.isRefutedBy(requireNonNull(SourceBatches.first(records)))) {
-      fail(
-          new MirrorProblem(
-              MirrorProblem.Kind.SOURCE_UNAVAILABLE,
-              "The source sent batches of %s after offset %d whose offsets or leader epochs are out of order. If that lasts, its log is damaged."
-                  .formatted(partition, log.logEndOffset() - 1)));
-      return;
-    }
-    long endOffset = log.logEndOffset();
-    ByteBuffer trusted = gaps.trusted(batches, endOffset);
-    long unendedOffset = missedMarkers.findIn(trusted);
-    if (unendedOffset >= 0) {
-      diverge(
-          "The source no longer has the marker of the transaction in %s from offset %d, which may have been aborted. Compaction removes markers after delete.retention.ms."
-              .formatted(partition, unendedOffset));
-      return;
-    }
-    if (SourceBatches.areCompacted(trusted, endOffset)) {
-      horizon.forget();
-      compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);
-    }
-    if (trusted.hasRemaining()) {
-      leader.appendMirrored(trusted);
-      previousEndOffset = endOffset;
-    }
-  }
-
   // --- read points ---
 
   void requestPoint(boolean round, LongConsumer done) {
-    wantedPoints.put(round, done);
+    points.request(round, done);
     wakeBroker();
   }
 
   /** The request for a read point, if one should be sent now. */
   @Nullable LongConsumer takeWantedPoint() {
-    if (state != State.COPYING) {
-      return null;
-    }
-    LongConsumer taken = wantedPoints.values().stream().reduce(LongConsumer::andThen).orElse(null);
-    wantedPoints.clear();
-    // A point below what was copied in this source epoch is that of a new topic of the same name.
-    long endOffset = log.logEndOffset();
-    if (taken == null) {
-      return null;
-    }
-    LongConsumer all = horizon.onPointRequested().andThen(taken);
-    return offset -> all.accept(offset < endOffset ? -1 : offset);
+    return state == State.COPYING ? points.take(log.logEndOffset()) : null;
   }
 
   boolean wantsQuery() {
     return state == State.COMPARING
         || state == State.LISTING
-        || (state == State.COPYING && !wantedPoints.isEmpty());
+        || (state == State.COPYING && points.areWanted());
   }
 
   void onSourceHighWatermark(long offset) {
@@ -568,17 +485,17 @@ final class Mirror implements LeaderObserver {
 
   @Override
   public long sourceHorizon() {
-    return horizon.offset();
+    return points.horizon();
   }
 
   @Override
   public void onFirstFetch() {
-    horizon.forget(); // as a deposed leader, the follower may have copied until now
+    points.forgetHorizon(); // as a deposed leader, the follower may have copied until now
   }
 
   @Override
   public void onLogEnd(PartitionLeader changed) {
-    // Only this class appends.
+    // Only this mirror appends.
   }
 
   @Override

@@ -1,9 +1,13 @@
 package dev.tidemark.link;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +19,9 @@ import org.slf4j.LoggerFactory;
  */
 final class MirrorTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorTruncation.class);
+
+  /** Each attempt takes a leader epoch. */
+  private static final long RETRY_MS = 20_000;
 
   /** How a log ended when its truncation was started. */
   record Attempt(PartitionLog log, long endOffset, int latestEpoch, long atMs) {
@@ -28,8 +35,45 @@ final class MirrorTruncation {
 
   private MirrorTruncation() {}
 
-  /** Removes the records from {@code offset} on, and keeps them as a lost tail. */
-  static void truncate(HostedReplica replica, long offset, EpochRequests epochs) {
+  /**
+   * Starts to remove the records from {@code offset} on, which are kept as a lost tail. Returns why
+   * that cannot be done, or null.
+   */
+  static @Nullable MirrorProblem tryTruncate(
+      HostedReplica replica, PartitionLeader leader, long offset, LinkContext context) {
+    PartitionLog log = leader.log();
+    TopicPartition partition = new TopicPartition(log.id().topic(), log.id().partition());
+    long nowMs = context.shard().clock().monotonicMs();
+    Attempt last = context.truncations().get(log.id());
+    if (hasCompactedBeyond(log, offset)) {
+      return MirrorProblem.diverged(
+          "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced. Save them with 'tidemark consume' if you need them."
+              .formatted(partition, offset));
+    }
+    if (last != null && last.hasFailed(log) && nowMs - last.atMs() < RETRY_MS) {
+      return new MirrorProblem(
+          MirrorProblem.Kind.CANNOT_TRUNCATE,
+          "The source has lost %s from offset %d on, but broker %d could not keep those records as a lost tail. See its log, and free disk space if it has none."
+              .formatted(partition, offset, leader.brokerId()));
+    }
+    Probe.MIRROR_TRUNCATES.reached();
+    context
+        .truncations()
+        .put(log.id(), new Attempt(log, log.logEndOffset(), log.latestEpoch(), nowMs));
+    truncate(replica, offset, context.epochs());
+    return null;
+  }
+
+  private static boolean hasCompactedBeyond(PartitionLog log, long offset) {
+    try {
+      return offset < log.compaction().horizon();
+    } catch (IOException e) {
+      log.failureLog().warn("Reading the compaction horizon", e);
+      return log.config().compact();
+    }
+  }
+
+  private static void truncate(HostedReplica replica, long offset, EpochRequests epochs) {
     LOG.warn(
         "[Partition {}] The source no longer has the records from offset {} to {}; truncating",
         replica.log().id(),

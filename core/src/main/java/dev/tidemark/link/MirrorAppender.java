@@ -1,0 +1,82 @@
+package dev.tidemark.link;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.replica.PartitionLeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Appends the source's batches to a mirror's log, as far as they can be trusted. */
+final class MirrorAppender {
+  private final PartitionLeader leader;
+  private final PartitionLog log;
+  private final TopicPartition partition;
+  private final Runnable onCompactedBatches;
+  private final CopiedGaps gaps = new CopiedGaps();
+  private final MissedMarkers missedMarkers;
+  private @Nullable EpochEnd compactedBelow;
+
+  /** The log end offset before the last append. */
+  private long previousEndOffset;
+
+  MirrorAppender(PartitionLeader leader, TopicPartition partition, Runnable onCompactedBatches) {
+    this.leader = leader;
+    this.log = leader.log();
+    this.partition = partition;
+    this.onCompactedBatches = onCompactedBatches;
+    this.missedMarkers = new MissedMarkers(log);
+  }
+
+  /** The source's epoch and high watermark when compacted batches were last copied. */
+  @Nullable EpochEnd compactedBelow() {
+    return compactedBelow;
+  }
+
+  boolean isReady() {
+    // Followers that get no more than two responses behind stay in the ISR.
+    return !log.isRolling() && leader.highWatermark() >= previousEndOffset;
+  }
+
+  long fetchOffset() {
+    return gaps.fetchOffset(log.logEndOffset());
+  }
+
+  /** Forgets the batch that was held back. */
+  void reset() {
+    gaps.reset();
+  }
+
+  /** Returns why nothing may be appended, or null. The records start with a complete batch. */
+  @Nullable MirrorProblem append(ByteBuffer records, int sourceEpoch, long sourceHighWatermark)
+      throws AppendRejectedException, IOException {
+    long endOffset = log.logEndOffset();
+    ByteBuffer batches = SourceBatches.within(records, log.latestEpoch(), sourceEpoch);
+    if (batches == null || gaps.isRefutedBy(requireNonNull(SourceBatches.first(records)))) {
+      return new MirrorProblem(
+          MirrorProblem.Kind.SOURCE_UNAVAILABLE,
+          "The source sent batches of %s after offset %d whose offsets or leader epochs are out of order. If that lasts, its log is damaged."
+              .formatted(partition, endOffset - 1));
+    }
+    ByteBuffer trusted = gaps.trusted(batches, endOffset);
+    long unendedOffset = missedMarkers.findIn(trusted);
+    if (unendedOffset >= 0) {
+      return MirrorProblem.diverged(
+          "The source no longer has the marker of the transaction in %s from offset %d, which may have been aborted. Compaction removes markers after delete.retention.ms."
+              .formatted(partition, unendedOffset));
+    }
+    if (SourceBatches.areCompacted(trusted, endOffset)) {
+      onCompactedBatches.run();
+      compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);
+    }
+    if (trusted.hasRemaining()) {
+      leader.appendMirrored(trusted);
+      previousEndOffset = endOffset;
+    }
+    return null;
+  }
+}
