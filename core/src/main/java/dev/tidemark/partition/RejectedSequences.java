@@ -32,6 +32,9 @@ final class RejectedSequences {
   /** How long a batch may be in flight: twice the clients' default request timeout. */
   private static final long IN_FLIGHT_MS = 60_000;
 
+  /** The most batches that an idempotent producer has in flight. */
+  private static final int MAX_IN_FLIGHT = 5;
+
   private final Clock clock;
   private final Map<Key, Rejection> lowest = new LinkedHashMap<>();
   private final BatchHeader header = new BatchHeader();
@@ -43,7 +46,10 @@ final class RejectedSequences {
    */
   private record Key(Object topic, int partition, long producerId, short epoch) {}
 
-  private record Rejection(int sequence, long atMs) {}
+  /**
+   * @param next the lowest rejection since, which takes over if this one becomes obsolete
+   */
+  private record Rejection(int sequence, long atMs, @Nullable Rejection next) {}
 
   RejectedSequences(Clock clock) {
     this.clock = clock;
@@ -85,15 +91,21 @@ final class RejectedSequences {
     return () -> remember(key, 0);
   }
 
-  /** An old rejection gives way to a new one, since its retry may have gone to another leader. */
   private void remember(Key key, int sequence) {
-    lowest.merge(
-        key,
-        new Rejection(sequence, clock.monotonicMs()),
-        (old, next) -> old.sequence < next.sequence && ageMs(old) < IN_FLIGHT_MS ? old : next);
+    lowest.put(key, appended(lowest.get(key), sequence, MAX_IN_FLIGHT));
     if (lowest.size() > CAPACITY) {
       lowest.remove(lowest.keySet().iterator().next());
     }
+  }
+
+  /** An old rejection gives way to a new one, since its retry may have gone to another leader. */
+  private Rejection appended(@Nullable Rejection old, int sequence, int room) {
+    if (old == null || old.sequence >= sequence || room == 1) {
+      return new Rejection(sequence, clock.monotonicMs(), null);
+    }
+    return ageMs(old) >= IN_FLIGHT_MS
+        ? appended(old.next, sequence, room)
+        : new Rejection(old.sequence, old.atMs, appended(old.next, sequence, room - 1));
   }
 
   /**
@@ -109,8 +121,7 @@ final class RejectedSequences {
       return null;
     }
     Rejection rejection =
-        lowest.computeIfPresent(
-            key(topic, partition), (same, old) -> isObsolete(old, leader) ? null : old);
+        lowest.computeIfPresent(key(topic, partition), (same, old) -> withoutObsolete(old, leader));
     int rejectedSequence = rejection == null ? Integer.MAX_VALUE : rejection.sequence;
     if (rejectedSequence < header.baseSequence()) {
       // An earlier leader may have accepted the retry, and a promotion may have removed the
@@ -134,6 +145,10 @@ final class RejectedSequences {
               + " has changed and has no earlier batch of this producer; retry in sequence order.");
     }
     return null;
+  }
+
+  private @Nullable Rejection withoutObsolete(@Nullable Rejection first, PartitionLeader leader) {
+    return first != null && isObsolete(first, leader) ? withoutObsolete(first.next, leader) : first;
   }
 
   /**

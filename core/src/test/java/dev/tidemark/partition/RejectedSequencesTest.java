@@ -81,12 +81,7 @@ class RejectedSequencesTest {
     ByteBuffer acceptedElsewhere = Batches.of(1, 0, 6, 1, "v");
     refused.onRejected("t", 0, acceptedElsewhere, 0);
     local.clock.advanceMs(50_000);
-    var promoted = new TopicLink("link", TopicLink.State.WRITABLE, List.of(), 3);
-    PartitionLeader leader =
-        local.open(
-            0,
-            new CommittedPartition(
-                1, 3, 0, List.of(1, 2), List.of(1), List.of(), 2, null, promoted));
+    PartitionLeader leader = promotedLeader();
 
     ByteBuffer later = Batches.of(1, 0, 8, 1, "v");
     assertThat(refused.checkOrder("t", 0, later, 0, leader).error())
@@ -95,5 +90,27 @@ class RejectedSequencesTest {
     refused.onRejected("t", 0, later, 0);
 
     assertThat(refused.checkOrder("t", 0, later, 0, leader)).isNull();
+  }
+
+  @Test
+  void aRecentRejectionOutlastsALowerOneThatBecomesObsolete() throws IOException {
+    refused.onRejected("t", 0, Batches.of(1, 0, 6, 1, "v"), 0);
+    local.clock.advanceMs(2_000);
+    PartitionLeader leader = promotedLeader();
+    local.clock.advanceMs(57_900);
+    ByteBuffer rejected = Batches.of(1, 0, 8, 1, "v");
+    refused.onRejected("t", 0, rejected, 0);
+
+    local.clock.advanceMs(2_200);
+
+    assertThat(refused.checkOrder("t", 0, Batches.of(1, 0, 9, 1, "v"), 0, leader)).isNotNull();
+    assertThat(refused.checkOrder("t", 0, rejected, 0, leader)).isNull();
+  }
+
+  private PartitionLeader promotedLeader() throws IOException {
+    var promoted = new TopicLink("link", TopicLink.State.WRITABLE, List.of(), 3);
+    return local.open(
+        0,
+        new CommittedPartition(1, 3, 0, List.of(1, 2), List.of(1), List.of(), 2, null, promoted));
   }
 }
