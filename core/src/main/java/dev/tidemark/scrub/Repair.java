@@ -4,6 +4,7 @@ import dev.tidemark.log.Damage;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.log.RangeScan;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -88,6 +89,11 @@ final class Repair {
             fallback.run();
             return;
           }
+          if (startsWithin(check, offset)) {
+            needsCopy = true; // the rest of the range could fit a compacted replica by chance
+            fallback.run();
+            return;
+          }
           byte[] batches = Arrays.copyOf(before, before.length + check.batches().length);
           System.arraycopy(check.batches(), 0, batches, before.length, check.batches().length);
           if (check.nextOffset() < damage.endOffset() && check.isAtLogEnd()) {
@@ -101,6 +107,13 @@ final class Repair {
             fallback.run();
           }
         });
+  }
+
+  /** Whether the other replica may have deleted batches from {@code offset} on. */
+  private static boolean startsWithin(RangeCheck check, long offset) {
+    return check.logStartOffset() > offset
+        && check.batches().length >= Long.BYTES
+        && ByteBuffer.wrap(check.batches()).getLong() > offset;
   }
 
   private boolean patch(byte[] batches) {

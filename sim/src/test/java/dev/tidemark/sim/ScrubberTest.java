@@ -57,21 +57,25 @@ class ScrubberTest {
 
   private void write(int records) {
     for (int i = 0; i < records; i++) {
-      var request = ClusterDriver.produceRequest(TOPIC, -1, 5_000, "");
-      SimpleRecord record = new SimpleRecord(1, ("k" + i % 3).getBytes(UTF_8), new byte[20]);
-      request
-          .topicData()
-          .iterator()
-          .next()
-          .partitionData()
-          .get(0)
-          .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
-      int leader = cluster.state(TOPIC).leader;
-      long before = cluster.endOffset(leader, TOPIC);
-      cluster.awaitResult(
-          cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
-      assertThat(cluster.highWatermark(leader, TOPIC)).isGreaterThan(before);
+      write("k" + i % 3);
     }
+  }
+
+  private void write(String key) {
+    var request = ClusterDriver.produceRequest(TOPIC, -1, 5_000, "");
+    SimpleRecord record = new SimpleRecord(1, key.getBytes(UTF_8), new byte[20]);
+    request
+        .topicData()
+        .iterator()
+        .next()
+        .partitionData()
+        .get(0)
+        .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+    int leader = cluster.state(TOPIC).leader;
+    long before = cluster.endOffset(leader, TOPIC);
+    cluster.awaitResult(
+        cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+    assertThat(cluster.highWatermark(leader, TOPIC)).isGreaterThan(before);
   }
 
   private Directory partitionDir(int broker) {
@@ -288,6 +292,47 @@ class ScrubberTest {
     flip(2, FIRST, 30, 1);
     cluster.runForMs(PASS_MS);
     assertThat(segments(2)).isEqualTo(intact);
+  }
+
+  @Test
+  void aPeerThatHasDeletedPartOfTheRangeSuppliesNoOtherBatchOfEqualSize() throws IOException {
+    start(21, List.of(1, 2), "min.insync.replicas", "1", "min.cleanable.dirty.ratio", "0.01");
+    write(4); // into the next segment
+    for (String key : List.of("aa", "bb", "k0", "cc")) {
+      write(key);
+    }
+    write(RECORDS);
+    cluster.configure(ConfigResource.Type.BROKER, "1", "log.cleaner.backoff.ms", "86400000");
+    cluster.runForMs(PASS_MS);
+    cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact,delete");
+    cluster.runForMs(5_000);
+    assertThat(offsets(1)).containsSequence(35L, 36L, 37L);
+    assertThat(offsets(2)).containsSequence(35L, 37L);
+    LinkedClusters.deleteRecords(cluster, TOPIC, 36);
+
+    for (var segment : segments(2).entrySet()) {
+      int position = 0;
+      for (var batch : MemoryRecords.readableRecords(segment.getValue()).batches()) {
+        if (batch.baseOffset() == 35) {
+          flip(2, segment.getKey(), position + 70, 1);
+        }
+        position += batch.sizeInBytes();
+      }
+    }
+    cluster.runForMs(30_000);
+
+    assertThat(damage(2)).isEmpty();
+    assertThat(wasCopied(2)).isTrue();
+  }
+
+  private List<Long> offsets(int broker) {
+    List<Long> offsets = new ArrayList<>();
+    for (ByteBuffer segment : segments(broker).values()) {
+      MemoryRecords.readableRecords(segment)
+          .batches()
+          .forEach(one -> offsets.add(one.baseOffset()));
+    }
+    return offsets;
   }
 
   /** Damage stops a replica's cleaner, so its peers soon lack the batches that could repair it. */
