@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,31 +44,42 @@ final class MirrorAppender {
   }
 
   long fetchOffset() {
-    return gaps.fetchOffset(log.logEndOffset());
+    long wanted = missedMarkers.wantedOffset();
+    return wanted >= 0 ? wanted : gaps.fetchOffset(log.logEndOffset());
   }
 
-  /** Forgets the batch that was held back. */
+  /** Forgets the batches that were held back. */
   void reset() {
     gaps.reset();
+    missedMarkers.reset();
   }
 
-  /** Returns why nothing may be appended, or null. The records start with a complete batch. */
+  /**
+   * Takes the response to a Fetch at {@link #fetchOffset}, which starts with a complete batch.
+   * Returns why the mirror cannot go on, or null.
+   */
   @Nullable MirrorProblem append(ByteBuffer records, int sourceEpoch, long sourceHighWatermark)
       throws AppendRejectedException, IOException {
+    BatchHeader first = requireNonNull(SourceBatches.first(records));
+    if (missedMarkers.wantedOffset() >= 0) {
+      long unendedOffset = missedMarkers.onFetched(first);
+      return unendedOffset < 0
+          ? null
+          : MirrorProblem.diverged(
+              "The source no longer has the marker of the transaction in %s from offset %d, which may have been aborted. Compaction removes markers after delete.retention.ms."
+                  .formatted(partition, unendedOffset));
+    }
     long endOffset = log.logEndOffset();
     ByteBuffer batches = SourceBatches.within(records, log.latestEpoch(), sourceEpoch);
-    if (batches == null || gaps.isRefutedBy(requireNonNull(SourceBatches.first(records)))) {
+    if (batches == null || gaps.isRefutedBy(first)) {
       return new MirrorProblem(
           MirrorProblem.Kind.SOURCE_UNAVAILABLE,
           "The source sent batches of %s after offset %d whose offsets or leader epochs are out of order. If that lasts, its log is damaged."
               .formatted(partition, endOffset - 1));
     }
     ByteBuffer trusted = gaps.trusted(batches, endOffset);
-    long unendedOffset = missedMarkers.findIn(trusted);
-    if (unendedOffset >= 0) {
-      return MirrorProblem.diverged(
-          "The source no longer has the marker of the transaction in %s from offset %d, which may have been aborted. Compaction removes markers after delete.retention.ms."
-              .formatted(partition, unendedOffset));
+    if (!missedMarkers.allows(trusted)) {
+      return null;
     }
     if (SourceBatches.areCompacted(trusted, endOffset)) {
       onCompactedBatches.run();

@@ -1,67 +1,87 @@
 package dev.tidemark.link;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.ProducerEntry;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords;
 import dev.tidemark.protocol.BatchRecords.EndMarker;
 import dev.tidemark.protocol.EpochMarker;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a mirror's open transactions whose markers the source has compacted away. The producer's
  * next commit, or a promotion marker, would make their records readable, although they may have
  * been aborted. A producer of transaction version 1 may leave no such evidence.
+ *
+ * <p>The source may lack the marker for another reason, such as an unclean election, and the copy
+ * is then faithful. A cleaner removes a marker only after all batches of its transaction, so the
+ * source is asked for the last one.
  */
 final class MissedMarkers {
-  private final PartitionLog log;
+  /** An open transaction, which should have ended before the batch at {@code laterOffset}. */
+  private record Suspect(long producerId, long firstOffset, long lastOffset, long laterOffset) {}
 
-  /** The base offset of the last batch that was empty or followed a gap, in this leader epoch. */
-  private long gapOffset = -1;
+  private final PartitionLog log;
+  private final Set<Suspect> cleared = new HashSet<>();
+  private @Nullable Suspect suspect;
 
   MissedMarkers(PartitionLog log) {
     this.log = log;
   }
 
-  /**
-   * Returns the first offset of such a transaction, or -1. Call with all complete batches before
-   * they are appended.
-   */
-  long findIn(ByteBuffer batches) throws IOException {
-    Set<Long> ended = new HashSet<>();
-    BatchHeader batch = new BatchHeader();
-    long nextOffset = log.logEndOffset();
-    for (int at = batches.position(); at < batches.limit(); at += (int) batch.sizeInBytes()) {
-      if (batch.wrap(batches, at).baseOffset() > nextOffset || batch.recordCount() == 0) {
-        gapOffset = batch.baseOffset();
-      }
-      nextOffset = batch.lastOffset() + 1;
-      if (batch.isControl() && !batch.crcMatches()) {
-        return -1; // the append rejects it
-      }
-      for (ProducerEntry producer : contradictedBy(batches, batch)) {
-        long firstOffset = producer.currentTxnFirstOffset();
-        if (firstOffset >= 0
-            && !ended.contains(producer.producerId())
-            && batch.crcMatches()
-            && mayHaveGapAfter(firstOffset)) {
-          return firstOffset;
-        }
-      }
-      if (batch.isControl() && batch.recordCount() > 0) {
-        ended.add(batch.producerId());
-      }
+  void reset() {
+    suspect = null;
+    cleared.clear();
+  }
+
+  /** The offset at which the source must be fetched for {@link #onFetched}, or -1. */
+  long wantedOffset() {
+    return suspect == null ? -1 : suspect.lastOffset;
+  }
+
+  /** Returns the first offset of the transaction if its marker may have been removed, or -1. */
+  long onFetched(BatchHeader first) {
+    Suspect asked = requireNonNull(suspect);
+    suspect = null;
+    if (first.lastOffset() != asked.lastOffset || first.producerId() != asked.producerId) {
+      return asked.firstOffset;
     }
+    cleared.add(asked);
     return -1;
   }
 
-  /** Without a gap, the source has the same unended transaction, as after an unclean election. */
-  private boolean mayHaveGapAfter(long offset) throws IOException {
-    return offset < gapOffset || log.compaction().mayHaveGapsFrom(offset);
+  /** Whether these complete batches may be appended. If not, there is a {@link #wantedOffset}. */
+  boolean allows(ByteBuffer batches) {
+    Set<Long> settled = new HashSet<>();
+    BatchHeader batch = new BatchHeader();
+    for (int at = batches.position(); at < batches.limit(); at += (int) batch.sizeInBytes()) {
+      if (batch.wrap(batches, at).isControl() && !batch.crcMatches()) {
+        return true; // the append rejects it
+      }
+      for (ProducerEntry producer : contradictedBy(batches, batch)) {
+        long id = producer.producerId();
+        long firstOffset = producer.currentTxnFirstOffset();
+        long lastOffset = Math.max(firstOffset, log.producers().lastOffsetOf(id));
+        if (firstOffset >= 0 && lastOffset >= log.logStartOffset() && settled.add(id)) {
+          Suspect found = new Suspect(id, firstOffset, lastOffset, batch.baseOffset());
+          if (!cleared.contains(found) && batch.crcMatches()) {
+            suspect = found;
+            return false;
+          }
+        }
+      }
+      if (batch.isControl() && batch.recordCount() > 0) {
+        settled.add(batch.producerId());
+      }
+    }
+    cleared.removeIf(one -> one.laterOffset < log.logEndOffset());
+    return true;
   }
 
   /** The producers whose transactions had ended when the source appended this batch. */

@@ -312,6 +312,12 @@ public final class ProducerState {
         .removeIf(window -> window.txnFirstOffset() < 0 && lastOffset(window) <= offset);
   }
 
+  /** The last offset of the producer's last data batch, or -1. */
+  public long lastOffsetOf(long producerId) {
+    ProducerWindow window = producers.get(producerId);
+    return window == null ? -1 : lastOffset(window);
+  }
+
   private static long lastOffset(ProducerWindow window) {
     ProducerWindow.Batch last = window.lastBatch();
     return last == null ? -1 : last.lastOffset();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A compacted mirror has the start of a transaction whose marker its source no longer has. */
 class MirrorMissedMarkerTest {
   private static final String T = "t";
+  private static final int DAY_MS = 86_400_000;
 
   private LinkedClusters both;
   private ClusterDriver source;
@@ -32,22 +33,47 @@ class MirrorMissedMarkerTest {
   private InitProducerIdResponseData producer;
   private long timestampMs = 1_700_000_000_000L;
 
-  private void startWithOpenTransaction(int deleteRetentionMs, List<Integer> replicas)
+  /** Returns the topic's configs. */
+  private String[] startSource(String policy, int deleteRetentionMs, List<Integer> replicas)
       throws IOException {
     both = new LinkedClusters();
     source = both.source;
     mirror = both.mirror;
     String[] configs =
-        ("cleanup.policy compact segment.ms 60000 min.cleanable.dirty.ratio 0.01"
+        ("cleanup.policy "
+                + policy
+                + " retention.ms -1 segment.ms 60000 min.cleanable.dirty.ratio 0.01"
                 + " min.insync.replicas 1 unclean.leader.election.enable true delete.retention.ms "
                 + deleteRetentionMs)
             .split(" ");
     source.create(T, replicas, configs);
     source.create(Topic.TRANSACTION_STATE_TOPIC_NAME, ALL);
-    both.createMirror(T, configs);
     source.runForMs(2_000);
+    return configs;
+  }
+
+  private void beginTransaction() {
     producer = EmptyTransactions.initProducer(source);
     produceInTransaction("first");
+  }
+
+  private void loseTheMarkerInAnUncleanElection() {
+    source.broker(3).kill();
+    source.await(() -> source.isr(T).size() == 1);
+    endTransaction(true);
+    source.runForMs(2_000);
+    source.broker(2).kill();
+    source.broker(3).start();
+    source.await(() -> source.state(T).leader == 3);
+    source.broker(2).start();
+    source.runForMs(20_000);
+  }
+
+  private void startWithOpenTransaction(int deleteRetentionMs, List<Integer> replicas)
+      throws IOException {
+    String[] configs = startSource("compact", deleteRetentionMs, replicas);
+    both.createMirror(T, configs);
+    beginTransaction();
     mirror.await(() -> ALL.stream().allMatch(id -> mirror.highWatermark(id, T) == 1));
   }
 
@@ -155,19 +181,86 @@ class MirrorMissedMarkerTest {
   void theMirrorFollowsASourceThatLostTheMarkerInAnUncleanElection() throws IOException {
     startWithOpenTransaction(600_000, List.of(2, 3));
     put(source, "other");
-    source.broker(3).kill();
-    source.await(() -> source.isr(T).size() == 1);
-    endTransaction(true);
-    mirror.await(() -> mirror.highWatermark(1, T) == 3);
-    source.broker(2).kill();
-    source.broker(3).start();
-    source.await(() -> source.state(T).leader == 3);
-    source.broker(2).start();
-    source.runForMs(20_000);
+    loseTheMarkerInAnUncleanElection();
 
     commitInNewEpoch();
     mirror.runForMs(5_000);
 
     assertThat(records(mirror, 1, T)).contains("2:committed").isEqualTo(records(source, 3, T));
+  }
+
+  @Test
+  void aGapBeforeSuchATransactionDoesNotStopTheMirror() throws IOException {
+    startSource("compact", DAY_MS, List.of(2, 3));
+    for (int i = 0; i < 3; i++) {
+      put(source, "roll");
+    }
+    compact(source);
+    both.createMirror(T, "cleanup.policy", "compact");
+    beginTransaction();
+    put(source, "other");
+    mirror.runForMs(5_000);
+    loseTheMarkerInAnUncleanElection();
+
+    commitInNewEpoch();
+    mirror.runForMs(5_000);
+
+    assertThat(awaitLeader(mirror, T).lastStableOffset()).isEqualTo(source.endOffset(3, T));
+  }
+
+  @Test
+  void aNewMirrorCopiesSuchATransactionAfterTheSourceHasCompacted() throws IOException {
+    startSource("compact", DAY_MS, List.of(2, 3));
+    beginTransaction();
+    put(source, "roll");
+    put(source, "roll");
+    loseTheMarkerInAnUncleanElection();
+    for (int i = 0; i < 12; i++) { // so that the two producer epochs come in different responses
+      put(source, i + "x".repeat(200_000));
+    }
+    commitInNewEpoch();
+    compact(source);
+
+    both.createMirror(T, "cleanup.policy", "compact");
+    mirror.runForMs(20_000);
+
+    assertThat(awaitLeader(mirror, T).lastStableOffset()).isEqualTo(source.endOffset(3, T));
+  }
+
+  @Test
+  void anOpenTransactionWhoseRecordsAreDeletedDoesNotStopAReversal() throws IOException {
+    String[] configs = startSource("compact,delete", DAY_MS, ALL);
+    beginTransaction();
+    put(source, "kept");
+    LinkedClusters.deleteRecords(source, T, 1);
+    both.createMirror(T, configs);
+    mirror.runForMs(5_000);
+    both.cut();
+    put(source, "lost");
+    timestampMs += 100_000;
+    put(source, "lost in the next segment");
+    LinkedClusters.setState(mirror, T, "writable");
+    put(mirror, "new");
+    source.heal();
+
+    both.reverse(T);
+    source.runForMs(30_000);
+
+    assertThat(awaitLeader(source, T).lastStableOffset()).isEqualTo(mirror.endOffset(1, T));
+  }
+
+  @Test
+  void theNextLeaderStopsTooAndItsPromotionAbortsTheTransaction() throws IOException {
+    pauseWhileTheSourceCompacts(1_000);
+    both.awaitProblem(T, MirrorProblem.Kind.DIVERGED);
+    mirror.broker(awaitLeader(mirror, T).brokerId()).kill();
+    mirror.runForMs(20_000);
+    both.awaitProblem(T, MirrorProblem.Kind.DIVERGED);
+
+    LinkedClusters.setState(mirror, T, "writable");
+    mirror.runForMs(2_000);
+
+    assertThat(records(mirror, awaitLeader(mirror, T).brokerId(), T))
+        .containsSequence("0:first", "1:ABORT");
   }
 }
