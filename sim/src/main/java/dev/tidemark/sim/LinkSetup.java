@@ -147,10 +147,16 @@ final class LinkSetup {
         }
       }
     }
+    judgeStops();
     offsets = new OffsetPasses(originals, violations);
     source.requireTopic(ClusterChecks.SWAPPED_TOPIC, 1, NODES, Map.of());
     LinkedSite swapped = createMirror(ClusterChecks.SWAPPED_TOPIC);
     swaps = new RoleSwaps(requireNonNull(originals.get(swapped)), swapped, violations);
+  }
+
+  private void judgeStops() {
+    topics.keySet().forEach(site -> site.judgeStops(requireNonNull(originals.get(site))));
+    after(POLL_MS, this::judgeStops);
   }
 
   private LinkedSite createMirror(String name) {
@@ -203,7 +209,7 @@ final class LinkSetup {
   }
 
   private void after(long delayMs, Runnable work) {
-    var unused = cluster.scheduler.after(delayMs * NS_PER_MS, "link", "promote", work);
+    var unused = cluster.scheduler.after(delayMs * NS_PER_MS, "link", "operator", work);
   }
 
   void quiesce() {

@@ -3,6 +3,7 @@ package dev.tidemark.sim.load;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.MirrorPosition;
+import dev.tidemark.link.MirrorProblem;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.log.ProducerEntry;
 import dev.tidemark.protocol.AdminRequests;
@@ -12,10 +13,12 @@ import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.ClusterChecks;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.TopicImage;
@@ -29,6 +32,7 @@ public final class LinkedSite {
   final SimulatedCluster cluster;
   final ClusterChecks checks;
   final ClusterClient client;
+  private final Map<MirrorProblem, Boolean> isStopInTime = new HashMap<>();
   private SimulatedCluster.@Nullable Sent pending;
 
   public LinkedSite(SimulatedCluster cluster, ClusterChecks checks, String topic) {
@@ -126,22 +130,48 @@ public final class LinkedSite {
                 == original.log().epochForOffset(endOffset - 1));
   }
 
+  /**
+   * Judges each stop of this mirror when it first appears. The source goes on compacting, so any
+   * marker is gone in the end.
+   */
+  public void judgeStops(LinkedSite source) {
+    for (int i = 0; i < partitions(); i++) {
+      int partition = i;
+      MirrorStatus status = status(partition);
+      if (status != null && status.hasStopped()) {
+        isStopInTime.computeIfAbsent(
+            requireNonNull(status.problem()),
+            stop ->
+                namedTransactions(partition, stop)
+                    .anyMatch(
+                        offset ->
+                            source.checks.hasExpiredMarker(client.topic(), partition, offset)));
+      }
+    }
+  }
+
   /** Whether this mirror has stopped within a transaction whose marker the source has removed. */
   public boolean hasStoppedAtMissedMarker(LinkedSite source, int partition) {
-    PartitionLeader own = leader(partition);
     MirrorStatus status = status(partition);
-    return own != null
-        && status != null
-        && status.hasStopped()
-        && own.log().producers().entries().stream()
-            .map(ProducerEntry::currentTxnFirstOffset)
+    MirrorProblem stop = status == null ? null : status.problem();
+    return stop != null
+        && isStopInTime.getOrDefault(stop, false)
+        && namedTransactions(partition, stop)
             .anyMatch(
                 offset ->
-                    offset >= 0
-                        && source
-                            .checks
-                            .survey()
-                            .hasPurgedMarker(client.topic(), partition, offset));
+                    source.checks.survey().hasPurgedMarker(client.topic(), partition, offset));
+  }
+
+  /** The first offsets of the open transactions whose markers the problem calls missing. */
+  private LongStream namedTransactions(int partition, MirrorProblem stop) {
+    return requireNonNull(leader(partition)).log().producers().entries().stream()
+        .mapToLong(ProducerEntry::currentTxnFirstOffset)
+        .filter(
+            offset ->
+                stop.message()
+                    .contains(
+                        "the marker of the transaction in %s-%d from offset %d,"
+                            .formatted(client.topic(), partition, offset)));
   }
 
   public int partitions() {
