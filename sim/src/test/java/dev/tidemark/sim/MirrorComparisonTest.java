@@ -16,6 +16,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source's cleaner may be ahead of everything that a mirror has. */
 class MirrorComparisonTest {
@@ -46,8 +48,8 @@ class MirrorComparisonTest {
     mirror.runForMs(3_000);
   }
 
-  @Test
-  void copiesFromBeforeAndAfterTheSourcesCompactionAreNoDifference() throws IOException {
+  /** Leaves broker 3 down with offset 0, which the others have copied after its removal. */
+  private void copyBeforeAndAfterTheSourcesCompaction() {
     mirror.cut(1, 2);
     put(source, "replaced", "kept");
     mirror.await(() -> mirror.endOffset(3, T) == 2);
@@ -68,6 +70,12 @@ class MirrorComparisonTest {
     setLink(mirror, LinkConfig.RATE, "100");
     mirror.await(() -> mirror.highWatermark(2, T) >= 2);
     setLink(mirror, LinkConfig.RATE, "0");
+  }
+
+  @Test
+  void copiesFromBeforeAndAfterTheSourcesCompactionAreNoDifference() throws IOException {
+    copyBeforeAndAfterTheSourcesCompaction();
+
     mirror.broker(3).start();
     mirror.runForMs(30_000);
 
@@ -75,6 +83,28 @@ class MirrorComparisonTest {
     assertThat(mirror.isr(T)).contains(3);
     assertThat(mirror.broker(2).insight().differences()).isEmpty();
     assertThat(LinkedClusters.lostTails(mirror, 3, T)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void suchCopiesAreMadeEqualIfAPromotionLosesTheReplacingRecord(boolean joinsFirst)
+      throws IOException {
+    copyBeforeAndAfterTheSourcesCompaction();
+    if (joinsFirst) {
+      mirror.broker(3).start();
+      mirror.await(() -> mirror.isr(T).contains(3));
+    }
+
+    LinkedClusters.setState(mirror, T, "writable");
+    if (!joinsFirst) {
+      mirror.broker(3).start();
+    }
+    mirror.runForMs(11 * 60_000); // the whole log is compared ten minutes after an election
+
+    assertThat(mirror.isr(T)).hasSize(3);
+    assertThat(LinkedClusters.records(mirror, 3, T))
+        .isEqualTo(LinkedClusters.records(mirror, 2, T))
+        .noneMatch(record -> record.startsWith("0:"));
   }
 
   @Test

@@ -280,9 +280,26 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   /** Declares that a mirror is about to be promoted. */
   public void expectPromotion(String topic) {
     promoted.add(topic);
+    mirrorsOf(topic).forEach(one -> Objects.requireNonNull(one.mirror).beforePromotion());
     nodes
         .values()
         .forEach(node -> node.replicas.removeIf(one -> one.log.id().topic().equals(topic)));
+  }
+
+  private Stream<PartitionModel> mirrorsOf(String topic) {
+    return partitionModels.values().stream()
+        .filter(one -> one.mirror != null && one.id.topic().equals(topic));
+  }
+
+  private boolean isExplainedByPromotion(ReplicaDifference difference) {
+    return mirrorsOf(difference.topic())
+        .filter(one -> one.id.partition() == difference.partition())
+        .anyMatch(one -> Objects.requireNonNull(one.mirror).mayDifferAt(difference.offset()));
+  }
+
+  /** Whether compaction may remove the marker of the transaction that has this offset. */
+  public boolean hasExpiredMarker(String topic, int partition, long offset) {
+    return committed(topic, partition).hasExpiredMarker(offset);
   }
 
   public TopicLink linkOf(String topic) {
@@ -499,13 +516,18 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
 
   private void compareLogs(NodeTracker node, NodeInsight insight) throws IOException {
     for (ReplicaDifference one : insight.differences()) {
-      if (one.state() != ReplicaDifference.State.UNREADABLE && !mayDiffer(one.topic())) {
+      if (one.state() != ReplicaDifference.State.UNREADABLE
+          && !mayDiffer(one.topic())
+          && !isExplainedByPromotion(one)) {
         violations.add(
             Invariant.NO_DIFFERENCE, one.topic() + "-" + one.partition() + ": " + one.describe());
       }
     }
     for (ReplicaTracker one : node.replicas) {
       one.contents.checkNew(one.replica.highWatermark());
+      if (one.model.mirror == null) {
+        one.model.committed.onCompactionHorizon(one.replica.marks().compactionHorizon());
+      }
     }
     Directory logDir = node.node.metadataLogDir();
     if (logDir.exists(METADATA)) {

@@ -48,6 +48,7 @@ final class CommittedLog {
   private long deleteRetentionMs = Long.MAX_VALUE;
   private long endOffset;
   private long deletableOffset;
+  private long compactionHorizon;
 
   CommittedLog(LogId id, Violations violations, ClockSpread clocks) {
     this.id = id;
@@ -339,6 +340,23 @@ final class CommittedLog {
   /** Whether some broker may see the batch as older than {@code delete.retention.ms}. */
   boolean hasExpired(CommittedBatch one) {
     return violations.nowMs() - one.committedAtMs + clocks.ms() >= deleteRetentionMs;
+  }
+
+  /** Whether compaction may remove the marker of the transaction that has this offset. */
+  boolean hasExpiredMarker(long offset) {
+    CommittedBatch batch = at(offset);
+    CommittedBatch marker =
+        batch == null || batch.span == null ? null : at(batch.span.markerOffset);
+    return isCompacted && marker != null && hasExpired(marker);
+  }
+
+  /** No record at or above this offset has caused a cleaner to remove an older one. */
+  long compactionHorizon() {
+    return compactionHorizon;
+  }
+
+  void onCompactionHorizon(long offset) {
+    compactionHorizon = Math.max(compactionHorizon, offset);
   }
 
   /** The highest allowed log start offset. */

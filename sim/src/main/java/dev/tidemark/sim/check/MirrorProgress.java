@@ -8,6 +8,7 @@ final class MirrorProgress {
   private final CommittedLog source;
   private final Violations violations;
   private long endOffset;
+  private long unevenEndOffset;
   private boolean hasMissedPurge;
 
   MirrorProgress(CommittedLog source, Violations violations) {
@@ -25,6 +26,19 @@ final class MirrorProgress {
    */
   boolean hasMissedPurge() {
     return hasMissedPurge;
+  }
+
+  /** Call until the mirror is promoted. */
+  void beforePromotion() {
+    unevenEndOffset = source.compactionHorizon() > endOffset ? source.compactionHorizon() : 0;
+  }
+
+  /**
+   * Whether the replicas may differ here for good reason: the promotion has lost records for which
+   * the source had removed older ones, and two leaders may have copied before and after that.
+   */
+  boolean mayDifferAt(long offset) {
+    return offset < unevenEndOffset;
   }
 
   /** Applies a leader's high watermark; returns true if it commits further records. */
