@@ -6,7 +6,9 @@ import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
@@ -36,7 +38,10 @@ final class RejectedSequences {
   private static final int MAX_IN_FLIGHT = 5;
 
   private final Clock clock;
-  private final Map<Key, Rejection> lowest = new LinkedHashMap<>();
+
+  /** Ascending in both sequence and time, so each is the lowest of those since its predecessor. */
+  private final Map<Key, List<Rejection>> rejections = new LinkedHashMap<>();
+
   private final BatchHeader header = new BatchHeader();
 
   /**
@@ -46,10 +51,7 @@ final class RejectedSequences {
    */
   private record Key(Object topic, int partition, long producerId, short epoch) {}
 
-  /**
-   * @param next the lowest rejection since, which takes over if this one becomes obsolete
-   */
-  private record Rejection(int sequence, long atMs, @Nullable Rejection next) {}
+  private record Rejection(int sequence, long atMs) {}
 
   RejectedSequences(Clock clock) {
     this.clock = clock;
@@ -91,21 +93,17 @@ final class RejectedSequences {
     return () -> remember(key, 0);
   }
 
-  private void remember(Key key, int sequence) {
-    lowest.put(key, appended(lowest.get(key), sequence, MAX_IN_FLIGHT));
-    if (lowest.size() > CAPACITY) {
-      lowest.remove(lowest.keySet().iterator().next());
-    }
-  }
-
   /** An old rejection gives way to a new one, since its retry may have gone to another leader. */
-  private Rejection appended(@Nullable Rejection old, int sequence, int room) {
-    if (old == null || old.sequence >= sequence || room == 1) {
-      return new Rejection(sequence, clock.monotonicMs(), null);
+  private void remember(Key key, int sequence) {
+    List<Rejection> kept = rejections.computeIfAbsent(key, any -> new ArrayList<>(1));
+    kept.removeIf(old -> old.sequence >= sequence || ageMs(old) >= IN_FLIGHT_MS);
+    kept.add(new Rejection(sequence, clock.monotonicMs()));
+    if (kept.size() > 1 + MAX_IN_FLIGHT) {
+      kept.remove(1);
     }
-    return ageMs(old) >= IN_FLIGHT_MS
-        ? appended(old.next, sequence, room)
-        : new Rejection(old.sequence, old.atMs, appended(old.next, sequence, room - 1));
+    if (rejections.size() > CAPACITY) {
+      rejections.remove(rejections.keySet().iterator().next());
+    }
   }
 
   /**
@@ -120,8 +118,7 @@ final class RejectedSequences {
         || leader.log().producers().contains(header.producerId())) {
       return null;
     }
-    Rejection rejection =
-        lowest.computeIfPresent(key(topic, partition), (same, old) -> withoutObsolete(old, leader));
+    Rejection rejection = lowest(key(topic, partition), leader);
     int rejectedSequence = rejection == null ? Integer.MAX_VALUE : rejection.sequence;
     if (rejectedSequence < header.baseSequence()) {
       // An earlier leader may have accepted the retry, and a promotion may have removed the
@@ -147,8 +144,12 @@ final class RejectedSequences {
     return null;
   }
 
-  private @Nullable Rejection withoutObsolete(@Nullable Rejection first, PartitionLeader leader) {
-    return first != null && isObsolete(first, leader) ? withoutObsolete(first.next, leader) : first;
+  private @Nullable Rejection lowest(Key key, PartitionLeader leader) {
+    List<Rejection> kept = rejections.get(key);
+    if (kept != null && kept.removeIf(old -> isObsolete(old, leader)) && kept.isEmpty()) {
+      rejections.remove(key);
+    }
+    return kept == null || kept.isEmpty() ? null : kept.get(0);
   }
 
   /**
@@ -168,13 +169,13 @@ final class RejectedSequences {
 
   /** Records that a batch was appended or was a duplicate. */
   void onAppended(Object topic, int partition, @Nullable ByteBuffer records, int at) {
-    if (!lowest.isEmpty() && hasProducerId(records, at)) {
-      lowest.remove(key(topic, partition));
+    if (!rejections.isEmpty() && hasProducerId(records, at)) {
+      rejections.remove(key(topic, partition));
     }
   }
 
   int size() {
-    return lowest.size();
+    return rejections.size();
   }
 
   private boolean hasProducerId(@Nullable ByteBuffer records, int at) {

@@ -93,13 +93,17 @@ class RejectedSequencesTest {
   }
 
   @Test
-  void aRecentRejectionOutlastsALowerOneThatBecomesObsolete() throws IOException {
-    refused.onRejected("t", 0, Batches.of(1, 0, 6, 1, "v"), 0);
+  void aRecentRejectionOutlastsLowerOnesThatBecomeObsolete() throws IOException {
+    for (int sequence = 1; sequence <= 5; sequence++) {
+      refused.onRejected("t", 0, Batches.of(1, 0, sequence, 1, "v"), 0);
+    }
     local.clock.advanceMs(2_000);
     PartitionLeader leader = promotedLeader();
     local.clock.advanceMs(57_900);
     ByteBuffer rejected = Batches.of(1, 0, 8, 1, "v");
-    refused.onRejected("t", 0, rejected, 0);
+    for (int sequence = 8; sequence <= 12; sequence++) {
+      refused.onRejected("t", 0, Batches.of(1, 0, sequence, 1, "v"), 0);
+    }
 
     local.clock.advanceMs(2_200);
 
