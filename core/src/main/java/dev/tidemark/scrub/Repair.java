@@ -112,8 +112,8 @@ final class Repair {
   /** Whether the other replica may have deleted batches from {@code offset} on. */
   private static boolean startsWithin(RangeCheck check, long offset) {
     return check.logStartOffset() > offset
-        && check.batches().length >= Long.BYTES
-        && ByteBuffer.wrap(check.batches()).getLong() > offset;
+        && (check.batches().length < Long.BYTES
+            || ByteBuffer.wrap(check.batches()).getLong() > offset);
   }
 
   private boolean patch(byte[] batches) {
