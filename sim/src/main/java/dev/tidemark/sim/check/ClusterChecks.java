@@ -10,6 +10,7 @@ import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.NodeObserver;
 import dev.tidemark.sim.SimulatedCluster;
@@ -291,10 +292,16 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
         .filter(one -> one.mirror != null && one.id.topic().equals(topic));
   }
 
-  private boolean isExplainedByPromotion(ReplicaDifference difference) {
-    return mirrorsOf(difference.topic())
-        .filter(one -> one.id.partition() == difference.partition())
-        .anyMatch(one -> Objects.requireNonNull(one.mirror).mayDifferAt(difference.offset()));
+  private boolean isExplainedByPromotion(ReplicaDifference difference, NodeInsight insight) {
+    PartitionReplica replica = insight.replica(difference.topic(), difference.partition());
+    boolean isOwnRecord =
+        replica != null
+            && replica.log().epochForOffset(difference.offset()) >= replica.link().firstEpoch();
+    return promoted.contains(difference.topic())
+        && !isOwnRecord
+        && mirrorsOf(difference.topic())
+            .filter(one -> one.id.partition() == difference.partition())
+            .anyMatch(one -> Objects.requireNonNull(one.mirror).mayDifferAt(difference.offset()));
   }
 
   /** Whether compaction may remove the marker of the transaction that has this offset. */
@@ -518,7 +525,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     for (ReplicaDifference one : insight.differences()) {
       if (one.state() != ReplicaDifference.State.UNREADABLE
           && !mayDiffer(one.topic())
-          && !isExplainedByPromotion(one)) {
+          && !isExplainedByPromotion(one, insight)) {
         violations.add(
             Invariant.NO_DIFFERENCE, one.topic() + "-" + one.partition() + ": " + one.describe());
       }
