@@ -61,21 +61,23 @@ final class MirrorAppender {
   @Nullable MirrorProblem append(ByteBuffer records, int sourceEpoch, long sourceHighWatermark)
       throws AppendRejectedException, IOException {
     BatchHeader first = requireNonNull(SourceBatches.first(records));
-    if (missedMarkers.wantedOffset() >= 0) {
-      long unendedOffset = missedMarkers.onFetched(first);
-      return unendedOffset < 0
-          ? null
-          : MirrorProblem.diverged(
-              "The source no longer has the marker of the transaction in %s from offset %d, which may have been aborted. Compaction removes markers after delete.retention.ms."
-                  .formatted(partition, unendedOffset));
-    }
+    boolean isRereading = missedMarkers.wantedOffset() >= 0;
     long endOffset = log.logEndOffset();
-    ByteBuffer batches = SourceBatches.within(records, log.latestEpoch(), sourceEpoch);
+    ByteBuffer batches =
+        SourceBatches.within(records, isRereading ? -1 : log.latestEpoch(), sourceEpoch);
     if (batches == null || gaps.isRefutedBy(first)) {
       return new MirrorProblem(
           MirrorProblem.Kind.SOURCE_UNAVAILABLE,
           "The source sent batches of %s after offset %d whose offsets or leader epochs are out of order. If that lasts, its log is damaged."
               .formatted(partition, endOffset - 1));
+    }
+    if (isRereading) {
+      long unendedOffset = missedMarkers.onFetched(batches);
+      return unendedOffset < 0
+          ? null
+          : MirrorProblem.diverged(
+              "The mirror lacks the marker of the transaction in %s from offset %d, which may have been aborted. The source's compaction removes markers after delete.retention.ms."
+                  .formatted(partition, unendedOffset));
     }
     ByteBuffer trusted = gaps.trusted(batches, endOffset);
     if (!missedMarkers.allows(trusted)) {

@@ -8,6 +8,7 @@ import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords;
 import dev.tidemark.protocol.BatchRecords.EndMarker;
 import dev.tidemark.protocol.EpochMarker;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * next commit, or a promotion marker, would make their records readable, although they may have
  * been aborted. A producer of transaction version 1 may leave no such evidence.
  *
- * <p>The source may lack the marker for another reason, such as an unclean election, and the copy
- * is then faithful. A cleaner removes a marker only after all batches of its transaction, so the
- * source is asked for the last one.
+ * <p>The source may never have had the marker, as after an unclean election, and the copy is then
+ * faithful. A cleaner removes a marker only after all batches of its transaction. So the mirror
+ * goes on if there is no gap, or if the source still has the last batch and no marker after it.
  */
 final class MissedMarkers {
   /** An open transaction, which should have ended before the batch at {@code laterOffset}. */
@@ -30,6 +31,9 @@ final class MissedMarkers {
   private final PartitionLog log;
   private final Set<Suspect> cleared = new HashSet<>();
   private @Nullable Suspect suspect;
+
+  /** How far the source has been read again for the suspect. */
+  private long nextOffset;
 
   MissedMarkers(PartitionLog log) {
     this.log = log;
@@ -42,35 +46,56 @@ final class MissedMarkers {
 
   /** The offset at which the source must be fetched for {@link #onFetched}, or -1. */
   long wantedOffset() {
-    return suspect == null ? -1 : suspect.lastOffset;
+    return suspect == null ? -1 : nextOffset;
   }
 
-  /** Returns the first offset of the transaction if its marker may have been removed, or -1. */
-  long onFetched(BatchHeader first) {
+  /**
+   * Takes complete batches. Returns the first offset of the transaction if its marker may have been
+   * missed, or -1.
+   */
+  long onFetched(ByteBuffer batches) {
     Suspect asked = requireNonNull(suspect);
-    suspect = null;
-    if (first.lastOffset() != asked.lastOffset || first.producerId() != asked.producerId) {
-      return asked.firstOffset;
+    BatchHeader batch = new BatchHeader();
+    for (int at = batches.position(); at < batches.limit(); at += (int) batch.sizeInBytes()) {
+      boolean isOwn = batch.wrap(batches, at).producerId() == asked.producerId;
+      if (nextOffset == asked.lastOffset && !(isOwn && batch.lastOffset() == nextOffset)) {
+        return asked.firstOffset;
+      }
+      if (batch.baseOffset() >= asked.laterOffset) {
+        cleared.add(asked);
+        suspect = null;
+        break;
+      }
+      if (isOwn && batch.isControl()) {
+        return asked.firstOffset; // the gap was copied from a replica that had compacted further
+      }
+      nextOffset = batch.lastOffset() + 1;
     }
-    cleared.add(asked);
     return -1;
   }
 
   /** Whether these complete batches may be appended. If not, there is a {@link #wantedOffset}. */
-  boolean allows(ByteBuffer batches) {
+  boolean allows(ByteBuffer batches) throws IOException {
+    long endOffset = log.logEndOffset();
+    boolean hasGap = false;
     Set<Long> settled = new HashSet<>();
     BatchHeader batch = new BatchHeader();
     for (int at = batches.position(); at < batches.limit(); at += (int) batch.sizeInBytes()) {
       if (batch.wrap(batches, at).isControl() && !batch.crcMatches()) {
         return true; // the append rejects it
       }
+      hasGap |= batch.baseOffset() > endOffset || batch.recordCount() == 0;
+      endOffset = batch.lastOffset() + 1;
       for (ProducerEntry producer : contradictedBy(batches, batch)) {
         long id = producer.producerId();
         long firstOffset = producer.currentTxnFirstOffset();
         long lastOffset = Math.max(firstOffset, log.producers().lastOffsetOf(id));
         if (firstOffset >= 0 && lastOffset >= log.logStartOffset() && settled.add(id)) {
           Suspect found = new Suspect(id, firstOffset, lastOffset, batch.baseOffset());
-          if (!cleared.contains(found) && batch.crcMatches()) {
+          if (!cleared.contains(found)
+              && batch.crcMatches()
+              && (hasGap || log.compaction().mayHaveGapsFrom(lastOffset))) {
+            nextOffset = lastOffset;
             suspect = found;
             return false;
           }

@@ -88,6 +88,19 @@ public final class Compaction {
     return state.compactionProgress.offset();
   }
 
+  /**
+   * Whether batches with offset gaps may have been appended to the segment of {@code offset} or a
+   * later one. Looks for one file per segment.
+   */
+  public boolean mayHaveGapsFrom(long offset) throws IOException {
+    for (int i = Math.max(0, state.segments.floor(offset)); i < state.segments.count(); i++) {
+      if (SegmentMarkers.isSparse(state.dir, state.segments.get(i).baseOffset())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The log's {@link CompactionHorizon}, or 0 if it has none. Reads a file. */
   public long horizon() throws IOException {
     return CompactionHorizon.read(state.dir, state.epochs, state.logEndOffset);

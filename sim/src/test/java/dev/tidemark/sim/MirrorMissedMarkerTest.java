@@ -12,6 +12,7 @@ import dev.tidemark.metadata.LinkConfig;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -42,7 +43,7 @@ class MirrorMissedMarkerTest {
     String[] configs =
         ("cleanup.policy "
                 + policy
-                + " retention.ms -1 segment.ms 60000 min.cleanable.dirty.ratio 0.01"
+                + " retention.ms -1 segment.ms 60000 min.cleanable.dirty.ratio 0.0000001"
                 + " min.insync.replicas 1 unclean.leader.election.enable true delete.retention.ms "
                 + deleteRetentionMs)
             .split(" ");
@@ -151,6 +152,32 @@ class MirrorMissedMarkerTest {
   }
 
   @Test
+  void theMirrorStopsThoughTheSourcesNextLeaderStillHasTheTransaction() throws IOException {
+    startWithOpenTransaction(1_000, List.of(2, 3));
+    source.configure(ConfigResource.Type.BROKER, "3", "log.cleaner.backoff.ms", "" + DAY_MS);
+    source.runForMs(16_000);
+    setLink(mirror, LinkConfig.RATE, "0");
+    source.runForMs(2_000);
+    endTransaction(false);
+    for (int i = 0; i < 20; i++) {
+      put(source, i + "x".repeat(200_000));
+    }
+    commitInNewEpoch();
+    compact(source);
+    setLink(mirror, LinkConfig.RATE, "100000");
+    mirror.await(() -> mirror.highWatermark(1, T) > 2);
+    setLink(mirror, LinkConfig.RATE, "0");
+    source.broker(2).kill();
+    source.await(() -> source.state(T).leader == 3);
+    assertThat(records(source, 3, T)).contains("0:first", "1:ABORT");
+
+    setLink(mirror, LinkConfig.RATE, null);
+
+    both.awaitProblem(T, MirrorProblem.Kind.DIVERGED);
+    assertThat(awaitLeader(mirror, T).lastStableOffset()).isZero();
+  }
+
+  @Test
   void theMirrorGoesOnIfTheSourceStillHasTheMarker() throws IOException {
     pauseWhileTheSourceCompacts(600_000);
 
@@ -187,6 +214,27 @@ class MirrorMissedMarkerTest {
     mirror.runForMs(5_000);
 
     assertThat(records(mirror, 1, T)).contains("2:committed").isEqualTo(records(source, 3, T));
+  }
+
+  @Test
+  void theRemovalOfSuchATransactionsCopiedBatchDoesNotStopTheMirror() throws IOException {
+    startWithOpenTransaction(DAY_MS, List.of(2, 3));
+    put(source, "other");
+    loseTheMarkerInAnUncleanElection();
+    setLink(mirror, LinkConfig.RATE, "0");
+    source.runForMs(2_000);
+    commitInNewEpoch();
+    for (String key : List.of("first", "second", "third")) {
+      timestampMs += 100_000;
+      put(source, key);
+      source.runForMs(25_000);
+    }
+    assertThat(records(source, 3, T)).doesNotContain("0:first");
+
+    setLink(mirror, LinkConfig.RATE, null);
+    mirror.runForMs(10_000);
+
+    assertThat(awaitLeader(mirror, T).lastStableOffset()).isEqualTo(source.endOffset(3, T));
   }
 
   @Test
