@@ -46,11 +46,18 @@ public final class NodeInsight {
         .forEach(shard -> shard.partitions().visitReplicas(action));
   }
 
-  /** The node's role in a partition; null if it has none. */
+  /**
+   * The node's role in a partition; null if it has none. Only a call on the partition's shard
+   * creates a log that is still pending.
+   */
   public @Nullable PartitionReplica replica(String topic, int partition) {
-    return data.all().isEmpty()
-        ? null
-        : owner(topic, partition).partitions().role(topic, partition);
+    if (data.all().isEmpty()) {
+      return null;
+    }
+    DataShard owner = owner(topic, partition);
+    return owner.shard().isCurrent() || owner.partitions().isCreated(topic, partition)
+        ? owner.partitions().role(topic, partition)
+        : null;
   }
 
   /** Null unless the node leads this partition of a mirror. */

@@ -140,6 +140,12 @@ public final class Partitions implements LedPartitions {
     return replica == null ? null : replica.role();
   }
 
+  /** Whether the replica is hosted here. Unlike the lookups, this creates no pending log. */
+  public boolean isCreated(String topic, int partition) {
+    HostedTopic hosted = byName.get(topic);
+    return hosted != null && hosted.partition(partition) != null;
+  }
+
   /** The replica, or null if it is not hosted here. */
   @Nullable HostedReplica replica(String topic, int partition) {
     HostedTopic hosted = byName.get(topic);
