@@ -102,6 +102,22 @@ public final class LogDirectorySet {
         return logDir;
       }
     }
+    if (assigned != null && assigned.hasFutureLog(id)) {
+      throw new MissingLogDirectoryException(
+          "it was being moved to %s when the broker last ran, and its source log directory is missing"
+              .formatted(assigned.directory().path()));
+    }
+    return locateNew(directoryId);
+  }
+
+  /**
+   * Returns the log directory for a replica that starts empty. A future log there is left from an
+   * earlier replica, and says nothing about this one.
+   *
+   * @throws IOException if the log directory is missing
+   */
+  public LogDirectory locateNew(Uuid directoryId) throws IOException {
+    LogDirectory assigned = withId(directoryId);
     if (DirectoryId.reserved(directoryId)) {
       return logDirs.stream().min(Comparator.comparingInt(LogDirectory::size)).orElseThrow();
     }
@@ -111,11 +127,6 @@ public final class LogDirectorySet {
       throw new MissingLogDirectoryException(
           "its log directory has directory.id %s, which matches none of %s"
               .formatted(directoryId, paths));
-    }
-    if (assigned.hasFutureLog(id)) {
-      throw new MissingLogDirectoryException(
-          "it was being moved to %s when the broker last ran, and its source log directory is missing"
-              .formatted(assigned.directory().path()));
     }
     return assigned;
   }

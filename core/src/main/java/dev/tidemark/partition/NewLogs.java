@@ -167,8 +167,7 @@ final class NewLogs {
       return null;
     }
     try {
-      LogDirectory logDir = logDirs.locate(id, assigned.directoryId());
-
+      LogDirectory logDir = logDirs.locateNew(assigned.directoryId());
       logDir.added(id);
       Directory target = logDir.directory().directory(id.dirName());
       PartitionLog log =
