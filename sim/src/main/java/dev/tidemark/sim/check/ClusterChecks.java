@@ -95,7 +95,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     this.metadata = new CommittedMetadata(violations, this::onPartition);
     this.reads = new ReadChecks(violations, models);
     this.completeness = new Completeness(metadata, violations, this::replicaOn);
-    this.recovered = new RecoveredLogs(violations);
+    this.recovered = new RecoveredLogs(violations, metadata);
     this.voters = new VoterDisks(violations);
     this.responses = new ClientResponses(models, violations, host -> byHost.containsKey(host));
     this.metadataLogs = new MatchingLogs(METADATA, violations);

@@ -26,10 +26,12 @@ final class RecoveredLogs {
       Pattern.compile("it is damaged at .*read failed: .*input/output error.*");
 
   private final Violations violations;
+  private final CommittedMetadata metadata;
   private final Map<ReplicaId, LogBeforeCrash> ended = new HashMap<>();
   private final Map<LogId, List<LostRecords.Range>> lost = new HashMap<>();
 
-  RecoveredLogs(Violations violations) {
+  RecoveredLogs(Violations violations, CommittedMetadata metadata) {
+    this.metadata = metadata;
     this.violations = violations;
   }
 
@@ -48,6 +50,7 @@ final class RecoveredLogs {
       long syncedEndOffset,
       long safeEndOffset,
       long truncatedFrom,
+      int leaderEpoch,
       boolean wasUnreadable,
       boolean lostPower) {}
 
@@ -62,6 +65,7 @@ final class RecoveredLogs {
                     before.syncedEndOffset,
                     before.safeEndOffset,
                     before.truncatedFrom,
+                    before.leaderEpoch,
                     before.wasUnreadable,
                     true)
                 : before);
@@ -98,6 +102,7 @@ final class RecoveredLogs {
               isBeingEmptied ? 0 : log.durableEndOffset(),
               replica.safeEndOffset(),
               mayUndo ? replica.endBeforeTruncation : -1,
+              replica.leaderEpoch(),
               UNREADABLE.matcher(String.valueOf(log.failure())).matches(),
               losesPower));
     }
@@ -190,7 +195,7 @@ final class RecoveredLogs {
       return;
     }
     long end = log.logEndOffset();
-    if (endsWithOwnMarker(node, log, before.batches, recovered)) {
+    while (endsWithOwnMarker(node, log, before, recovered)) {
       end--;
       recovered = recovered.subList(0, recovered.size() - 1);
     }
@@ -226,25 +231,42 @@ final class RecoveredLogs {
   }
 
   /**
-   * Whether the last batch is the epoch marker that this node has just appended. A leader under
-   * quorum commit appends it in the same event in which it resumes serving.
+   * Whether the last batch is an epoch marker that this node has appended since. A leader under
+   * quorum commit appends it in the same event in which it resumes serving. No check follows that
+   * event if it throws, so the marker may also be of an epoch that has ended.
    */
-  private static boolean endsWithOwnMarker(
+  private boolean endsWithOwnMarker(
       ClusterNode node,
       PartitionLog log,
-      List<BatchCursor.BatchId> had,
+      LogBeforeCrash before,
       List<BatchCursor.BatchId> recovered) {
-    NodeInsight insight = node.insight();
-    if (insight == null
-        || recovered.isEmpty()
-        || !(insight.replica(log.id().topic(), log.id().partition())
-            instanceof PartitionLeader leader)) {
+    if (recovered.isEmpty()) {
       return false;
     }
     BatchCursor.BatchId last = recovered.get(recovered.size() - 1);
-    return last.leaderEpoch() == leader.leaderEpoch()
-        && last.baseOffset() == last.lastOffset()
-        && had.stream().allMatch(batch -> batch.leaderEpoch() < leader.leaderEpoch());
+    int epoch = last.leaderEpoch();
+    if (before.batches.stream().anyMatch(batch -> batch.leaderEpoch() >= epoch)) {
+      return false;
+    }
+    NodeInsight insight = node.insight();
+    boolean leads =
+        insight != null
+            && insight.replica(log.id().topic(), log.id().partition())
+                instanceof PartitionLeader leader
+            && leader.leaderEpoch() == epoch;
+    boolean hasLed =
+        epoch > before.leaderEpoch
+            && metadata.states(log.id()).stream()
+                .anyMatch(state -> state.leaderEpoch == epoch && state.leader == node.id());
+    return last.baseOffset() == last.lastOffset()
+        && (leads || (hasLed && isControl(node, log, last)));
+  }
+
+  private static boolean isControl(ClusterNode node, PartitionLog log, BatchCursor.BatchId batch) {
+    List<Boolean> found = new ArrayList<>();
+    new SegmentReader(node.machine().disk(), log)
+        .read(batch.baseOffset(), batch.lastOffset() + 1, one -> found.add(one.isControlBatch()));
+    return found.contains(true);
   }
 
   /** Skips the batches below the start offset, which may or may not have been deleted yet. */
