@@ -218,7 +218,13 @@ final class LogReader {
     while (scanner.next()) {
       nextOffset = requireInOrder(index, scanner, nextOffset);
       if (nextOffset > endOffsetExclusive) {
+        if (scanner.next()) { // no CRC covers the base offset, so only its successor confirms it
+          long unused = requireInOrder(index, scanner, nextOffset);
+        }
         return maxTimestampMs;
+      }
+      if (!scanner.crcMatches()) {
+        throw OffsetSearch.wrongCrc(segment, (int) scanner.position());
       }
       BatchHeader batch = scanner.header();
       if (batch.baseOffset() < state.logStartOffset) {

@@ -46,6 +46,20 @@ class DamagedTimestampSearchTest {
   }
 
   @Test
+  void aBaseOffsetThatSeemsToBeAboveTheHighWatermark() throws IOException {
+    overwrite(0, BATCHES - 1);
+
+    assertThatThrownBy(() -> log.maxTimestamp(BATCHES - 1)).isInstanceOf(CorruptLogException.class);
+  }
+
+  @Test
+  void aRaisedMaxTimestamp() throws IOException {
+    overwrite(MAX_TIMESTAMP_AT, FIRST_MS + (1 << 20));
+
+    assertThatThrownBy(() -> log.maxTimestamp(BATCHES - 1)).isInstanceOf(CorruptLogException.class);
+  }
+
+  @Test
   void aLoweredMaxTimestamp() throws IOException {
     overwrite(MAX_TIMESTAMP_AT, 0);
 
