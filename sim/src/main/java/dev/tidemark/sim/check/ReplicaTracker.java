@@ -124,7 +124,7 @@ final class ReplicaTracker {
         && (end == 0 || end > log.logStartOffset())
         && !isCopiedAgain
         && !isRefilled) {
-      requireListed(checks, nodeId, end);
+      requireListed(checks, nodeId, Math.max(end, startOffset)); // deleted records are not lost
     }
     if (end != endOffset && log.latestEpoch() != latestEpoch) {
       latestEpoch = log.latestEpoch();
