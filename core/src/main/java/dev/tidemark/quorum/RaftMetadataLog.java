@@ -253,11 +253,8 @@ public final class RaftMetadataLog implements MetadataLog {
     public void onBatch(MetadataBatch batch, int sizeInBytes) {
       if (advanceIfNew(batch.lastOffset(), batch.epoch(), batch.appendTimeMs())) {
         snapshotTrigger.add(sizeInBytes, batch.appendTimeMs());
-        applyOrStop(
-            () -> {
-              requireListener().onCommit(batch);
-              pending.onCommitted(batch.lastOffset(), batch.epoch());
-            });
+        requireListener().onCommit(batch);
+        pending.onCommitted(batch.lastOffset(), batch.epoch());
       }
     }
 
@@ -270,7 +267,7 @@ public final class RaftMetadataLog implements MetadataLog {
     public void onSnapshot(MetadataBatch snapshot) {
       if (advanceIfNew(snapshot.lastOffset(), snapshot.epoch(), snapshot.appendTimeMs())) {
         snapshotTrigger.onTaken();
-        applyOrStop(() -> requireListener().onSnapshot(snapshot));
+        requireListener().onSnapshot(snapshot);
       }
     }
 
@@ -292,25 +289,28 @@ public final class RaftMetadataLog implements MetadataLog {
         LOG.info("Node {} is the active controller in epoch {}", latest.leaderId(), latest.epoch());
       }
       leadership = latest;
-      applyOrStop(
-          () -> {
-            pending.failAll(notActive());
-            requireListener().onLeaderChange(latest);
-          });
+      pending.failAll(notActive());
+      requireListener().onLeaderChange(latest);
     }
 
     /**
-     * Runs a listener callback. If it throws, the exception is also rethrown in a separate event,
-     * which stops the node. The current event may be a peer's request, and failing only that
-     * request would leave the controller with a half-applied change.
+     * Leaves the quorum until a restart. An image that lacks a batch must get no later ones, or it
+     * could be written to a snapshot. The exception is rethrown in a separate event, which stops
+     * the process, since the current event may be a peer's request and would only fail that.
      */
-    private void applyOrStop(Runnable change) {
-      try {
-        change.run();
-      } catch (RuntimeException e) {
-        shard.execute(() -> ShardCalls.rethrow(e));
-        throw e;
-      }
+    @Override
+    public void onDeliveryFailed(RuntimeException cause) {
+      node = null;
+      failure = cause;
+      reopenState = null;
+      shard.execute(() -> ShardCalls.rethrow(cause));
+      endLeadership(cause);
+    }
+
+    private void endLeadership(Throwable cause) {
+      leadership = new Leadership(Leadership.NONE, leadership.epoch(), false);
+      pending.failAll(cause);
+      requireListener().onLeaderChange(leadership);
     }
 
     @Override
@@ -322,10 +322,7 @@ public final class RaftMetadataLog implements MetadataLog {
               ? wrapped.getCause()
               : cause;
       reopenState = failed == null ? null : failed.reopenState();
-
-      leadership = new Leadership(Leadership.NONE, leadership.epoch(), false);
-      pending.failAll(failure);
-      requireListener().onLeaderChange(leadership);
+      endLeadership(failure);
       if (cause instanceof QuorumConflictException) {
         fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
       } else {

@@ -99,6 +99,9 @@ final class RaftNode {
 
     /** The node has failed and its log is closed. This is the last event. */
     void onFailed(RuntimeException cause);
+
+    /** Another callback has thrown, so committed batches may be missing. The node has stopped. */
+    void onDeliveryFailed(RuntimeException cause);
   }
 
   /** Takes ownership of an open log. Does nothing before {@link #start}. */
@@ -193,7 +196,7 @@ final class RaftNode {
     try {
       int polls = 0;
       while (!isClosed && poll()) {
-        outbox.release();
+        outbox.release(this::onEventFailure);
         if (++polls == MAX_POLLS || !wantsPoll()) {
           break;
         }
@@ -242,8 +245,13 @@ final class RaftNode {
   /** Releases the messages that a timeout produced; they depend on no unsynced data. */
   private void releaseBetweenTurns() {
     if (!inTurn && !isClosed) {
-      outbox.release();
+      outbox.release(this::onEventFailure);
     }
+  }
+
+  private void onEventFailure(RuntimeException cause) {
+    abandon(cause);
+    eventListener.onDeliveryFailed(cause);
   }
 
   private void fail(RuntimeException cause) {

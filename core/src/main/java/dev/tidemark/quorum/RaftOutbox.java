@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Holds the requests, responses and events that Raft produces during a poll until the poll ends,
@@ -33,13 +34,21 @@ final class RaftOutbox {
     events.add(action);
   }
 
-  /** Releases everything, once the log is synced. */
-  void release() {
+  /**
+   * Releases everything, once the log is synced. If an event throws, those after it are lost, and
+   * {@code onEventFailure} runs before the exception is passed on.
+   */
+  void release(Consumer<RuntimeException> onEventFailure) {
     send(requests);
     send(responses);
     List<Runnable> due = List.copyOf(events);
     events.clear();
-    due.forEach(Runnable::run);
+    try {
+      due.forEach(Runnable::run);
+    } catch (RuntimeException e) {
+      onEventFailure.accept(e);
+      throw e;
+    }
   }
 
   private static void send(List<Message> messages) {

@@ -8,6 +8,7 @@ import dev.tidemark.virtual.PortCall;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,6 +62,29 @@ class QuorumExceptionsTest {
     assertThat(!uncaught.isEmpty() || cluster.awaitTopics(List.of("a", "b")))
         .as("it stops or catches up after %s", reopening.thrown())
         .isTrue();
+  }
+
+  /** The process runs on until it has shut down, and might write a snapshot meanwhile. */
+  @Test
+  void aNodeThatHasFailedToApplyABatchGetsNoLaterOne() throws IOException {
+    QuorumCluster cluster = new QuorumCluster(1, 3, 0);
+    cluster.startAll();
+    QuorumMember leader = cluster.awaitActive();
+    QuorumMember voter = cluster.member(leader.id() % 3 + 1);
+    assertThat(cluster.append(leader, "a", 1_000)).isTrue();
+    cluster.scheduler.runForMs(1_000);
+    ExceptionTrap never = ExceptionTrap.within("NoSuchClass", PortCall.FILE);
+    voter.machine().setTrap(never, (shard, failure) -> uncaught.add(failure));
+    voter.failToApply("b");
+
+    for (String topic : List.of("b", "c", "d")) {
+      assertThat(cluster.append(leader, topic, 1_000)).isTrue();
+      cluster.scheduler.runForMs(5_000);
+    }
+
+    assertThat(uncaught).isNotEmpty();
+    assertThat(voter.topics()).containsExactly("a");
+    assertThat(voter.log().isSnapshotDue()).isFalse();
   }
 
   @ParameterizedTest

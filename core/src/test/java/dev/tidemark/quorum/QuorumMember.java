@@ -30,6 +30,7 @@ final class QuorumMember implements MetadataLog.Listener {
   private final List<Leadership> heard = new ArrayList<>();
   private @Nullable RaftMetadataLog log;
   private @Nullable SimShard shard;
+  private String rejectedTopic = "";
   private boolean couldNotStart;
   private int snapshotsTaken;
   private int snapshotsFailed;
@@ -132,6 +133,11 @@ final class QuorumMember implements MetadataLog.Listener {
         });
   }
 
+  /** Makes the listener throw at the batch that has this topic. */
+  void failToApply(String topic) {
+    rejectedTopic = topic;
+  }
+
   void kill() {
     machine.kill();
     log = null;
@@ -165,6 +171,9 @@ final class QuorumMember implements MetadataLog.Listener {
 
   @Override
   public void onCommit(MetadataBatch batch) {
+    if (names(batch).contains(rejectedTopic)) {
+      throw new IllegalStateException("cannot apply " + rejectedTopic);
+    }
     truth.onCommit(id(), batch, names(batch));
     topics.addAll(names(batch));
     if (log().isSnapshotDue()) {

@@ -91,7 +91,7 @@ class RaftChannelTest {
                           0))
                   .whenComplete(
                       (answer, failure) -> heard.add(ApiKeys.forId(answer.data().apiKey()).name()));
-          outbox.release();
+          outbox.release(failure -> {});
         });
   }
 
