@@ -72,6 +72,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private final Set<String> forgedTopics = new HashSet<>();
   private final Set<Integer> mayBeFenced = new HashSet<>();
   private final Set<LogId> electedByOperator = new HashSet<>();
+  private final Map<Integer, MetadataImage> lastImages = new HashMap<>();
   private final List<LostTailEntry> deletedTails = new ArrayList<>();
 
   /** The mirrors that are being promoted, and from then on have no model. */
@@ -400,7 +401,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   @Override
   public void afterControl(ClusterNode node) {
     NodeInsight insight = node.insight();
-    if (insight != null) {
+    if (insight != null && lastImages.put(node.id(), insight.committed()) != insight.committed()) {
       metadata.onImage(insight.committed());
     }
   }

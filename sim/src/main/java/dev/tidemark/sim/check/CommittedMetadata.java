@@ -41,6 +41,7 @@ final class CommittedMetadata {
    */
   private final Map<Uuid, Map<String, String>> configsOfDeletedTopics = new HashMap<>();
 
+  private final Map<Long, MetadataImage> imagesByOffset = new HashMap<>();
   private MetadataImage newest = MetadataImage.EMPTY;
   private IntPredicate isHealthy = broker -> false;
 
@@ -92,8 +93,22 @@ final class CommittedMetadata {
     return newest;
   }
 
-  /** Checks a node's committed image, if it is newer than any seen so far. */
+  /** Equal logs do not make equal images if a node skips a batch or loads a wrong snapshot. */
+  private void requireSameAsOthers(MetadataImage image) {
+    MetadataImage first = imagesByOffset.putIfAbsent(image.offset(), image);
+    if (first != null
+        && !(first.topics().equals(image.topics())
+            && first.cluster().equals(image.cluster())
+            && first.configs().equals(image.configs()))) {
+      violations.add(
+          Invariant.METADATA_MATCHING,
+          "two nodes have different topics, brokers or configs at offset " + image.offset());
+    }
+  }
+
+  /** Checks a node's new committed image. */
   void onImage(MetadataImage image) {
+    requireSameAsOthers(image);
     if (image.offset() <= newest.offset()) {
       return;
     }
