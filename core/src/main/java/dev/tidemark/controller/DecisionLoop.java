@@ -94,6 +94,9 @@ final class DecisionLoop {
   private boolean isStarted;
   private boolean isReplayEnding;
 
+  /** Stays set if a change throws, since the image or the replay then lacks some records. */
+  private boolean isChangingImage;
+
   DecisionLoop(MetadataLog log, RecentRemovals removals, Listener listener) {
     this.log = log;
     this.removals = removals;
@@ -127,10 +130,22 @@ final class DecisionLoop {
     if (delta == null) {
       return;
     }
+    beginImageChange();
     replayed = null;
     publish(delta, replayedTo);
     listener.onReplayed();
     applyLeadership();
+  }
+
+  private void beginImageChange() {
+    requireWholeImage();
+    isChangingImage = true;
+  }
+
+  private void requireWholeImage() {
+    if (isChangingImage) {
+      throw new IllegalStateException("Earlier metadata could not be applied; restart this node");
+    }
   }
 
   private void endReplayLater() {
@@ -266,6 +281,7 @@ final class DecisionLoop {
   private final class LogListener implements MetadataLog.Listener {
     @Override
     public void onCommit(MetadataBatch batch) {
+      beginImageChange();
       MetadataDelta starting = replayed;
       MetadataDelta delta = starting == null ? delta(image) : starting;
       removals.onBatch(batch, delta);
@@ -282,6 +298,7 @@ final class DecisionLoop {
       } else {
         recordDeletions(batch);
         replayedTo = provenance(batch);
+        isChangingImage = false;
         endReplayLater();
       }
     }
@@ -297,6 +314,7 @@ final class DecisionLoop {
     /** Replaces the whole image. */
     @Override
     public void onSnapshot(MetadataBatch snapshot) {
+      beginImageChange();
       MetadataDelta delta = replayed == null ? delta(image) : delta(MetadataImage.EMPTY);
       MetadataReplay.replay(delta, snapshot.records());
       delta.finishSnapshot();
@@ -306,12 +324,16 @@ final class DecisionLoop {
       } else {
         replayed = delta;
         replayedTo = provenance(snapshot);
+        isChangingImage = false;
         endReplayLater();
       }
     }
 
     @Override
     public void onLeaderChange(Leadership current) {
+      if (current.isActive()) {
+        requireWholeImage();
+      }
       leadership = current;
       if (replayed != null && isStarted && current.isActive()) {
         endReplay(); // an active node has received all committed records
@@ -329,6 +351,7 @@ final class DecisionLoop {
   private void publish(MetadataDelta delta, MetadataProvenance provenance) {
     MetadataReplay.orderScramChanges(delta);
     image = delta.apply(provenance);
+    isChangingImage = false;
     listener.onCommitted(delta, image);
   }
 

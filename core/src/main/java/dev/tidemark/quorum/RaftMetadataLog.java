@@ -304,7 +304,7 @@ public final class RaftMetadataLog implements MetadataLog {
       failure = cause;
       reopenState = null;
       shard.execute(() -> ShardCalls.rethrow(cause));
-      endLeadership(cause);
+      endLeadership(new NotControllerException("This node is stopping after an internal error"));
     }
 
     private void endLeadership(Throwable cause) {

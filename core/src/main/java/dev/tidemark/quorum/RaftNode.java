@@ -493,6 +493,8 @@ final class RaftNode {
         action.run();
       } catch (RuntimeException e) {
         listenerFailure = e;
+      } catch (Error e) { // Raft would swallow it, and go on with the next batches
+        listenerFailure = new IllegalStateException(e);
       }
     }
   }

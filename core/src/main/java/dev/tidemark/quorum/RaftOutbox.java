@@ -48,6 +48,9 @@ final class RaftOutbox {
     } catch (RuntimeException e) {
       onEventFailure.accept(e);
       throw e;
+    } catch (Error e) {
+      onEventFailure.accept(new IllegalStateException(e));
+      throw e;
     }
   }
 

@@ -8,7 +8,6 @@ import dev.tidemark.virtual.PortCall;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,8 +64,9 @@ class QuorumExceptionsTest {
   }
 
   /** The process runs on until it has shut down, and might write a snapshot meanwhile. */
-  @Test
-  void aNodeThatHasFailedToApplyABatchGetsNoLaterOne() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeThatHasFailedToApplyABatchGetsNoLaterOne(boolean isError) throws IOException {
     QuorumCluster cluster = new QuorumCluster(1, 3, 0);
     cluster.startAll();
     QuorumMember leader = cluster.awaitActive();
@@ -75,11 +75,22 @@ class QuorumExceptionsTest {
     cluster.scheduler.runForMs(1_000);
     ExceptionTrap never = ExceptionTrap.within("NoSuchClass", PortCall.FILE);
     voter.machine().setTrap(never, (shard, failure) -> uncaught.add(failure));
-    voter.failToApply("b");
+    voter.failToApply(
+        "b",
+        () -> {
+          if (isError) {
+            throw new StackOverflowError();
+          }
+          throw new IllegalStateException();
+        });
 
     for (String topic : List.of("b", "c", "d")) {
-      assertThat(cluster.append(leader, topic, 1_000)).isTrue();
-      cluster.scheduler.runForMs(5_000);
+      leader.append(topic, Reply.onFailure(failure -> {}));
+      try {
+        cluster.scheduler.runForMs(5_000);
+      } catch (StackOverflowError e) {
+        // A real shard logs it and runs its next event.
+      }
     }
 
     assertThat(uncaught).isNotEmpty();

@@ -31,6 +31,7 @@ final class QuorumMember implements MetadataLog.Listener {
   private @Nullable RaftMetadataLog log;
   private @Nullable SimShard shard;
   private String rejectedTopic = "";
+  private Runnable onRejectedTopic = () -> {};
   private boolean couldNotStart;
   private int snapshotsTaken;
   private int snapshotsFailed;
@@ -133,8 +134,9 @@ final class QuorumMember implements MetadataLog.Listener {
         });
   }
 
-  /** Makes the listener throw at the batch that has this topic. */
-  void failToApply(String topic) {
+  /** Makes the listener run {@code throwing} at the batch that has this topic. */
+  void failToApply(String topic, Runnable throwing) {
+    onRejectedTopic = throwing;
     rejectedTopic = topic;
   }
 
@@ -172,7 +174,7 @@ final class QuorumMember implements MetadataLog.Listener {
   @Override
   public void onCommit(MetadataBatch batch) {
     if (names(batch).contains(rejectedTopic)) {
-      throw new IllegalStateException("cannot apply " + rejectedTopic);
+      onRejectedTopic.run();
     }
     truth.onCommit(id(), batch, names(batch));
     topics.addAll(names(batch));
