@@ -40,11 +40,11 @@ final class SegmentRot {
   private final FaultContext context;
   private final ClusterNode node;
   private final LogId id;
-  private final boolean isCompacted;
   private final String path;
   private final StoredBatch batch;
   private @Nullable PartitionLog lastLog;
   private @Nullable NodeInsight lastProcess;
+  private boolean isCompacted;
   private boolean isOver;
 
   private SegmentRot(
@@ -135,6 +135,8 @@ final class SegmentRot {
   }
 
   private void poll(int waitedMs, Runnable onDone) {
+    PartitionReplica replica = replica();
+    isCompacted |= replica != null && replica.log().config().compact(); // the policy may change
     if (isDeleted() || (isCompacted && waitedMs >= MAX_COMPACTED_MS)) {
       node.machine().disk().healLatentRot(path);
     }
