@@ -138,13 +138,13 @@ final class LogRecovery {
   private void openClean() throws IOException {
     int last = state.segments.count() - 1;
     for (int i = 0; i < last; i++) {
-      if (!state.segments.get(i).indexesLookValid()) {
+      if (!state.segments.get(i).indexesLookValid(true)) {
         LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
         rebuild(i, true);
       }
     }
     Segment active = state.segments.active();
-    boolean trusted = active.size() == 0 || active.indexesLookValid();
+    boolean trusted = active.size() == 0 || active.indexesLookValid(false);
     long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
     // After a clean shutdown the recovery point equals the log end offset. A higher end suggests a
     // damaged base offset, a field that the CRC does not cover.
@@ -162,7 +162,7 @@ final class LogRecovery {
 
   private void recoverFrom(int first) throws IOException {
     for (int i = 0; i < first; i++) {
-      if (!state.segments.get(i).indexesLookValid()) {
+      if (!state.segments.get(i).indexesLookValid(true)) {
         LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
         rebuild(i, true);
       }

@@ -382,10 +382,20 @@ final class Segment {
   // --- opening ---
 
   /** Whether the indexes exist and pass a sanity check. */
-  boolean indexesLookValid() throws IOException {
+  boolean indexesLookValid(boolean isRolled) throws IOException {
     return offsetIndex().entries.looksValid()
         && timeIndex().entries.looksValid()
-        && !TxnIndexChecksum.mismatches(dir, baseOffset);
+        && !TxnIndexChecksum.mismatches(dir, baseOffset)
+        && !isTimeIndexEmptied(isRolled);
+  }
+
+  /** A roll and each offset entry add a time entry, unless the records have no timestamps. */
+  private boolean isTimeIndexEmptied(boolean isRolled) throws IOException {
+    if (timeIndex().entries.count() > 0 || (!isRolled && offsetIndex().entries.count() == 0)) {
+      return false;
+    }
+    BatchScanner scanner = shortScan(0);
+    return scanner.next() && scanner.header().maxTimestampMs() >= 0;
   }
 
   /**
