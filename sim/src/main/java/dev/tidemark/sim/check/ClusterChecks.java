@@ -399,6 +399,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // a node keeps its image object until a batch commits
   public void afterControl(ClusterNode node) {
     NodeInsight insight = node.insight();
     if (insight != null && lastImages.put(node.id(), insight.committed()) != insight.committed()) {
