@@ -99,7 +99,7 @@ final class RejectedSequences {
     kept.removeIf(old -> old.sequence >= sequence || ageMs(old) >= IN_FLIGHT_MS);
     kept.add(new Rejection(sequence, clock.monotonicMs()));
     if (kept.size() > 1 + MAX_IN_FLIGHT) {
-      kept.remove(1);
+      kept.remove(1); // keeps the lowest, and the newest pipeline of batches
     }
     if (rejections.size() > CAPACITY) {
       rejections.remove(rejections.keySet().iterator().next());

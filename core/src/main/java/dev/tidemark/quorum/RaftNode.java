@@ -100,7 +100,7 @@ final class RaftNode {
     /** The node has failed and its log is closed. This is the last event. */
     void onFailed(RuntimeException cause);
 
-    /** Another callback has thrown, so committed batches may be missing. The node has stopped. */
+    /** Another callback has thrown, so committed batches may be missing. Raft has stopped. */
     void onDeliveryFailed(RuntimeException cause);
   }
 

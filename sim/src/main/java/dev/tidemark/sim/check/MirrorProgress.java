@@ -8,7 +8,7 @@ final class MirrorProgress {
   private final CommittedLog source;
   private final Violations violations;
   private long endOffset;
-  private long unevenEndOffset;
+  private long mayDifferBelowOffset;
   private boolean hasMissedPurge;
 
   MirrorProgress(CommittedLog source, Violations violations) {
@@ -30,7 +30,7 @@ final class MirrorProgress {
 
   /** Call until the mirror is promoted. */
   void beforePromotion() {
-    unevenEndOffset = source.compactionHorizon() > endOffset ? source.compactionHorizon() : 0;
+    mayDifferBelowOffset = source.compactionHorizon() > endOffset ? source.compactionHorizon() : 0;
   }
 
   /**
@@ -38,7 +38,7 @@ final class MirrorProgress {
    * the source had removed older ones, and two leaders may have copied before and after that.
    */
   boolean mayDifferAt(long offset) {
-    return offset < unevenEndOffset;
+    return offset < mayDifferBelowOffset;
   }
 
   /** Applies a leader's high watermark; returns true if it commits further records. */

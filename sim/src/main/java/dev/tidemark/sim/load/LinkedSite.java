@@ -32,7 +32,7 @@ public final class LinkedSite {
   final SimulatedCluster cluster;
   final ClusterChecks checks;
   final ClusterClient client;
-  private final Map<MirrorProblem, Boolean> isStopInTime = new HashMap<>();
+  private final Map<MirrorProblem, Boolean> hadExpiredMarkerAtStop = new HashMap<>();
   private SimulatedCluster.@Nullable Sent pending;
 
   public LinkedSite(SimulatedCluster cluster, ClusterChecks checks, String topic) {
@@ -139,7 +139,7 @@ public final class LinkedSite {
       int partition = i;
       MirrorStatus status = status(partition);
       if (status != null && status.hasStopped()) {
-        isStopInTime.computeIfAbsent(
+        hadExpiredMarkerAtStop.computeIfAbsent(
             requireNonNull(status.problem()),
             stop ->
                 namedTransactions(partition, stop)
@@ -155,7 +155,7 @@ public final class LinkedSite {
     MirrorStatus status = status(partition);
     MirrorProblem stop = status == null ? null : status.problem();
     return stop != null
-        && isStopInTime.getOrDefault(stop, false)
+        && hadExpiredMarkerAtStop.getOrDefault(stop, false)
         && namedTransactions(partition, stop)
             .anyMatch(
                 offset ->
