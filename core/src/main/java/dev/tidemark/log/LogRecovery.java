@@ -137,12 +137,7 @@ final class LogRecovery {
 
   private void openClean() throws IOException {
     int last = state.segments.count() - 1;
-    for (int i = 0; i < last; i++) {
-      if (!state.segments.get(i).indexesLookValid(true)) {
-        LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
-        rebuild(i, true);
-      }
-    }
+    checkIndexesBelow(last);
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookValid(false);
     long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
@@ -160,13 +155,20 @@ final class LogRecovery {
     }
   }
 
-  private void recoverFrom(int first) throws IOException {
-    for (int i = 0; i < first; i++) {
-      if (!state.segments.get(i).indexesLookValid(true)) {
-        LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
+  private void checkIndexesBelow(int end) throws IOException {
+    for (int i = 0; i < end; i++) {
+      Segment segment = state.segments.get(i);
+      if (segment.indexesLookValid(true)) {
+        segment.close(); // a log may have thousands
+      } else {
+        LOG.warn("Rebuilding the missing or damaged indexes of {}", segment.path());
         rebuild(i, true);
       }
     }
+  }
+
+  private void recoverFrom(int first) throws IOException {
+    checkIndexesBelow(first);
     state.logEndOffset = state.segments.get(first).baseOffset();
     for (int i = first; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);

@@ -348,16 +348,21 @@ final class Segment {
 
   /** The position from which to scan for the first batch with at least this timestamp. */
   int positionBeforeTime(long timestampMs) throws IOException {
-    return offsetIndex().positionBefore(timeIndex().offsetBefore(timestampMs));
+    return new TimeIndexSearch(this, timeIndex()).positionBefore(timestampMs);
   }
 
   /** The largest timestamp of the records, or -1 if they have none. */
   long maxTimestampMs() throws IOException {
     if (maxTimestampMs == UNKNOWN) {
-      maxTimestampMs = timeIndex().lastTimestampMs();
-      offsetOfMaxTimestamp = timeIndex().lastOffset();
+      loadMaxTimestamp(false);
     }
     return maxTimestampMs;
+  }
+
+  private void loadMaxTimestamp(boolean isSealed) throws IOException {
+    TimeIndex.Entry max = new TimeIndexSearch(this, timeIndex()).findMax(isSealed);
+    maxTimestampMs = max.timestampMs();
+    offsetOfMaxTimestamp = max.offset();
   }
 
   /** The last offset of the batch with the largest timestamp. */
@@ -386,16 +391,12 @@ final class Segment {
     return offsetIndex().entries.looksValid()
         && timeIndex().entries.looksValid()
         && !TxnIndexChecksum.mismatches(dir, baseOffset)
-        && !isTimeIndexEmptied(isRolled);
+        && (!isRolled || isMaxTimestampIndexed());
   }
 
-  /** A roll and each offset entry add a time entry, unless the records have no timestamps. */
-  private boolean isTimeIndexEmptied(boolean isRolled) throws IOException {
-    if (timeIndex().entries.count() > 0 || (!isRolled && offsetIndex().entries.count() == 0)) {
-      return false;
-    }
-    BatchScanner scanner = shortScan(0);
-    return scanner.next() && scanner.header().maxTimestampMs() >= 0;
+  private boolean isMaxTimestampIndexed() throws IOException {
+    loadMaxTimestamp(true);
+    return timeIndex().lastEntry().timestampMs() == maxTimestampMs;
   }
 
   /**
@@ -416,7 +417,6 @@ final class Segment {
         return -1;
       }
       end = batch.lastOffset() + 1;
-      updateMaxTimestamp(batch);
     }
     bytesSinceIndexEntry = Math.min(size - start, indexIntervalBytes + 1);
     return scanner.fault() == null ? end : -1;
@@ -459,8 +459,8 @@ final class Segment {
   // --- truncating ---
 
   /**
-   * Removes the batch at {@code position}, whose base offset is {@code offset}, and all later ones.
-   * The caller truncates the file and the transaction index.
+   * Removes the batch at {@code position} and all later ones, so that the segment ends at {@code
+   * offset}. The caller truncates the file and the transaction index.
    */
   void truncate(int position, long offset) throws IOException {
     indexesDirty = true;
@@ -474,12 +474,7 @@ final class Segment {
     } else {
       maxTimestampMs = UNKNOWN;
       maxTimestampMs();
-      int start = offsetIndex().lastPosition();
-      BatchScanner scanner = shortScan(start);
-      while (scanner.next()) {
-        updateMaxTimestamp(scanner.header());
-      }
-      bytesSinceIndexEntry = size - start;
+      bytesSinceIndexEntry = size - offsetIndex().lastPosition();
     }
     dirty = true;
   }

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sparse index from timestamp to offset. An entry has the largest timestamp so far and the last
@@ -16,6 +17,8 @@ final class TimeIndex {
   private final long baseOffset;
   final IndexFile entries;
 
+  record Entry(long timestampMs, long offset) {}
+
   TimeIndex(Directory dir, long baseOffset) {
     this.baseOffset = baseOffset;
     this.entries = new IndexFile(dir, FileNames.of(baseOffset, FileNames.TIME_INDEX), ENTRY_BYTES);
@@ -28,24 +31,32 @@ final class TimeIndex {
     }
   }
 
-  long lastTimestampMs() throws IOException {
+  private long lastTimestampMs() throws IOException {
     int count = entries.count();
     return count == 0 ? NO_TIMESTAMP : entries.longAt(count - 1, 0);
   }
 
-  /** The offset of the last entry, or the base offset if there is none. */
-  long lastOffset() throws IOException {
+  /** Stands for the last entry of an empty index. */
+  Entry noEntry() {
+    return new Entry(NO_TIMESTAMP, baseOffset);
+  }
+
+  Entry lastEntry() throws IOException {
     int count = entries.count();
-    return count == 0 ? baseOffset : offsetAt(count - 1);
+    return count == 0 ? noEntry() : entryAt(count - 1);
   }
 
   /**
-   * The offset of the last entry whose timestamp is below {@code timestampMs}, or the base offset
-   * if there is none.
+   * An entry up to which all timestamps are below {@code timestampMs}, or null. It is the last but
+   * one of them, so that its successor can show a damaged offset.
    */
-  long offsetBefore(long timestampMs) throws IOException {
-    int entry = entries.floor(TIME, timestampMs - 1);
-    return entry < 0 ? baseOffset : offsetAt(entry);
+  @Nullable Entry entryBefore(long timestampMs) throws IOException {
+    int last = entries.floor(TIME, timestampMs - 1);
+    if (last < 1) {
+      return null;
+    }
+    Entry entry = entryAt(last - 1);
+    return entry.timestampMs() < timestampMs && entry.offset() < offsetAt(last) ? entry : null;
   }
 
   /** Removes the entries at or above {@code offset}. */
@@ -55,6 +66,10 @@ final class TimeIndex {
       count--;
     }
     entries.truncate(count);
+  }
+
+  private Entry entryAt(int entry) throws IOException {
+    return new Entry(entries.longAt(entry, 0), offsetAt(entry));
   }
 
   private long offsetAt(int entry) throws IOException {

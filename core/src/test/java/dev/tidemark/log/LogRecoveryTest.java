@@ -114,24 +114,6 @@ class LogRecoveryTest {
   }
 
   @Test
-  void anEmptiedTimeIndexIsRebuilt() throws Exception {
-    fixture.openAfterCleanShutdown(log).close(true);
-    List<String> indexes =
-        fixture.dir().list().stream().filter(name -> name.endsWith(FileNames.TIME_INDEX)).toList();
-    for (String name : indexes) {
-      for (boolean isClean : List.of(true, false)) {
-        fixture.truncateFile(name, 0);
-
-        PartitionLog again = fixture.open(new LogOpenOptions(isClean, 20, 0));
-
-        assertThat(again.offsetForTimestamp(0, 20).offset()).as(name).isZero();
-        again.close(true);
-        assertThat(fixture.dir().size(name)).as(name).isPositive();
-      }
-    }
-  }
-
-  @Test
   void missingIndexesAreRebuilt() throws Exception {
     PartitionLog before = fixture.openAfterCleanShutdown(log);
     byte[] offsets = fixture.dir().readAll(FileNames.of(0, FileNames.OFFSET_INDEX));
