@@ -51,10 +51,13 @@ public final class CopySource {
 
   private LogState replayToFirstBatch(LogState frozen) throws IOException {
     Segment segment = frozen.segments.get(Math.max(0, frozen.segments.floor(startOffset)));
-    frozen.logEndOffset =
-        startOffset <= segment.baseOffset()
-            ? startOffset
-            : Math.min(startOffset, Truncation.boundary(segment, startOffset).offset());
+    frozen.logEndOffset = startOffset;
+    if (startOffset > segment.baseOffset()) {
+      BatchScanner first = segment.shortScan(segment.checkedPositionOf(startOffset));
+      if (first.next()) {
+        frozen.logEndOffset = Math.min(startOffset, first.header().baseOffset());
+      }
+    }
     new ProducerReplay(frozen, false).run(frozen.logEndOffset);
     return frozen;
   }

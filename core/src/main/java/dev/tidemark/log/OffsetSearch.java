@@ -10,6 +10,7 @@ final class OffsetSearch {
   private final Segment segment;
   private final long offset;
   private final boolean checksOrder;
+  private long expectedOffset;
 
   /**
    * Prepares a search.
@@ -42,19 +43,28 @@ final class OffsetSearch {
   }
 
   /**
+   * After a run that checks the order: the offset after the preceding batch, or the segment's base
+   * offset if there is none.
+   */
+  long previousEndOffset() {
+    return expectedOffset;
+  }
+
+  /**
    * Scans from the position {@code start}. Returns {@link #NOT_FOUND} if that position came from
    * the index and is past the wanted batch or not at a batch boundary.
    */
   private int scanFrom(int start) throws IOException {
     BatchScanner scanner = segment.shortScan(start);
-    long expectedOffset = segment.baseOffset();
+    expectedOffset = segment.baseOffset();
     int previous = NOT_FOUND;
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
       int position = (int) scanner.position();
       long baseOffset = batch.baseOffset();
       long lastOffset = batch.lastOffset();
-      if (start > 0 && position == start && (baseOffset > offset || baseOffset < expectedOffset)) {
+      boolean isTooLate = checksOrder ? lastOffset >= offset : baseOffset > offset;
+      if (start > 0 && position == start && (isTooLate || baseOffset < expectedOffset)) {
         return NOT_FOUND;
       }
       requireInOrder(baseOffset >= expectedOffset, position);

@@ -627,8 +627,8 @@ public final class PartitionLog implements AutoCloseable {
 
   /**
    * Removes the records and leader epochs from {@code offset} on, including the whole batch that
-   * contains that offset. Blocks until the truncation is durable. If the checkpointed recovery
-   * point is higher, the caller must lower it before the next append.
+   * contains that offset. Blocks until the truncation is durable. The caller must first lower the
+   * checkpointed recovery point to the {@linkplain #endOffsetAfterTruncation new end}.
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
@@ -639,6 +639,16 @@ public final class PartitionLog implements AutoCloseable {
     if (removesRecords) {
       flushAndWait();
     }
+  }
+
+  /**
+   * Where a truncation to {@code offset} would end the log: lower than that if it is inside a batch
+   * or follows a compaction gap. A failure counts as one of the truncation.
+   */
+  public long endOffsetAfterTruncation(long offset) throws IOException {
+    long[] endOffset = {offset};
+    runTruncation(offset, () -> endOffset[0] = truncation().endOffsetAfter(offset));
+    return endOffset[0];
   }
 
   /** Empties the log and restarts it at {@code offset}. Blocks until that is durable. */

@@ -28,7 +28,7 @@ public final class PreparedTruncation {
 
   private Replayed replay(LogState state) throws IOException {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
-    long endOffset = Math.min(offset, Truncation.boundary(segment, offset).offset());
+    long endOffset = Math.min(offset, Truncation.boundary(segment, offset).endOffset());
     new ProducerReplay(state, false).run(endOffset);
     return new Replayed(endOffset, state.producers);
   }

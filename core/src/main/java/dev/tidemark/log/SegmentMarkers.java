@@ -22,8 +22,8 @@ final class SegmentMarkers {
   static final String SEGMENT = FileNames.TIDEMARK_PREFIX + "segment-";
 
   /**
-   * The previous segment ends below this segment's base offset, for example after a truncation to
-   * an offset inside a gap.
+   * The previous segment ends below this segment's base offset, because the gap is too large for
+   * one segment, or an earlier release truncated the log to an offset inside it.
    */
   static final String GAP = FileNames.TIDEMARK_PREFIX + "gap-";
 

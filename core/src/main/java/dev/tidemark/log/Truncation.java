@@ -47,7 +47,8 @@ final class Truncation {
     LOG.info(
         "[Log partition={}, dir={}] Truncating to offset {}", state.id, state.dir.path(), offset);
     Boundary boundary = boundary(state.segments.get(state.segments.floor(offset)), offset);
-    Renames renames = new Renames(offset);
+    long end = boundary.endOffset();
+    Renames renames = new Renames(end);
     if (state.config.compact() && state.segments.active().baseOffset() > offset) {
       // The segment that becomes active may have offset gaps from compaction.
       SegmentMarkers.markSparse(
@@ -61,8 +62,7 @@ final class Truncation {
     if (dropped) {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
     }
-    truncateSegment(state.segments.active(), boundary.position(), boundary.offset(), dropped);
-    long end = Math.min(boundary.offset(), offset); // the log ends with a whole batch
+    truncateSegment(state.segments.active(), boundary.position(), end, dropped);
     setLogEndOffset(end);
     renames.start();
     restoreProducers(end, current);
@@ -82,24 +82,34 @@ final class Truncation {
     }
   }
 
-  /** The position and base offset of the first batch that a truncation removes. */
-  record Boundary(int position, long offset) {}
+  /** The log end offset after a truncation to {@code offset}, or that offset if it is lower. */
+  long endOffsetAfter(long offset) throws IOException {
+    return offset >= state.logEndOffset || offset <= state.segments.first().baseOffset()
+        ? offset
+        : boundary(state.segments.get(state.segments.floor(offset)), offset).endOffset();
+  }
+
+  /**
+   * Where a truncated segment ends.
+   *
+   * @param position that of the first batch to remove
+   * @param endOffset the offset after the last remaining batch. A log never ends in a compaction
+   *     gap: no file would record that end, so the next startup would find the log shortened.
+   */
+  record Boundary(int position, long endOffset) {}
 
   /**
    * Finds the first batch to remove, and throws {@link CorruptLogException} if a base offset is
-   * damaged. Truncating at a batch whose base offset is too high would also remove records below
-   * {@code offset}, and leave what looks like a compaction gap.
+   * damaged. Taking the damage for a compaction gap would also remove records below {@code offset}.
    */
   static Boundary boundary(Segment segment, long offset) throws IOException {
-    int position = segment.checkedPositionOf(offset);
-    if (position == segment.size()) {
-      return new Boundary(position, offset);
+    OffsetSearch search = new OffsetSearch(segment, offset, true);
+    int position = search.run(segment.offsetIndex());
+    long endOffset = search.previousEndOffset();
+    if (endOffset < offset && segment.checkedPositionOf(endOffset) != position) {
+      throw OffsetSearch.outOfOrder(segment, position);
     }
-    BatchScanner scanner = segment.shortScan(position);
-    if (!scanner.next()) {
-      throw new CorruptLogException(segment.path() + " has no batch at position " + position);
-    }
-    return new Boundary(position, scanner.header().baseOffset());
+    return new Boundary(position, endOffset);
   }
 
   private void truncateSegment(Segment active, int position, long offset, boolean syncDirFirst)

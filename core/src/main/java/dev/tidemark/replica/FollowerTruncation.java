@@ -57,7 +57,7 @@ final class FollowerTruncation {
   private @Nullable Runnable deferred;
 
   private interface LogChange {
-    FlushTask start() throws IOException;
+    FlushTask start(long endOffset) throws IOException;
   }
 
   FollowerTruncation(PartitionFollower follower) {
@@ -190,7 +190,7 @@ final class FollowerTruncation {
         log.logEndOffset(),
         leaderStartOffset);
     // The log briefly has no segment at all, so the checkpoint must not claim any offset.
-    afterLowering(0, () -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
+    afterLowering(0, unused -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
   }
 
   /** Cancels a truncation that is not being written yet. */
@@ -231,10 +231,10 @@ final class FollowerTruncation {
 
     afterLowering(
         offset,
-        () -> {
+        endOffset -> {
           PreparedTruncation prepared = removal == null ? null : removal.truncation();
           removal = null; // the tail stays listed even if the truncation fails half way
-          return truncateLog(offset, prepared);
+          return truncateLog(endOffset, prepared);
         });
   }
 
@@ -295,15 +295,20 @@ final class FollowerTruncation {
                 // Retention has started a roll, during which the checkpoint may rise again.
                 lowerUnlessRolling(epoch, endOffset, change);
               } else {
-                write(change);
+                write(epoch, endOffset, change);
               }
             });
   }
 
-  private void write(LogChange change) {
+  private void write(int epoch, long endOffset, LogChange change) {
     FlushTask sync;
     try {
-      sync = change.start();
+      long actualEnd = follower.log().endOffsetAfterTruncation(endOffset);
+      if (actualEnd < endOffset) { // or a restart would find the log shorter than its checkpoint
+        lowerUnlessRolling(epoch, actualEnd, change);
+        return;
+      }
+      sync = change.start(endOffset);
     } catch (IOException e) {
       fail(e);
       return;

@@ -179,6 +179,7 @@ class DamagedHeaderTest {
     PartitionLog log = recover(0);
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
     log.truncateTo(8);
+    log.state().logEndOffset = 8; // as in the checkpoint of an earlier release
     log.roll();
     log.appendReplicated(fixture.replicated(8, 6, "next"));
     log.flushAndWait();

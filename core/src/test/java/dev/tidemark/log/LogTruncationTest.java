@@ -166,7 +166,7 @@ class LogTruncationTest {
     LogRead read = log.read(4, 1000, true, 11);
     assertThat(read.nextOffset()).isEqualTo(11);
     log.truncateTo(5);
-    assertThat(log.logEndOffset()).isEqualTo(5);
+    assertThat(log.logEndOffset()).isEqualTo(1);
   }
 
   @Test
@@ -229,11 +229,28 @@ class LogTruncationTest {
   }
 
   @Test
+  void aTruncationInOrAfterAGapEndsTheLogWhereARestartFindsItsEnd() throws Exception {
+    for (long offset : List.of(5L, 10L, 11L)) {
+      LogFixture files = new LogFixture();
+      PartitionLog log = files.open();
+      log.appendReplicated(files.replicated(0, 1, "a"));
+      log.appendReplicated(files.replicated(10, 1, "b", "c"));
+      long announced = log.endOffsetAfterTruncation(offset);
+
+      log.truncateTo(offset);
+
+      long restarted = files.openAfterKill(log.recoveryPoint()).logEndOffset();
+      assertThat(List.of(announced, log.logEndOffset(), restarted)).containsOnly(1L);
+    }
+  }
+
+  @Test
   void aRollAfterATruncationIntoAGapIsNotTakenForAShortenedSegment() throws Exception {
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(0, 1, "a"));
     log.appendReplicated(fixture.replicated(10, 1, "b"));
     log.truncateTo(5);
+    log.state().logEndOffset = 5; // as in the checkpoint of an earlier release
     log.roll();
     log.appendReplicated(fixture.replicated(5, 2, "c"));
 

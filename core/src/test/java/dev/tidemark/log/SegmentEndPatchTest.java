@@ -61,6 +61,7 @@ class SegmentEndPatchTest {
   void aSegmentBeforeAMarkedGapIsPatched() throws Exception {
     PartitionLog log = logWith(0, 1, 5);
     log.truncateTo(4);
+    log.state().logEndOffset = 4; // as in the checkpoint of an earlier release
     log.roll();
 
     assertThat(patch(log, 4, 1)).isTrue();

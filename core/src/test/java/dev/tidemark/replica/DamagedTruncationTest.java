@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,10 +14,15 @@ class DamagedTruncationTest {
   private static final int BATCHES = 7;
 
   private ReplicaCluster cluster;
+  private int indexIntervalBytes = 4096;
 
   /** Broker 1 is the former leader, with three records that its successor never got. */
   private PartitionLog divergeWithDamage(int damaged, int field, int mask) throws IOException {
     cluster = new ReplicaCluster(2, 1).start();
+    cluster
+        .node(1)
+        .log
+        .updateConfig(cluster.node(1).settings.withIndexIntervalBytes(indexIntervalBytes));
     for (int i = 0; i < BATCHES; i++) {
       if (i == COMMITTED) {
         cluster.catchUp();
@@ -40,6 +46,18 @@ class DamagedTruncationTest {
   void aRaisedBaseOffsetDoesNotMoveTheTruncationDown(int damaged, int field, int mask)
       throws IOException {
     PartitionLog log = divergeWithDamage(damaged, field, mask);
+
+    cluster.fetch(1);
+
+    assertThat(log.logEndOffset()).isEqualTo(BATCHES);
+    assertThat(log.isDamaged()).isTrue();
+  }
+
+  /** The batch would seem to end before a gap, and the truncation would end the log there. */
+  @Test
+  void aLoweredBaseOffsetDoesNotMoveTheTruncationDown() throws IOException {
+    indexIntervalBytes = 0; // so that the search starts at the damaged batch
+    PartitionLog log = divergeWithDamage(3, 7, 2);
 
     cluster.fetch(1);
 
