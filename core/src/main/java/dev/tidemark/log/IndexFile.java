@@ -253,7 +253,10 @@ final class IndexFile {
   /** Writes the buffered entries, creating the file if necessary, and frees the buffer. */
   void complete() throws IOException {
     writeOut();
-    if (open().size() != (long) written() * entryBytes) {
+    long excess = open().size() - (long) written() * entryBytes;
+    if (excess > 0 && excess < entryBytes) { // the file was shortened while the broker was down
+      open().truncate((long) written() * entryBytes);
+    } else if (excess != 0) {
       throw new IOException(
           open().path() + " has the wrong size for its " + written() + " entries");
     }

@@ -139,7 +139,7 @@ final class LogRecovery {
     int last = state.segments.count() - 1;
     checkIndexesBelow(last);
     Segment active = state.segments.active();
-    boolean trusted = active.size() == 0 || active.indexesLookValid(false);
+    boolean trusted = active.size() == 0 || active.indexesLookValid();
     long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
     // After a clean shutdown the recovery point equals the log end offset. A higher end suggests a
     // damaged base offset, a field that the CRC does not cover.
@@ -147,6 +147,7 @@ final class LogRecovery {
         end > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();
     if (end >= 0 && !isRaised) {
       state.logEndOffset = end;
+      active.loadMaxTimestamp(state.clock.wallMs());
     } else {
       LOG.warn(
           "{} has an unexpected end after a clean shutdown; recovering the whole segment",
@@ -158,7 +159,8 @@ final class LogRecovery {
   private void checkIndexesBelow(int end) throws IOException {
     for (int i = 0; i < end; i++) {
       Segment segment = state.segments.get(i);
-      if (segment.indexesLookValid(true)) {
+      if (segment.indexesLookValid()) {
+        segment.loadMaxTimestamp(state.clock.wallMs());
         segment.close(); // a log may have thousands
       } else {
         LOG.warn("Rebuilding the missing or damaged indexes of {}", segment.path());

@@ -628,7 +628,7 @@ public final class PartitionLog implements AutoCloseable {
   /**
    * Removes the records and leader epochs from {@code offset} on, including the whole batch that
    * contains that offset. Blocks until the truncation is durable. The caller must first lower the
-   * checkpointed recovery point to the {@linkplain #endOffsetAfterTruncation new end}.
+   * checkpointed recovery point to the {@linkplain #lowestEndDuringTruncation new end}.
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
@@ -642,12 +642,13 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Where a truncation to {@code offset} would end the log: lower than that if it is inside a batch
-   * or follows a compaction gap. A failure counts as one of the truncation.
+   * The lowest offset at which the files may end during and after a truncation to {@code offset}.
+   * It is lower than that inside a batch and after a compaction gap, and 0 if the log is emptied. A
+   * failure counts as one of the truncation.
    */
-  public long endOffsetAfterTruncation(long offset) throws IOException {
+  public long lowestEndDuringTruncation(long offset) throws IOException {
     long[] endOffset = {offset};
-    runTruncation(offset, () -> endOffset[0] = truncation().endOffsetAfter(offset));
+    runTruncation(offset, () -> endOffset[0] = truncation().lowestEndOffset(offset));
     return endOffset[0];
   }
 
@@ -663,7 +664,8 @@ public final class PartitionLog implements AutoCloseable {
   public FlushTask truncateToAsync(long offset, @Nullable PreparedTruncation prepared)
       throws IOException {
     finishRoll();
-    runTruncation(offset, () -> truncation().truncateTo(offset, prepared));
+    runTruncation(
+        lowestEndDuringTruncation(offset), () -> truncation().truncateTo(offset, prepared));
     return flush();
   }
 

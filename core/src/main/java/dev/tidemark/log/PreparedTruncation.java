@@ -6,14 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does the reads of a truncation in advance, on a background thread. Rebuilding the producer state
- * can scan a whole segment, and finding the position loads its pages into the page cache.
+ * or the largest timestamp can scan a whole segment, and finding the position loads its pages into
+ * the page cache.
  */
 public final class PreparedTruncation {
   private final LogView view;
   private final long offset;
   private @Nullable Replayed replayed;
 
-  private record Replayed(long endOffset, ProducerState producers) {}
+  private record Replayed(long endOffset, ProducerState producers, TimeIndex.Entry maxTimestamp) {}
 
   /** Call on the log's shard. */
   public PreparedTruncation(PartitionLog log, long offset) {
@@ -28,14 +29,21 @@ public final class PreparedTruncation {
 
   private Replayed replay(LogState state) throws IOException {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
-    long endOffset = Math.min(offset, Truncation.boundary(segment, offset).endOffset());
+    Truncation.Boundary end = Truncation.boundary(segment, offset);
+    long endOffset = Math.min(offset, end.endOffset());
     new ProducerReplay(state, false).run(endOffset);
-    return new Replayed(endOffset, state.producers);
+    return new Replayed(
+        endOffset, state.producers, segment.maxTimestampBefore(end, state.clock.wallMs()));
   }
 
   /** Whether the result is still valid. Call before truncating the log. */
   boolean isCurrent() {
     return view.isCurrent();
+  }
+
+  /** The last segment's largest timestamp, or null if it was not found for that end offset. */
+  TimeIndex.@Nullable Entry maxTimestampAt(long endOffset) {
+    return replayed == null || replayed.endOffset != endOffset ? null : replayed.maxTimestamp;
   }
 
   /** The producer state at {@code endOffset}, or null if it was not replayed to that offset. */

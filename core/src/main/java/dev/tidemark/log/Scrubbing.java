@@ -78,6 +78,7 @@ public final class Scrubbing {
       try (LogFile file = state.dir.open(name, OpenMode.READ_WRITE)) {
         file.write(ByteBuffer.wrap(batches), damage.position());
       }
+      updateMaxTimestamp(scan.origin.segment(), ByteBuffer.wrap(batches));
     } catch (IOException e) {
       status.fail("repair failed, " + e.getMessage());
       return false;
@@ -115,6 +116,14 @@ public final class Scrubbing {
     return damage.position() + damage.bytes() >= scan.segment.size()
         && endOffset(batches) < damage.endOffset()
         && !state.dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, damage.endOffset()));
+  }
+
+  /** The damage may have hidden the segment's largest timestamp from the startup. */
+  private static void updateMaxTimestamp(Segment segment, ByteBuffer batches) throws IOException {
+    BatchHeader batch = new BatchHeader();
+    for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
+      segment.updateMaxTimestamp(batch.wrap(batches, at));
+    }
   }
 
   private static long endOffset(ByteBuffer batches) {

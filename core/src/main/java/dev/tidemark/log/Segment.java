@@ -212,7 +212,7 @@ final class Segment {
     size += bytes;
   }
 
-  private void updateMaxTimestamp(BatchHeader batch) throws IOException {
+  void updateMaxTimestamp(BatchHeader batch) throws IOException {
     if (batch.maxTimestampMs() > maxTimestampMs()) {
       maxTimestampMs = batch.maxTimestampMs();
       offsetOfMaxTimestamp = batch.lastOffset();
@@ -354,13 +354,29 @@ final class Segment {
   /** The largest timestamp of the records, or -1 if they have none. */
   long maxTimestampMs() throws IOException {
     if (maxTimestampMs == UNKNOWN) {
-      loadMaxTimestamp(false);
+      setMaxTimestamp(timeIndex().lastEntry());
     }
     return maxTimestampMs;
   }
 
-  private void loadMaxTimestamp(boolean isSealed) throws IOException {
-    TimeIndex.Entry max = new TimeIndexSearch(this, timeIndex()).findMax(isSealed);
+  /**
+   * Loads the largest timestamp without trusting the time index. For the startup, since it scans.
+   */
+  void loadMaxTimestamp(long nowMs) throws IOException {
+    var end = new Truncation.Boundary(size, Long.MAX_VALUE);
+    setMaxTimestamp(
+        new TimeIndexSearch(this, timeIndex())
+            .findMax(end, TimeIndexSearch.STARTUP_SCAN_BYTES, nowMs));
+  }
+
+  /** The largest timestamp after a truncation. May scan the whole segment. */
+  TimeIndex.Entry maxTimestampBefore(Truncation.Boundary end, long nowMs) throws IOException {
+    return maxTimestampMs >= 0 && offsetOfMaxTimestamp < end.endOffset()
+        ? new TimeIndex.Entry(maxTimestampMs, offsetOfMaxTimestamp)
+        : new TimeIndexSearch(this, timeIndex()).findMax(end, Integer.MAX_VALUE, nowMs);
+  }
+
+  private void setMaxTimestamp(TimeIndex.Entry max) {
     maxTimestampMs = max.timestampMs();
     offsetOfMaxTimestamp = max.offset();
   }
@@ -387,16 +403,10 @@ final class Segment {
   // --- opening ---
 
   /** Whether the indexes exist and pass a sanity check. */
-  boolean indexesLookValid(boolean isRolled) throws IOException {
+  boolean indexesLookValid() throws IOException {
     return offsetIndex().entries.looksValid()
         && timeIndex().entries.looksValid()
-        && !TxnIndexChecksum.mismatches(dir, baseOffset)
-        && (!isRolled || isMaxTimestampIndexed());
-  }
-
-  private boolean isMaxTimestampIndexed() throws IOException {
-    loadMaxTimestamp(true);
-    return timeIndex().lastEntry().timestampMs() == maxTimestampMs;
+        && !TxnIndexChecksum.mismatches(dir, baseOffset);
   }
 
   /**
@@ -405,10 +415,9 @@ final class Segment {
    */
   long findEnd(int indexIntervalBytes) throws IOException {
     int start = offsetIndex().lastPosition();
-    if (start < 0 || start > size) {
+    if (start < 0 || (start > 0 && start >= size)) {
       return -1;
     }
-    maxTimestampMs();
     long end = baseOffset;
     BatchScanner scanner = shortScan(start);
     while (scanner.next()) {
@@ -462,7 +471,7 @@ final class Segment {
    * Removes the batch at {@code position} and all later ones, so that the segment ends at {@code
    * offset}. The caller truncates the file and the transaction index.
    */
-  void truncate(int position, long offset) throws IOException {
+  void truncate(int position, long offset, TimeIndex.Entry maxTimestamp) throws IOException {
     indexesDirty = true;
     offsetIndex().truncate(offset);
     timeIndex().truncate(offset);
@@ -472,8 +481,7 @@ final class Segment {
     if (position == 0) {
       clearIndexes();
     } else {
-      maxTimestampMs = UNKNOWN;
-      maxTimestampMs();
+      setMaxTimestamp(maxTimestamp);
       bytesSinceIndexEntry = size - offsetIndex().lastPosition();
     }
     dirty = true;

@@ -13,6 +13,7 @@ final class TimeIndex {
   static final long NO_TIMESTAMP = -1;
 
   private static final IndexFile.Key TIME = (all, index) -> all.getLong(index);
+  private static final IndexFile.Key OFFSET = (all, index) -> all.getInt(index + Long.BYTES);
 
   private final long baseOffset;
   final IndexFile entries;
@@ -44,6 +45,11 @@ final class TimeIndex {
   Entry lastEntry() throws IOException {
     int count = entries.count();
     return count == 0 ? noEntry() : entryAt(count - 1);
+  }
+
+  Entry lastEntryBelow(long offset) throws IOException {
+    int entry = entries.floor(OFFSET, offset - 1 - baseOffset);
+    return entry < 0 ? noEntry() : entryAt(entry);
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.tidemark.log;
 
 import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Searches a segment by timestamp. No checksum covers the time index, so an entry is used only if
@@ -10,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimeIndexSearch {
   /**
-   * How far past the last entry to look for entries that the index has lost. Without a limit, each
-   * segment whose largest timestamp comes early would be read in full at startup.
+   * How far past the last entry a startup looks for entries that the index has lost. Without a
+   * limit, it would read in full each segment whose largest timestamp comes early.
    */
-  private static final int MAX_SCAN_BYTES = 1 << 20;
+  static final int STARTUP_SCAN_BYTES = 1 << 20;
 
   private final Segment segment;
   private final TimeIndex index;
@@ -26,84 +25,89 @@ final class TimeIndexSearch {
   /** The position from which to scan for the first batch with at least this timestamp. */
   int positionBefore(long timestampMs) throws IOException {
     TimeIndex.Entry entry = index.entryBefore(timestampMs);
-    BatchScanner scanner = entry == null ? null : scanFrom(entry);
-    return scanner == null ? 0 : (int) scanner.position();
+    return entry == null ? 0 : Math.max(0, confirmedPositionOf(entry));
   }
 
   /**
-   * The segment's largest timestamp, and the last offset of its batch.
+   * The largest timestamp of the batches before {@code end}, and the last offset of its batch.
    *
-   * @param isSealed whether the index should have that entry, so that only an intact batch may
-   *     contradict it
+   * <p>A timestamp that damage makes doubtful counts unless it is after {@code nowMs}. A result
+   * that is too low makes searches skip records, whereas one that is too high only delays
+   * retention.
+   *
+   * @param maxScanBytes how far to look past the last entry if no timestamp there is larger
    */
-  TimeIndex.Entry findMax(boolean isSealed) throws IOException {
-    TimeIndex.Entry last = index.lastEntry();
-    if (segment.size() == 0) {
+  TimeIndex.Entry findMax(Truncation.Boundary end, int maxScanBytes, long nowMs)
+      throws IOException {
+    if (end.position() == 0) {
       return index.noEntry();
     }
-    BatchScanner scanner =
-        last.timestampMs() == TimeIndex.NO_TIMESTAMP ? segment.shortScan(0) : scanFrom(last);
-    return scanner == null ? maxOfAllBatches(last) : maxAfter(last, scanner, isSealed);
+    TimeIndex.Entry last = index.lastEntryBelow(end.endOffset());
+    int start = last.equals(index.noEntry()) ? 0 : confirmedPositionOf(last);
+    if (start < 0) {
+      return maxOfAllBatches(last, end.position(), nowMs);
+    }
+    TimeIndex.Entry max = maxOf(last, scan(start, end.position()), maxScanBytes, nowMs);
+    // The batches after the last offset entry are the likeliest to have no time entry.
+    int lastIndexed = segment.offsetIndex().boundaryBefore(end.position() - 1);
+    return lastIndexed < 0
+        ? max
+        : maxOf(max, scan(lastIndexed, end.position()), maxScanBytes, nowMs);
   }
 
-  private TimeIndex.Entry maxAfter(TimeIndex.Entry last, BatchScanner from, boolean isSealed)
+  private static TimeIndex.Entry maxOf(
+      TimeIndex.Entry known, BatchScanner scanner, int maxScanBytes, long nowMs)
       throws IOException {
-    TimeIndex.Entry max = last;
-    BatchScanner scanner = from;
-    long limit = scanner.nextPosition() + MAX_SCAN_BYTES;
-    int lastIndexed = segment.offsetIndex().lastPosition();
+    TimeIndex.Entry max = known;
+    long limit = scanner.position() + maxScanBytes;
     while (scanner.next()) {
-      if (isAbove(scanner.header(), max) && (!isSealed || scanner.crcMatches())) {
+      long timestampMs = scanner.header().maxTimestampMs();
+      if (timestampMs > max.timestampMs() && (timestampMs <= nowMs || scanner.crcMatches())) {
         max = entryOf(scanner.header());
         limit = Long.MAX_VALUE;
-      } else if (scanner.position() > limit
-          && scanner.position() < lastIndexed
-          && lastIndexed < segment.size()) {
-        scanner = segment.shortScan(lastIndexed);
+      } else if (scanner.position() > limit) {
+        break;
       }
     }
     return max;
   }
 
-  /** The entry is kept if the segment is damaged, since its own batch may be the damaged one. */
-  private TimeIndex.Entry maxOfAllBatches(TimeIndex.Entry unconfirmed) throws IOException {
+  private TimeIndex.Entry maxOfAllBatches(TimeIndex.Entry unconfirmed, int end, long nowMs)
+      throws IOException {
     TimeIndex.Entry max = index.noEntry();
-    boolean isIntact = true;
-    BatchScanner scanner = segment.longScan(0);
+    boolean mayBeRight = false; // if its own batch is the damaged one
+    BatchScanner scanner = new BatchScanner(segment.file(), 0, end, BatchScanner.LONG_SCAN_BYTES);
     while (scanner.next()) {
-      if (!scanner.crcMatches()) {
-        isIntact = false;
-      } else if (isAbove(scanner.header(), max)) {
+      boolean isIntact = scanner.crcMatches();
+      long timestampMs = scanner.header().maxTimestampMs();
+      mayBeRight |= !isIntact;
+      if (timestampMs > max.timestampMs() && (isIntact || timestampMs <= nowMs)) {
         max = entryOf(scanner.header());
       }
     }
-    isIntact &= scanner.fault() == null;
-    // With equal timestamps, what differs may be the batch's base offset, which no CRC covers.
-    boolean keepsEntry =
-        isIntact
-            ? unconfirmed.timestampMs() == max.timestampMs()
-            : unconfirmed.timestampMs() >= max.timestampMs();
-    return keepsEntry ? unconfirmed : max;
+    mayBeRight |= scanner.fault() != null;
+    long claimedMs = unconfirmed.timestampMs();
+    return mayBeRight && claimedMs > max.timestampMs() && claimedMs <= nowMs ? unconfirmed : max;
   }
 
-  /** A scanner at the entry's batch, or null if that batch does not have the entry's timestamp. */
-  private @Nullable BatchScanner scanFrom(TimeIndex.Entry entry) throws IOException {
+  /** The position of the entry's batch, or -1 if that batch does not have the entry's timestamp. */
+  private int confirmedPositionOf(TimeIndex.Entry entry) throws IOException {
     int position;
     try {
       position = segment.positionOf(entry.offset());
     } catch (CorruptLogException e) {
-      return null; // whoever reads the damaged batch reports it
+      return -1; // whoever reads the damaged batch reports it
     }
     BatchScanner scanner = segment.shortScan(position);
     boolean isConfirmed =
         scanner.next()
             && scanner.header().baseOffset() <= entry.offset()
             && scanner.header().maxTimestampMs() == entry.timestampMs();
-    return isConfirmed ? scanner : null;
+    return isConfirmed ? position : -1;
   }
 
-  private static boolean isAbove(BatchHeader batch, TimeIndex.Entry entry) {
-    return batch.maxTimestampMs() > entry.timestampMs();
+  private BatchScanner scan(int start, int end) throws IOException {
+    return new BatchScanner(segment.file(), start, end, BatchScanner.SHORT_SCAN_BYTES);
   }
 
   private static TimeIndex.Entry entryOf(BatchHeader batch) {

@@ -46,13 +46,21 @@ final class Truncation {
     }
     LOG.info(
         "[Log partition={}, dir={}] Truncating to offset {}", state.id, state.dir.path(), offset);
-    Boundary boundary = boundary(state.segments.get(state.segments.floor(offset)), offset);
+    Segment last = state.segments.get(state.segments.floor(offset));
+    Boundary boundary = boundary(last, offset);
     long end = boundary.endOffset();
+    if (wouldUndoDeletion(offset, end)) {
+      truncateFullyAndStartAt(state.logStartOffset);
+      return;
+    }
+    TimeIndex.Entry maxTimestamp = current == null ? null : current.maxTimestampAt(end);
+    if (maxTimestamp == null) {
+      maxTimestamp = last.maxTimestampBefore(boundary, state.clock.wallMs());
+    }
     Renames renames = new Renames(end);
     if (state.config.compact() && state.segments.active().baseOffset() > offset) {
       // The segment that becomes active may have offset gaps from compaction.
-      SegmentMarkers.markSparse(
-          state, state.segments.get(state.segments.floor(offset)).baseOffset());
+      SegmentMarkers.markSparse(state, last.baseOffset());
     }
     boolean dropped = false;
     while (state.segments.active().baseOffset() > offset) {
@@ -62,7 +70,7 @@ final class Truncation {
     if (dropped) {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
     }
-    truncateSegment(state.segments.active(), boundary.position(), end, dropped);
+    truncateSegment(last, boundary, maxTimestamp, dropped);
     setLogEndOffset(end);
     renames.start();
     restoreProducers(end, current);
@@ -82,11 +90,21 @@ final class Truncation {
     }
   }
 
-  /** The log end offset after a truncation to {@code offset}, or that offset if it is lower. */
-  long endOffsetAfter(long offset) throws IOException {
-    return offset >= state.logEndOffset || offset <= state.segments.first().baseOffset()
-        ? offset
-        : boundary(state.segments.get(state.segments.floor(offset)), offset).endOffset();
+  /** See {@link PartitionLog#lowestEndDuringTruncation}. */
+  long lowestEndOffset(long offset) throws IOException {
+    if (offset >= state.logEndOffset) {
+      return offset;
+    }
+    if (offset < state.segments.first().baseOffset()) {
+      return 0;
+    }
+    long end = boundary(state.segments.get(state.segments.floor(offset)), offset).endOffset();
+    return wouldUndoDeletion(offset, end) ? 0 : end;
+  }
+
+  /** Whether ending with a whole batch would lower a log start offset that the caller keeps. */
+  private boolean wouldUndoDeletion(long offset, long endOffset) {
+    return endOffset < state.logStartOffset && state.logStartOffset <= offset;
   }
 
   /**
@@ -112,8 +130,11 @@ final class Truncation {
     return new Boundary(position, endOffset);
   }
 
-  private void truncateSegment(Segment active, int position, long offset, boolean syncDirFirst)
+  private void truncateSegment(
+      Segment active, Boundary end, TimeIndex.Entry maxTimestamp, boolean syncDirFirst)
       throws IOException {
+    int position = end.position();
+    long offset = end.endOffset();
     if (active.txnIndex().truncate(offset)) {
       state.unsynced.markWritten(active.txnIndex().name());
       TxnIndexChecksum.onTruncated(state.dir, active.baseOffset());
@@ -121,7 +142,7 @@ final class Truncation {
     LogFile file =
         // Open before truncating, since opening checks the file against the segment's size.
         active.file();
-    active.truncate(position, offset);
+    active.truncate(position, offset, maxTimestamp);
     DeferredRenames dir = state.dir;
     state.flushes.truncateInNextFlush(
         () -> {
@@ -151,7 +172,8 @@ final class Truncation {
       renames.dropLast();
       renames.startSegment(offset);
     } else if (last.size() > 0) {
-      truncateSegment(last, 0, offset, dropped);
+      var none = new TimeIndex.Entry(TimeIndex.NO_TIMESTAMP, offset);
+      truncateSegment(last, new Boundary(0, offset), none, dropped);
     }
     state.producers.clear();
     state.epochs.clear();

@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
 final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
 
-  /** Passed instead of an end offset for a log that is leaving this directory. */
-  static final long GONE = -1;
-
   private final Directory directory;
   private final String bootId;
   private final Set<Share> completeShares = ConcurrentHashMap.newKeySet();
@@ -50,7 +47,8 @@ final class CheckpointFiles {
   }
 
   /** Replaces all entries of a share. */
-  void writeAll(Share share, List<LogDirCheckpoint.Entry> entries, Map<LogId, Long> limits)
+  void writeAll(
+      Share share, List<LogDirCheckpoint.Entry> entries, Map<LogId, CheckpointLimit> limits)
       throws IOException {
     lastRead = null;
     completeShares.remove(share);
@@ -69,7 +67,8 @@ final class CheckpointFiles {
   }
 
   /** Updates some entries of a share that has been written in full. */
-  void writeChanges(List<LogId> gone, List<LogDirCheckpoint.Entry> entries, Map<LogId, Long> limits)
+  void writeChanges(
+      List<LogId> gone, List<LogDirCheckpoint.Entry> entries, Map<LogId, CheckpointLimit> limits)
       throws IOException {
     lastRead = null;
     LogDirCheckpoint checkpoint = LogDirCheckpoint.read(directory);
@@ -99,7 +98,7 @@ final class CheckpointFiles {
   }
 
   /** Replaces the cleaner offsets of a share. */
-  void writeCleaned(Share share, Map<LogId, Long> offsets, Map<LogId, Long> limits)
+  void writeCleaned(Share share, Map<LogId, Long> offsets, Map<LogId, CheckpointLimit> limits)
       throws IOException {
     Map<LogId, Long> updated = readCleaned();
     lastReadCleaned = null;
@@ -110,26 +109,28 @@ final class CheckpointFiles {
   }
 
   private static void put(
-      LogDirCheckpoint checkpoint, LogDirCheckpoint.Entry entry, Map<LogId, Long> limits) {
-    Long end = limits.get(entry.id());
-    if (end == null) {
+      LogDirCheckpoint checkpoint,
+      LogDirCheckpoint.Entry entry,
+      Map<LogId, CheckpointLimit> limits) {
+    CheckpointLimit limit = limits.get(entry.id());
+    if (limit == null) {
       checkpoint.put(entry);
-    } else if (end == GONE) {
+    } else if (limit.isGone()) {
       checkpoint.remove(entry.id());
     } else {
-      checkpoint.put(entry.limitedTo(end));
+      checkpoint.put(entry.limitedTo(limit));
     }
   }
 
   /** Durably lowers the checkpointed offsets of these logs to their new end offsets. */
-  void lower(Map<LogId, Long> endOffsets) throws IOException {
+  void lower(Map<LogId, CheckpointLimit> limits) throws IOException {
     LogDirCheckpoint checkpoint = lastRead == null ? readOrEmpty() : lastRead;
     lastRead = null; // the cache is invalid until the write succeeds
     boolean changes = false;
-    for (Map.Entry<LogId, Long> limit : endOffsets.entrySet()) {
+    for (Map.Entry<LogId, CheckpointLimit> limit : limits.entrySet()) {
       LogDirCheckpoint.Entry entry = checkpoint.of(limit.getKey());
-      if (entry != null && needsLowering(entry, limit.getValue())) {
-        put(checkpoint, entry, endOffsets);
+      if (entry != null && needsLowering(entry, limit.getValue().endOffset())) {
+        put(checkpoint, entry, limits);
         changes = true;
       }
     }
@@ -137,17 +138,17 @@ final class CheckpointFiles {
       checkpoint.write(directory);
     }
     lastRead = checkpoint;
-    lowerCleanedFile(endOffsets);
+    lowerCleanedFile(limits);
   }
 
   void dropCleaned(LogId id) throws IOException {
-    lowerCleanedFile(Collections.singletonMap(id, GONE));
+    lowerCleanedFile(Collections.singletonMap(id, CheckpointLimit.GONE));
   }
 
-  private void lowerCleanedFile(Map<LogId, Long> endOffsets) throws IOException {
+  private void lowerCleanedFile(Map<LogId, CheckpointLimit> limits) throws IOException {
     Map<LogId, Long> cleaned = readCleaned();
     lastReadCleaned = null;
-    if (lowerCleaned(cleaned, endOffsets)) {
+    if (lowerCleaned(cleaned, limits)) {
       CleanerCheckpoint.write(directory, cleaned);
     }
     lastReadCleaned = cleaned;
@@ -164,12 +165,13 @@ final class CheckpointFiles {
         || entry.verifiedOffset() > endOffset;
   }
 
-  private static boolean lowerCleaned(Map<LogId, Long> cleaned, Map<LogId, Long> endOffsets) {
+  private static boolean lowerCleaned(
+      Map<LogId, Long> cleaned, Map<LogId, CheckpointLimit> limits) {
     boolean changes = false;
-    for (Map.Entry<LogId, Long> limit : endOffsets.entrySet()) {
-      long end = limit.getValue();
-      if (cleaned.getOrDefault(limit.getKey(), GONE) > end) {
-        cleaned.compute(limit.getKey(), (id, before) -> end == GONE ? null : end);
+    for (Map.Entry<LogId, CheckpointLimit> limit : limits.entrySet()) {
+      long end = limit.getValue().endOffset();
+      if (cleaned.getOrDefault(limit.getKey(), Long.MIN_VALUE) > end) {
+        cleaned.compute(limit.getKey(), (id, before) -> limit.getValue().isGone() ? null : end);
         changes = true;
       }
     }

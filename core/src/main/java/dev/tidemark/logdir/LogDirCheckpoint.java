@@ -129,15 +129,18 @@ public final class LogDirCheckpoint {
           id, recoveryPoint, logStartOffset, highWatermark, summary, offset, differenceOffset);
     }
 
-    /** The entry that is valid after a truncation to {@code endOffset}. */
-    Entry limitedTo(long endOffset) {
+    /** The entry that is valid during and after a truncation. */
+    Entry limitedTo(CheckpointLimit limit) {
+      long endOffset = limit.endOffset();
+      long startOffset = Math.min(logStartOffset, limit.startOffset());
       return new Entry(
           id,
           Math.min(recoveryPoint, endOffset),
-          Math.min(logStartOffset, endOffset),
+          startOffset,
           Math.min(highWatermark, endOffset),
           null,
-          Math.min(verifiedOffset, endOffset),
+          // A verified offset below the log start offset would mean that segments were lost.
+          Math.min(verifiedOffset, Math.max(startOffset, endOffset)),
           differenceOffset < endOffset ? differenceOffset : Long.MAX_VALUE);
     }
 

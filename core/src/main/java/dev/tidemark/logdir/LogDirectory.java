@@ -493,7 +493,7 @@ public final class LogDirectory {
   void forgetAtStartup(LogId id) {
     forget(id);
     try {
-      checkpoint.lower(Collections.singletonMap(id, CheckpointFiles.GONE));
+      checkpoint.lower(Collections.singletonMap(id, CheckpointLimit.GONE));
     } catch (IOException e) {
       warnNotForgotten(id, e);
     }

@@ -35,13 +35,13 @@ public final class ShardCheckpoint {
   private final Share share;
   private final Background queues;
   private final ArrayDeque<Lowering> waiting = new ArrayDeque<>(0);
-  private Map<LogId, Long> inFlight = Map.of();
+  private Map<LogId, CheckpointLimit> inFlight = Map.of();
   private Consumer<LogId> editListener = id -> {};
 
-  private record Lowering(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {}
+  private record Lowering(LogId id, CheckpointLimit limit, Consumer<@Nullable Throwable> done) {}
 
   private interface Write {
-    void run(Map<LogId, Long> limits) throws IOException;
+    void run(Map<LogId, CheckpointLimit> limits) throws IOException;
   }
 
   /** {@code queues} are the directory's {@linkplain LogDirWork#shared shared queues}. */
@@ -107,7 +107,17 @@ public final class ShardCheckpoint {
    * done}.
    */
   public void lower(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {
-    waiting.add(new Lowering(id, endOffset, done));
+    lower(id, endOffset, endOffset, done);
+  }
+
+  /** Likewise, but lowers the log start offset only to {@code startOffset}. */
+  public void lower(
+      LogId id, long startOffset, long endOffset, Consumer<@Nullable Throwable> done) {
+    lower(id, new CheckpointLimit(startOffset, endOffset), done);
+  }
+
+  private void lower(LogId id, CheckpointLimit limit, Consumer<@Nullable Throwable> done) {
+    waiting.add(new Lowering(id, limit, done));
     lowerNext();
   }
 
@@ -136,7 +146,7 @@ public final class ShardCheckpoint {
    * missing.
    */
   public void forget(LogId id, Consumer<@Nullable Throwable> done) {
-    lower(id, CheckpointFiles.GONE, done);
+    lower(id, CheckpointLimit.GONE, done);
   }
 
   private void lowerNext() {
@@ -144,17 +154,17 @@ public final class ShardCheckpoint {
       return;
     }
     List<Lowering> batch = new ArrayList<>();
-    Map<LogId, Long> endOffsets = new LinkedHashMap<>();
+    Map<LogId, CheckpointLimit> limits = new LinkedHashMap<>();
     while (batch.size() < MAX_BATCH && !waiting.isEmpty()) {
       Lowering lowering = waiting.remove();
       batch.add(lowering);
-      endOffsets.merge(lowering.id(), lowering.endOffset(), Math::min);
+      limits.merge(lowering.id(), lowering.limit(), CheckpointLimit::min);
     }
-    inFlight = endOffsets;
+    inFlight = limits;
     submit(
         files::lower,
         failure -> {
-          endOffsets.keySet().forEach(editListener);
+          limits.keySet().forEach(editListener);
           complete(batch, failure);
         });
   }
@@ -181,7 +191,7 @@ public final class ShardCheckpoint {
   }
 
   private void submit(Write write, Consumer<@Nullable Throwable> done) {
-    Map<LogId, Long> limits = inFlight;
+    Map<LogId, CheckpointLimit> limits = inFlight;
     queues.run(
         LogDirWork.CHECKPOINTS,
         () -> {

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 record ReplicaCheckpoints(ShardCheckpoint file, Partitions partitions)
     implements dev.tidemark.replica.Checkpoints {
   @Override
-  public void lower(PartitionLog log, long endOffset, Consumer<@Nullable Throwable> done) {
+  public void lower(
+      PartitionLog log, long startOffset, long endOffset, Consumer<@Nullable Throwable> done) {
     file.lower(
         log.id(),
+        startOffset,
         endOffset,
         failure -> {
           partitions.markChanged(log.id()); // even if the truncation is canceled

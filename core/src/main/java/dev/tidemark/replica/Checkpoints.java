@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Checkpoints {
   /** For replicas that have no checkpoint. */
-  Checkpoints NONE = (log, endOffset, done) -> done.accept(null);
+  Checkpoints NONE = (log, startOffset, endOffset, done) -> done.accept(null);
 
   /**
    * Lowers the checkpoint before the log is truncated to {@code endOffset}, exclusive. {@code done}
@@ -18,8 +18,11 @@ public interface Checkpoints {
    * <p>After a crash, a recovery point above the log end offset would look like damage. A cleaner
    * offset above it would let newly appended tombstones be removed before the values that they
    * delete.
+   *
+   * @param startOffset the limit for the log start offset, at least {@code endOffset}
    */
-  void lower(PartitionLog log, long endOffset, Consumer<@Nullable Throwable> done);
+  void lower(
+      PartitionLog log, long startOffset, long endOffset, Consumer<@Nullable Throwable> done);
 
   /** Restores the checkpointed comparison results of a log that has just been opened. */
   default void restore(PartitionLog log, ReplicaMarks marks) {}

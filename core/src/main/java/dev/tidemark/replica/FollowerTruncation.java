@@ -57,8 +57,16 @@ final class FollowerTruncation {
   private @Nullable Runnable deferred;
 
   private interface LogChange {
-    FlushTask start(long endOffset) throws IOException;
+    FlushTask start() throws IOException;
   }
+
+  /**
+   * A truncation that waits for the checkpoint.
+   *
+   * @param offset where the log is truncated or restarted
+   * @param lowestEnd the lowest offset at which its files may end, as far as is known
+   */
+  private record Pending(int epoch, long offset, long lowestEnd, LogChange change) {}
 
   FollowerTruncation(PartitionFollower follower) {
     this.follower = follower;
@@ -190,7 +198,7 @@ final class FollowerTruncation {
         log.logEndOffset(),
         leaderStartOffset);
     // The log briefly has no segment at all, so the checkpoint must not claim any offset.
-    afterLowering(0, unused -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
+    afterLowering(leaderStartOffset, 0, () -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
   }
 
   /** Cancels a truncation that is not being written yet. */
@@ -231,10 +239,11 @@ final class FollowerTruncation {
 
     afterLowering(
         offset,
-        endOffset -> {
+        offset,
+        () -> {
           PreparedTruncation prepared = removal == null ? null : removal.truncation();
           removal = null; // the tail stays listed even if the truncation fails half way
-          return truncateLog(endOffset, prepared);
+          return truncateLog(offset, prepared);
         });
   }
 
@@ -252,63 +261,66 @@ final class FollowerTruncation {
   }
 
   /** Lowers the checkpoint, and then truncates unless the leader epoch has changed meanwhile. */
-  private void afterLowering(long endOffset, LogChange change) {
+  private void afterLowering(long offset, long lowestEnd, LogChange change) {
     follower.awaitTruncation();
     transitionTo(State.WRITING);
-    lowerUnlessRolling(follower.leaderEpoch(), endOffset, change);
+    lowerUnlessRolling(new Pending(follower.leaderEpoch(), offset, lowestEnd, change));
   }
 
-  private void lowerUnlessRolling(int epoch, long endOffset, LogChange change) {
+  private void lowerUnlessRolling(Pending pending) {
     if (follower.log().isRolling()) {
-      follower.log().afterRoll(() -> lowerAfterRoll(epoch, endOffset, change));
+      follower.log().afterRoll(() -> lowerAfterRoll(pending));
     } else {
-      lower(epoch, endOffset, change);
+      lower(pending);
     }
   }
 
-  private void lowerAfterRoll(int epoch, long endOffset, LogChange change) {
+  private void lowerAfterRoll(Pending pending) {
     if (follower.isStopped()) {
       end();
       return;
     }
     try {
-      lower(epoch, endOffset, change);
+      lower(pending);
     } catch (RuntimeException e) { // or the truncation would never end
       throw follower.log().failUnexpectedly("truncation", e);
     }
   }
 
-  private void lower(int epoch, long endOffset, LogChange change) {
+  private void lower(Pending pending) {
     follower
         .context()
         .checkpoints()
         .lower(
             follower.log(),
-            endOffset,
+            pending.offset(),
+            pending.lowestEnd(),
             failure -> {
               follower.onCheckpointLowered();
-              if (follower.isStopped() || epoch != follower.leaderEpoch()) {
+              if (follower.isStopped() || pending.epoch() != follower.leaderEpoch()) {
                 end();
               } else if (failure != null) {
                 fail(failure);
               } else if (follower.log().isRolling()) {
                 // Retention has started a roll, during which the checkpoint may rise again.
-                lowerUnlessRolling(epoch, endOffset, change);
+                lowerUnlessRolling(pending);
               } else {
-                write(epoch, endOffset, change);
+                write(pending);
               }
             });
   }
 
-  private void write(int epoch, long endOffset, LogChange change) {
+  private void write(Pending pending) {
     FlushTask sync;
     try {
-      long actualEnd = follower.log().endOffsetAfterTruncation(endOffset);
-      if (actualEnd < endOffset) { // or a restart would find the log shorter than its checkpoint
-        lowerUnlessRolling(epoch, actualEnd, change);
+      long end =
+          pending.lowestEnd() == 0 ? 0 : follower.log().lowestEndDuringTruncation(pending.offset());
+      if (end
+          < pending.lowestEnd()) { // or a restart would find the log shorter than its checkpoint
+        lowerUnlessRolling(new Pending(pending.epoch(), pending.offset(), end, pending.change()));
         return;
       }
-      sync = change.start(endOffset);
+      sync = pending.change().start();
     } catch (IOException e) {
       fail(e);
       return;

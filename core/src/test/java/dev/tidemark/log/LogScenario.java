@@ -193,13 +193,16 @@ final class LogScenario {
     long offset = low + random.nextInt((int) (endOffset - low) + 1);
     StoredBatch cut = model.floorEntry(offset) == null ? null : model.floorEntry(offset).getValue();
     long end = cut != null && cut.lastOffset() >= offset ? cut.baseOffset() : offset;
-    mustSurvive = Math.min(mustSurvive, end);
+    boolean empties = end < startOffset; // the log start offset never falls
+    mustSurvive = empties ? 0 : Math.min(mustSurvive, end);
+    emptiedAt = empties ? startOffset : null;
     known = null;
     log.truncateTo(offset);
-    assertThat(log.logEndOffset()).isEqualTo(end);
-    model.tailMap(end, true).clear();
-    endOffset = end;
-    startOffset = Math.min(startOffset, end);
+    emptiedAt = null;
+    endOffset = Math.max(end, startOffset);
+    assertThat(log.logEndOffset()).isEqualTo(endOffset);
+    assertThat(log.logStartOffset()).isEqualTo(startOffset);
+    model.tailMap(empties ? 0 : end, true).clear();
     checkpoint = Math.min(checkpoint, log.recoveryPoint());
     epoch++;
     resetSequences();

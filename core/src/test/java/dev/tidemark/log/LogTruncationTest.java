@@ -235,12 +235,30 @@ class LogTruncationTest {
       PartitionLog log = files.open();
       log.appendReplicated(files.replicated(0, 1, "a"));
       log.appendReplicated(files.replicated(10, 1, "b", "c"));
-      long announced = log.endOffsetAfterTruncation(offset);
+      long announced = log.lowestEndDuringTruncation(offset);
 
       log.truncateTo(offset);
 
       long restarted = files.openAfterKill(log.recoveryPoint()).logEndOffset();
       assertThat(List.of(announced, log.logEndOffset(), restarted)).containsOnly(1L);
+    }
+  }
+
+  @Test
+  void aTruncationAtOrAboveTheLogStartKeepsIt() throws Exception {
+    for (long start : List.of(5L, 11L)) {
+      LogFixture files = new LogFixture();
+      PartitionLog log = files.open();
+      log.appendReplicated(files.replicated(0, 1, "a"));
+      log.appendReplicated(files.replicated(10, 1, "b", "c"));
+      log.advanceLogStartOffset(start, 12);
+      assertThat(log.lowestEndDuringTruncation(11)).isZero();
+
+      log.truncateTo(11);
+
+      assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsOnly(start);
+      log.appendReplicated(files.replicated(10, 1, "b", "c"));
+      assertThat(log.logStartOffset()).isEqualTo(start);
     }
   }
 

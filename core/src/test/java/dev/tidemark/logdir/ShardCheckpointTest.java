@@ -59,6 +59,17 @@ class ShardCheckpointTest {
   }
 
   @Test
+  void theLogStartOffsetHasALimitOfItsOwn() throws IOException {
+    checkpoint.writeAll(
+        List.of(new LogDirCheckpoint.Entry(ID, 90, 40, 90, null, 90, Long.MAX_VALUE)), this::ok);
+
+    checkpoint.lower(ID, 50, 0, this::ok);
+
+    assertThat(written().all())
+        .containsExactly(new LogDirCheckpoint.Entry(ID, 0, 40, 0, null, 40, Long.MAX_VALUE));
+  }
+
+  @Test
   void theCheckpointNeverExceedsTheEndOfATruncatedLog() throws IOException {
     checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
     checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);

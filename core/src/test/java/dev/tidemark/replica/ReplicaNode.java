@@ -33,6 +33,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   HostedReplica replica;
   @Nullable PartitionReplica role;
   long checkpointedHighWatermark;
+  long checkpointedLogStart;
   private long recoveryPoint;
 
   /** Runs the completion of a lowered checkpoint, which a test may delay. */
@@ -81,7 +82,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
             ReplicaCluster.ID,
             folder,
             settings,
-            new LogOpenOptions(false, recoveryPoint, 0),
+            new LogOpenOptions(false, recoveryPoint, checkpointedLogStart),
             clock);
     replica = new HostedReplica(log, checkpointedHighWatermark, context(), RoleListener.NONE);
   }
@@ -130,8 +131,10 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   }
 
   @Override
-  public void lower(PartitionLog shorter, long endOffset, Consumer<@Nullable Throwable> done) {
+  public void lower(
+      PartitionLog shorter, long startOffset, long endOffset, Consumer<@Nullable Throwable> done) {
     recoveryPoint = Math.min(recoveryPoint, endOffset);
+    checkpointedLogStart = Math.min(checkpointedLogStart, startOffset);
     checkpointedHighWatermark = Math.min(checkpointedHighWatermark, endOffset);
     whenLowered.accept(() -> done.accept(null));
   }

@@ -22,4 +22,30 @@ class TruncationCheckpointTest {
     assertThat(node.log.logEndOffset()).isEqualTo(1);
     assertThat(node.checkpointedHighWatermark).isEqualTo(1);
   }
+
+  @Test
+  void aKillBeforeTheTruncationBringsBackNoDeletedRecord() throws Exception {
+    ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
+    cluster.produce(1, false, "deleted", "deleted", "kept");
+    cluster.catchUp();
+    cluster.node(1).log.advanceLogStartOffset(2, 3);
+    cluster.catchUp();
+    ReplicaNode node = cluster.node(2);
+    node.checkpointedLogStart = 2;
+    node.checkpointedHighWatermark = 3;
+    node.whenLowered =
+        done -> {
+          if (node.checkpointedHighWatermark > 0) {
+            done.run();
+          }
+        };
+    node.follower().discardFrom(2);
+    node.work();
+
+    cluster.kill(2);
+    cluster.restart(2);
+
+    assertThat(node.log.logEndOffset()).isEqualTo(3);
+    assertThat(node.log.logStartOffset()).isEqualTo(2);
+  }
 }
