@@ -119,7 +119,7 @@ class DamagedTimeIndexTest {
   @ParameterizedTest
   @CsvSource({".timeindex, 11", ".timeindex, 27", ".index, 11", ".index, 27"})
   void afterATruncationOfAResumedLog(String suffix, int endOffset) throws Exception {
-    String name = FileNames.of(endOffset / PER_SEGMENT * PER_SEGMENT, suffix);
+    String name = FileNames.of(endOffset - endOffset % PER_SEGMENT, suffix);
     write().close(true);
     for (byte[] damaged : damagedVersionsOf(fixture.dir().readAll(name))) {
       DamagedTimeIndexTest fresh = new DamagedTimeIndexTest();
