@@ -501,7 +501,8 @@ final class Segment {
   /** Renames a segment's files to {@code .deleted}. */
   static void markDeleted(Directory dir, long baseOffset) throws IOException {
     // A cleaned segment inherits the markers.
-    if (!dir.exists(FileNames.of(baseOffset, FileNames.LOG) + FileNames.SWAP)) {
+    boolean keepsMarkers = dir.exists(FileNames.of(baseOffset, FileNames.LOG) + FileNames.SWAP);
+    if (!keepsMarkers) {
       SegmentMarkers.delete(dir, baseOffset);
     }
     TxnIndexChecksum.delete(dir, baseOffset);
@@ -510,6 +511,9 @@ final class Segment {
       if (dir.exists(old)) {
         dir.rename(old, old + FileNames.DELETED);
       }
+    }
+    if (!keepsMarkers) {
+      SegmentMarkers.deleteSparse(dir, baseOffset);
     }
   }
 

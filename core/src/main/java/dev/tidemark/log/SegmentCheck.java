@@ -19,6 +19,7 @@ final class SegmentCheck {
   private final NavigableSet<Long> marked;
   private final NavigableSet<Long> gaps;
   private final NavigableSet<Long> foundShort;
+  private final NavigableSet<Long> sparse;
 
   SegmentCheck(Directory dir, List<String> names, LogOpenOptions options, LogConfig config) {
     this.dir = dir;
@@ -27,6 +28,7 @@ final class SegmentCheck {
     this.marked = SegmentMarkers.offsetsIn(names, SegmentMarkers.SEGMENT);
     this.gaps = SegmentMarkers.offsetsIn(names, SegmentMarkers.GAP);
     this.foundShort = SegmentMarkers.offsetsIn(names, SegmentMarkers.SHORT);
+    this.sparse = SegmentMarkers.offsetsIn(names, SegmentMarkers.SPARSE);
     names.stream()
         .map(name -> FileNames.offsetIn(name, FileNames.LOG))
         .filter(baseOffset -> baseOffset >= 0)
@@ -47,6 +49,11 @@ final class SegmentCheck {
     }
     for (long baseOffset : absent) {
       SegmentMarkers.delete(dir, baseOffset);
+    }
+    for (long baseOffset : sparse) {
+      if (!segments.contains(baseOffset)) {
+        SegmentMarkers.deleteSparse(dir, baseOffset);
+      }
     }
     for (long baseOffset : foundShort) {
       dir.delete(SegmentMarkers.name(SegmentMarkers.SHORT, baseOffset));

@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
  * for retention or compaction. A marker's name is a prefix and a base offset.
  *
  * <p>A marker is created after its segment and deleted before it. Directory entries become durable
- * in order, so a crash never leaves a marker without its segment, and markers need no sync. A log
- * that has never rolled has none. See docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
+ * in order, so a crash never leaves a marker without its segment, and markers need no sync. Only a
+ * sparse marker is deleted after its segment. A log that has never rolled has no others. See
+ * docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
  */
 final class SegmentMarkers {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentMarkers.class);
@@ -34,7 +35,7 @@ final class SegmentMarkers {
   static final String SHORT = FileNames.TIDEMARK_PREFIX + "short-";
 
   /** The segment may have offset gaps, even before its last batch. */
-  private static final String SPARSE = FileNames.TIDEMARK_PREFIX + "sparse-";
+  static final String SPARSE = FileNames.TIDEMARK_PREFIX + "sparse-";
 
   private SegmentMarkers() {}
 
@@ -46,9 +47,14 @@ final class SegmentMarkers {
     dir.open(name(kind, baseOffset), Directory.OpenMode.READ_WRITE).close();
   }
 
+  /** Call before the segment is deleted. */
   static void delete(Directory dir, long baseOffset) throws IOException {
     dir.delete(name(SEGMENT, baseOffset));
     dir.delete(name(GAP, baseOffset));
+  }
+
+  /** Call after the segment is deleted, since recovery would take its gaps for damage. */
+  static void deleteSparse(Directory dir, long baseOffset) throws IOException {
     dir.delete(name(SPARSE, baseOffset));
   }
 

@@ -50,7 +50,7 @@ final class Truncation {
     Boundary boundary = boundary(last, offset);
     long end = boundary.endOffset();
     if (wouldUndoDeletion(offset, end)) {
-      truncateFullyAndStartAt(state.logStartOffset);
+      truncateFullyAndStartAt(Math.min(state.logStartOffset, offset));
       return;
     }
     TimeIndex.Entry maxTimestamp = current == null ? null : current.maxTimestampAt(end);
@@ -58,10 +58,6 @@ final class Truncation {
       maxTimestamp = last.maxTimestampBefore(boundary, state.clock.wallMs());
     }
     Renames renames = new Renames(end);
-    if (state.config.compact() && state.segments.active().baseOffset() > offset) {
-      // The segment that becomes active may have offset gaps from compaction.
-      SegmentMarkers.markSparse(state, last.baseOffset());
-    }
     boolean dropped = false;
     while (state.segments.active().baseOffset() > offset) {
       renames.dropLast();
@@ -102,9 +98,9 @@ final class Truncation {
     return wouldUndoDeletion(offset, end) ? 0 : end;
   }
 
-  /** Whether ending with a whole batch would lower a log start offset that the caller keeps. */
+  /** Whether ending with a whole batch would lower the log start offset more than was asked. */
   private boolean wouldUndoDeletion(long offset, long endOffset) {
-    return endOffset < state.logStartOffset && state.logStartOffset <= offset;
+    return endOffset < Math.min(state.logStartOffset, offset);
   }
 
   /**
@@ -210,6 +206,11 @@ final class Truncation {
       state.segments.removeLast();
       state.onDropped(last);
       segments.add(last);
+      if (state.config.compact() && state.segments.count() > 0) {
+        // The segment that is now the last, even if only until a crash, may have offset gaps.
+        long baseOffset = state.segments.active().baseOffset();
+        steps.add(dir -> SegmentMarkers.create(dir, SegmentMarkers.SPARSE, baseOffset));
+      }
       steps.add(dir -> Segment.markDeleted(dir, last.baseOffset()));
     }
 

@@ -1,13 +1,19 @@
 package dev.tidemark.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -259,6 +265,47 @@ class LogTruncationTest {
       assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsOnly(start);
       log.appendReplicated(files.replicated(10, 1, "b", "c"));
       assertThat(log.logStartOffset()).isEqualTo(start);
+    }
+  }
+
+  @Test
+  void aTruncationBelowTheLogStartLowersItOnlyToThatOffset() throws Exception {
+    PartitionLog log = fixture.open();
+    log.appendReplicated(fixture.replicated(0, 1, "a"));
+    log.appendReplicated(fixture.replicated(10, 1, "b", "c"));
+    log.advanceLogStartOffset(12, 12);
+
+    log.truncateTo(10);
+
+    assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsOnly(10L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInterruptedTruncationOfACompactedLogIsNotTakenForDamage(boolean isFull) throws Exception {
+    boolean isDone = false;
+    for (int changes = 0; !isDone; changes++) {
+      LogFixture files = new LogFixture();
+      files.settings = files.settings.withCompact(true).withSegmentBytes(250);
+      PartitionLog log = files.open();
+      for (String key : "a b c d e e f g h".split(" ")) {
+        var record = new SimpleRecord(files.clock.wallMs(), key.getBytes(UTF_8), new byte[1]);
+        ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, record).buffer();
+        log.append(Batches.direct(batch), 1, AppendOrigin.CLIENT);
+      }
+      files.compact(log);
+      log.flushAndWait();
+      assertThat(LogFixture.bases(log)).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L);
+      files.disk.faults().failAt(files.disk.faults().changes() + changes);
+
+      ThrowingCallable truncation =
+          isFull ? () -> log.truncateFullyAndStartAt(20) : () -> log.truncateTo(1);
+      isDone = catchThrowable(truncation) == null && changes > 1;
+
+      files.disk.faults().failAt(-1);
+      files.disk.processKill();
+      files.open(new LogOpenOptions(false, 0, 0).withMarking(true));
+      assertThat(ExpectedEndMarker.read(files.dir())).as("after %d changes", changes).isZero();
     }
   }
 
