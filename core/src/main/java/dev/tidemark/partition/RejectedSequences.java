@@ -51,7 +51,7 @@ final class RejectedSequences {
    */
   private record Key(Object topic, int partition, long producerId, short epoch) {}
 
-  private record Rejection(int sequence, long atMs) {}
+  private record Rejection(int sequence, long batchTimestampMs, long atMs) {}
 
   RejectedSequences(Clock clock) {
     this.clock = clock;
@@ -62,7 +62,7 @@ final class RejectedSequences {
     if (!hasProducerId(records, at) || (topic instanceof String name && !Topic.isValid(name))) {
       return; // an invalid topic name may be arbitrarily long
     }
-    remember(key(topic, partition), header.baseSequence());
+    remember(key(topic, partition), header.baseSequence(), header.maxTimestampMs());
   }
 
   /**
@@ -78,7 +78,8 @@ final class RejectedSequences {
     Key key =
         new Key(batch.topicKey(), batch.partition(), header.producerId(), header.producerEpoch());
     int sequence = header.baseSequence();
-    return sequences -> sequences.remember(key, sequence);
+    long timestampMs = header.maxTimestampMs();
+    return sequences -> sequences.remember(key, sequence, timestampMs);
   }
 
   /**
@@ -90,14 +91,15 @@ final class RejectedSequences {
       return () -> {};
     }
     Key key = key(topic, partition);
-    return () -> remember(key, 0);
+    long timestampMs = header.maxTimestampMs();
+    return () -> remember(key, 0, timestampMs);
   }
 
   /** An old rejection gives way to a new one, since its retry may have gone to another leader. */
-  private void remember(Key key, int sequence) {
+  private void remember(Key key, int sequence, long batchTimestampMs) {
     List<Rejection> kept = rejections.computeIfAbsent(key, any -> new ArrayList<>(1));
     kept.removeIf(old -> old.sequence >= sequence || ageMs(old) >= IN_FLIGHT_MS);
-    kept.add(new Rejection(sequence, clock.monotonicMs()));
+    kept.add(new Rejection(sequence, batchTimestampMs, clock.monotonicMs()));
     if (kept.size() > 1 + MAX_IN_FLIGHT) {
       kept.remove(1); // keeps the lowest, and the newest pipeline of batches
     }
@@ -121,10 +123,9 @@ final class RejectedSequences {
     Rejection rejection = lowest(key(topic, partition), leader);
     int rejectedSequence = rejection == null ? Integer.MAX_VALUE : rejection.sequence;
     if (rejectedSequence < header.baseSequence()) {
-      // An earlier leader may have accepted the retry, and a promotion may have removed the
-      // producer since. This batch is then in order, and a sequence error can be fatal.
+      // A sequence error can be fatal if this batch is in order.
       return new AppendRejectedException(
-          rejection != null && leader.link().isPromoted() && leader.tookOverWithin(ageMs(rejection))
+          rejection != null && mayHaveBeenAccepted(rejection, leader)
               ? Errors.NOT_LEADER_OR_FOLLOWER
               : Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "An earlier batch of this producer for "
@@ -142,6 +143,17 @@ final class RejectedSequences {
               + " has changed and has no earlier batch of this producer; retry in sequence order.");
     }
     return null;
+  }
+
+  /**
+   * Whether an earlier leader may have accepted the retry, although the log has no such producer. A
+   * promotion removes producers, and they expire by their batches' timestamps, which may be older
+   * than the rejection.
+   */
+  private boolean mayHaveBeenAccepted(Rejection rejection, PartitionLeader leader) {
+    long expiredUpToMs = clock.wallMs() - leader.log().config().producerIdExpirationMs();
+    return leader.tookOverWithin(ageMs(rejection))
+        && (leader.link().isPromoted() || rejection.batchTimestampMs <= expiredUpToMs);
   }
 
   private @Nullable Rejection lowest(Key key, PartitionLeader leader) {

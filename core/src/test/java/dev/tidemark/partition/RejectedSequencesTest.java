@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.LogConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
@@ -27,6 +28,24 @@ class RejectedSequencesTest {
       assertThat(refused.checkOrder("t", 0, second, 0, leader)).isNotNull();
       refused.onRejected("t", 0, second, 0);
     }
+  }
+
+  /** Another leader may have acknowledged the retry as a duplicate, before the producer expired. */
+  @Test
+  void aRejectedBatchThatIsOldEnoughToExpireCausesNoSequenceErrorAfterAnElection()
+      throws IOException {
+    long expiredMs = local.clock.wallMs();
+    local.clock.advanceMs(LogConfig.defaults().producerIdExpirationMs());
+    long nowMs = local.clock.wallMs();
+    refused.onRejected("t", 0, Batches.of(1, 0, 46, expiredMs, "v"), 0);
+    refused.onRejected("t", 0, Batches.of(2, 0, 46, nowMs, "v"), 0);
+    local.clock.advanceMs(1);
+    PartitionLeader leader = local.open(0, 3, List.of(1, 2));
+
+    assertThat(refused.checkOrder("t", 0, Batches.of(1, 0, 47, nowMs, "v"), 0, leader).error())
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(refused.checkOrder("t", 0, Batches.of(2, 0, 47, nowMs, "v"), 0, leader).error())
+        .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
   }
 
   @Test

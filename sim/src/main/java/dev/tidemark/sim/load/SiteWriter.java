@@ -38,6 +38,10 @@ final class SiteWriter {
   private int term;
   private int sequence;
   private int written;
+
+  /** Of the record in flight. A retry keeps it, since real clients resend the same batch. */
+  private long timestampMs;
+
   private boolean isStopped;
 
   SiteWriter(SimulatedCluster cluster, List<Acknowledged> acknowledged) {
@@ -64,6 +68,7 @@ final class SiteWriter {
   }
 
   private void next() {
+    timestampMs = client.wallMs();
     send(term + "/" + written++, term);
   }
 
@@ -80,7 +85,7 @@ final class SiteWriter {
       retry(value, sentTerm);
       return;
     }
-    var record = new SimpleRecord(client.wallMs(), value.getBytes(StandardCharsets.UTF_8));
+    var record = new SimpleRecord(timestampMs, value.getBytes(StandardCharsets.UTF_8));
     var partition =
         new ProduceRequestData.PartitionProduceData()
             .setRecords(
