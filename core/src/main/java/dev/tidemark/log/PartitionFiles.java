@@ -110,6 +110,15 @@ public record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean 
     }
   }
 
+  /**
+   * Rewrites the topic id if it is missing or damaged. The directory must be this log's. Blocks.
+   */
+  public static void restoreTopicId(LogId id, Directory dir) throws IOException {
+    if (topicIdIn(dir) == null) {
+      dir.writeAtomically(FileNames.METADATA, metadataOf(id));
+    }
+  }
+
   /** Whether a segment has content, while the topic id is missing or damaged. Blocks. */
   public static boolean hasRecordsWithoutTopicId(Directory dir) throws IOException {
     if (topicIdIn(dir) == null) {

@@ -8,6 +8,7 @@ import dev.tidemark.log.CopySource;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
+import dev.tidemark.log.PartitionFiles;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.logdir.FutureLog;
@@ -390,6 +391,10 @@ final class LogDirMove {
               throw new IOException(checkpointFailure.getMessage(), checkpointFailure);
             }
             futureLog.complete(source, attempt);
+            if (source
+                .hasDirectory()) { // only a directory with this topic id is removed afterwards
+              PartitionFiles.restoreTopicId(id, source.dir());
+            }
           } finally {
             source.close(false);
           }

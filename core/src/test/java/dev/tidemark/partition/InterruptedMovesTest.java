@@ -84,6 +84,21 @@ class InterruptedMovesTest {
     assertThat(steps).isGreaterThan(12);
   }
 
+  /** A log that is resumed from its checkpoint does not read its topic id. */
+  @Test
+  void aMoveRemovesTheOldDirectoryAlthoughItsTopicIdWasDamaged() throws IOException {
+    startBroker(1);
+    broker.stop();
+    logDir("b").directory(PARTITION).writeAtomically("partition.metadata", new byte[3]);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
+
+    assertThat(client().move(TOPIC, "/c")).isEqualTo(Errors.NONE);
+    broker.advanceMs(UNTIL_DELETED_MS);
+
+    assertThat(logDir("b").list()).noneMatch(name -> name.startsWith(PARTITION));
+    assertServes();
+  }
+
   private String currentLogDir() throws IOException {
     return logDir("c").exists(PARTITION) ? "c" : "b";
   }
