@@ -391,8 +391,8 @@ final class LogDirMove {
               throw new IOException(checkpointFailure.getMessage(), checkpointFailure);
             }
             futureLog.complete(source, attempt);
-            if (source
-                .hasDirectory()) { // only a directory with this topic id is removed afterwards
+            if (source.hasDirectory()) {
+              // Only a directory with this topic id is removed afterwards.
               PartitionFiles.restoreTopicId(id, source.dir());
             }
           } finally {

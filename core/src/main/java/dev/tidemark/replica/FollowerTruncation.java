@@ -315,8 +315,8 @@ final class FollowerTruncation {
     try {
       long end =
           pending.lowestEnd() == 0 ? 0 : follower.log().lowestEndDuringTruncation(pending.offset());
-      if (end
-          < pending.lowestEnd()) { // or a restart would find the log shorter than its checkpoint
+      if (end < pending.lowestEnd()) {
+        // A restart would find the log shorter than its checkpoint.
         lowerUnlessRolling(new Pending(pending.epoch(), pending.offset(), end, pending.change()));
         return;
       }
