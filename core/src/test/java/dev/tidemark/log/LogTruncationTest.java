@@ -288,7 +288,7 @@ class LogTruncationTest {
       LogFixture files = new LogFixture();
       files.settings = files.settings.withCompact(true).withSegmentBytes(250);
       PartitionLog log = files.open();
-      for (String key : "a b c d e e f g h".split(" ")) {
+      for (String key : List.of("a", "b", "c", "d", "e", "e", "f", "g", "h")) {
         var record = new SimpleRecord(files.clock.wallMs(), key.getBytes(UTF_8), new byte[1]);
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, record).buffer();
         log.append(Batches.direct(batch), 1, AppendOrigin.CLIENT);
