@@ -2,6 +2,7 @@ package dev.tidemark.compare;
 
 import dev.tidemark.compare.ReplicaDifference.State;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.RangeDigest.Status;
 import dev.tidemark.replica.FollowerFetch;
@@ -150,7 +151,7 @@ final class FollowerAudit {
               if (!leader.isCurrent(follower)) {
                 end();
               } else if (verdict.loser() == Arbitration.Loser.LEADER) {
-                stepDown(difference.offset(), verdict);
+                stepDown(difference, verdict);
               } else {
                 correctFollower(difference, verdict.loser() == Arbitration.Loser.FOLLOWER);
               }
@@ -188,17 +189,29 @@ final class FollowerAudit {
 
   /**
    * Withdraws this leader, which a majority has contradicted. Its successor must belong to that
-   * majority, so if no such replica is in the ISR, the audited follower is admitted first.
+   * majority, so the majority first joins the ISR until it can elect one by itself.
    */
-  private void stepDown(long offset, Arbitration.Verdict verdict) {
+  private void stepDown(Comparison.Difference difference, Arbitration.Verdict verdict) {
+    long offset = difference.offset();
     leader.marks().onDifference(offset);
     owner.onMarksChanged(id);
     owner.differences().put(id, leader.brokerId(), offset, State.REPAIRING);
-    verdict.withFollower().forEach(one -> owner.differences().remove(id, one.brokerId()));
 
-    if (verdict.withFollower().stream()
-        .noneMatch(one -> leader.inSyncReplicas().contains(one.brokerId()))) {
-      leader.onProven(follower);
+    // A replica that lost an earlier dispute for lack of a majority still reports that it differs,
+    // which would put it behind the outvoted replicas in the election.
+    List<FollowerProof> majority = verdict.withFollower();
+    DigestQuery query = difference.query();
+    MatchedRange agreed = new MatchedRange(offset, query.startOffset(), query.endOffset(), 0);
+    for (FollowerProof one : majority) {
+      owner.differences().remove(id, one.brokerId());
+      call(one, new PeerCall.Confirm(agreed), reply -> {});
+    }
+
+    List<FollowerProof> outside =
+        majority.stream().filter(one -> !leader.inSyncReplicas().contains(one.brokerId())).toList();
+    int missing = leader.commitSlack() + 1 - (majority.size() - outside.size());
+    if (missing > 0 && !outside.isEmpty()) {
+      outside.stream().limit(missing).forEach(leader::onProven);
     } else {
       withdrawWith(verdict.withLeader(), 0, offset);
     }

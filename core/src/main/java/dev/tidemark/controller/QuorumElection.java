@@ -79,8 +79,14 @@ final class QuorumElection {
         .orElseGet(() -> highest(present));
   }
 
+  /** An unhealthy replica comes last, because it would withdraw again. */
   private Optional<Integer> firstQualified() {
-    return members.stream().filter(partition::isActive).filter(this::qualifies).findFirst();
+    List<Integer> qualified =
+        members.stream().filter(partition::isActive).filter(this::qualifies).toList();
+    return qualified.stream()
+        .filter(id -> log(id).isHealthy())
+        .findFirst()
+        .or(() -> qualified.stream().findFirst());
   }
 
   private boolean qualifies(int candidate) {

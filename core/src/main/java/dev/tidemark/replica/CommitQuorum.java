@@ -44,6 +44,10 @@ final class CommitQuorum {
     this.owner = owner;
   }
 
+  int slack() {
+    return slack;
+  }
+
   boolean isDraining() {
     return draining;
   }

@@ -302,6 +302,10 @@ final class IsrState {
     return end > epochStartOffset ? end : ReplicaProgress.UNKNOWN;
   }
 
+  int commitSlack() {
+    return quorum == null ? 0 : quorum.slack();
+  }
+
   /** Whether the topic is leaving quorum commit and the maximal ISR holds {@code endOffset}. */
   boolean isDrainedTo(long endOffset) {
     return quorum != null && quorum.isDraining() && quorum.isIsrAt(endOffset);

@@ -591,6 +591,11 @@ public final class PartitionLeader extends PartitionReplica {
     return isrState.committed();
   }
 
+  /** {@code tidemark.commit.slack} in this leader epoch; 0 under the ISR rule. */
+  public int commitSlack() {
+    return isrState.commitSlack();
+  }
+
   /** The proposed ISR that is in flight to the controller; empty if there is none. */
   public List<Integer> proposedInSyncReplicas() {
     List<Integer> proposed = isrState.proposed();

@@ -171,6 +171,17 @@ class QuorumTopicsTest {
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
+  @Test
+  void a_qualified_member_that_is_unhealthy_comes_after_a_healthy_one() {
+    create(1, 2, 3);
+    cluster.register(cluster.registration(1));
+    int epoch = cluster.partition("t").leaderEpoch;
+    report(2, epoch, ReplicaReport.Status.READ_ONLY);
+    report(3, epoch, ReplicaReport.Status.ONLINE);
+    assertThat(cluster.partition("t").leader).isEqualTo(3);
+    assertThat(cluster.controller.uncleanElections()).isZero();
+  }
+
   private Errors reassign(@Nullable List<Integer> replicas) {
 
     CapturedReply<AlterPartitionReassignmentsResponseData> answer = new CapturedReply<>();

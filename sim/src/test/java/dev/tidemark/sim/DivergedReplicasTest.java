@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -182,7 +183,7 @@ class DivergedReplicasTest {
     write(1);
   }
 
-  /** Without the leader too few members remain for an election, so all logs are compared. */
+  /** Without the leader, the ISR and ELR have too few members for an election. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOutvotedLeaderIsNotElectedAgainForHavingTheLongestLog(boolean isWritten)
@@ -205,6 +206,45 @@ class DivergedReplicasTest {
 
     assertThat(cluster.isr(TOPIC)).hasSize(3);
     assertThat(log(1).limit(intact.limit())).isEqualTo(intact);
+  }
+
+  /** The first brokers are wrong. Each of the others has lost a dispute without a majority. */
+  @ParameterizedTest
+  @CsvSource({"3,1,0", "3,1,1", "4,1,2", "5,1,3", "5,2,0", "5,2,1", "5,2,2", "5,2,3"})
+  void aMajorityWhoseReplicasReturnedOneByOneReplacesTheLeader(int size, int wrong, int slack)
+      throws IOException {
+    List<Integer> replicas = IntStream.rangeClosed(1, size).boxed().toList();
+    List<Integer> majority = replicas.subList(wrong, size);
+    start(replicas, "tidemark.commit.slack", String.valueOf(slack), "min.insync.replicas", "2");
+    write(40);
+    ByteBuffer intact = log(size);
+    majority.forEach(this::stop);
+    for (int broker : replicas.subList(0, wrong)) {
+      forge(broker, 9);
+    }
+    for (int broker : majority) {
+      cluster.broker(broker).start();
+      cluster.await(() -> !isElectable(broker) && differs(broker));
+      stop(broker);
+    }
+
+    long uncleanElections = Probe.ELECTED_BY_LOG_COMPARISON.count();
+    majority.forEach(broker -> cluster.broker(broker).start());
+    for (int i = 0; i < 1_000; i++) {
+      var unused = cluster.produce(Math.max(1, cluster.state(TOPIC).leader), TOPIC, 1, 1_000, "v");
+      cluster.runForMs(30);
+    }
+
+    assertThat(cluster.isr(TOPIC)).hasSize(size);
+    assertThat(replicas)
+        .allSatisfy(broker -> assertThat(log(broker).limit(intact.limit())).isEqualTo(intact));
+    if (majority.size() > slack) {
+      assertThat(Probe.ELECTED_BY_LOG_COMPARISON.count()).isEqualTo(uncleanElections);
+    }
+  }
+
+  private boolean differs(int broker) {
+    return cluster.broker(broker).isReady() && cluster.role(broker, TOPIC).marks().differs();
   }
 
   @Test
