@@ -391,10 +391,7 @@ final class LogDirMove {
               throw new IOException(checkpointFailure.getMessage(), checkpointFailure);
             }
             futureLog.complete(source, attempt);
-            if (source.hasDirectory()) {
-              // Only a directory with this topic id is removed afterwards.
-              PartitionFiles.restoreTopicId(id, source.dir());
-            }
+            restoreTopicId(source);
           } finally {
             source.close(false);
           }
@@ -413,6 +410,20 @@ final class LogDirMove {
                 interrupted(futureLog.isPromoted() ? to : from, failure);
               }
             }));
+  }
+
+  /**
+   * Only a directory with this topic id is removed after the move. A failure is ignored, since a
+   * move may be meant to leave a bad disk. Blocks.
+   */
+  private void restoreTopicId(PartitionLog source) {
+    try {
+      if (source.hasDirectory()) {
+        PartitionFiles.restoreTopicId(id, source.dir());
+      }
+    } catch (IOException e) {
+      LOG.warn("{} may remain after its move: {}", source.dir().path(), e.getMessage());
+    }
   }
 
   private void leaveOldLogDir(PartitionLog source) {

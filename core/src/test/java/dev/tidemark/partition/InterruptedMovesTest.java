@@ -99,6 +99,26 @@ class InterruptedMovesTest {
     assertServes();
   }
 
+  @Test
+  void aMoveSucceedsAlthoughTheOldTopicIdCannotBeRewritten() throws IOException {
+    startBroker(1);
+    broker.stop();
+    logDir("b").directory(PARTITION).writeAtomically("partition.metadata", new byte[3]);
+    broker = SimBroker.started(disk, clock, LOG_DIRS);
+    disk.faults().failWhere(path -> path.contains("b/" + PARTITION) && isWithin("writeAtomically"));
+
+    assertThat(client().move(TOPIC, "/c")).isEqualTo(Errors.NONE);
+    broker.advanceMs(UNTIL_DELETED_MS);
+
+    assertThat(currentLogDir()).isEqualTo("c");
+    assertThat(client().produceErrorMessage(TOPIC)).isNull();
+  }
+
+  private static boolean isWithin(String method) {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
+  }
+
   private String currentLogDir() throws IOException {
     return logDir("c").exists(PARTITION) ? "c" : "b";
   }
