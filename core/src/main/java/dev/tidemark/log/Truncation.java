@@ -206,10 +206,17 @@ final class Truncation {
       state.segments.removeLast();
       state.onDropped(last);
       segments.add(last);
-      if (state.config.compact() && state.segments.count() > 0) {
-        // The segment that is now the last, even if only until a crash, may have offset gaps.
+      if (state.segments.count() > 0) {
+        // The segment that is now the last, even if only until a crash, may have offset gaps. They
+        // outlast a change of the cleanup policy.
         long baseOffset = state.segments.active().baseOffset();
-        steps.add(dir -> SegmentMarkers.create(dir, SegmentMarkers.SPARSE, baseOffset));
+        boolean isCompact = state.config.compact();
+        steps.add(
+            dir -> {
+              if (isCompact || dir.exists(CompactionHorizon.FILE)) {
+                SegmentMarkers.create(dir, SegmentMarkers.SPARSE, baseOffset);
+              }
+            });
       }
       steps.add(dir -> Segment.markDeleted(dir, last.baseOffset()));
     }

@@ -16,6 +16,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LogTruncationTest {
@@ -281,19 +282,22 @@ class LogTruncationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anInterruptedTruncationOfACompactedLogIsNotTakenForDamage(boolean isFull) throws Exception {
+  @CsvSource({"false,true", "true,true", "false,false", "true,false"})
+  void anInterruptedTruncationOfACompactedLogIsNotTakenForDamage(
+      boolean isFull, boolean isStillCompact) throws Exception {
     boolean isDone = false;
     for (int changes = 0; !isDone; changes++) {
       LogFixture files = new LogFixture();
       files.settings = files.settings.withCompact(true).withSegmentBytes(250);
-      PartitionLog log = files.open();
+      PartitionLog written = files.open();
       for (String key : List.of("a", "b", "c", "d", "e", "e", "f", "g", "h")) {
         var record = new SimpleRecord(files.clock.wallMs(), key.getBytes(UTF_8), new byte[1]);
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, record).buffer();
-        log.append(Batches.direct(batch), 1, AppendOrigin.CLIENT);
+        written.append(Batches.direct(batch), 1, AppendOrigin.CLIENT);
       }
-      files.compact(log);
+      files.compact(written);
+      files.settings = files.settings.withCompact(isStillCompact).withDelete(!isStillCompact);
+      PartitionLog log = files.openAfterCleanShutdown(written);
       log.flushAndWait();
       assertThat(LogFixture.bases(log)).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L);
       files.disk.faults().failAt(files.disk.faults().changes() + changes);
