@@ -314,11 +314,13 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   private void onRejected(PartitionLeader leader, AppendRejectedException rejection) {
     leader.countProduce(false);
-    failBeforeRetry(rejection.error(), rejection.getMessage());
     if (rejection.error() == Errors.DUPLICATE_SEQUENCE_NUMBER) {
-      // Clients treat this error as success, so it must wait for the acknowledgement. The batch's
-      // offset is no longer known, so wait for the whole log.
+      // Clients treat this error as success: no retry follows, and it must wait for the
+      // acknowledgement. The batch's offset is no longer known, so wait for the whole log.
+      fail(rejection.error(), rejection.getMessage());
       awaitAck(leader, leader.log().logEndOffset());
+    } else {
+      failBeforeRetry(rejection.error(), rejection.getMessage());
     }
     if (!WITHOUT_LOG_START.contains(rejection.error())) {
       result.setLogStartOffset(leader.log().logStartOffset());

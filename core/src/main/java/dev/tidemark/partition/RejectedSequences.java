@@ -148,12 +148,14 @@ final class RejectedSequences {
   /**
    * Whether an earlier leader may have accepted the retry, although the log has no such producer. A
    * promotion removes producers, and they expire by their batches' timestamps, which may be older
-   * than the rejection.
+   * than the rejection. A sequence above 0 suggests that the log has already dropped this producer.
    */
   private boolean mayHaveBeenAccepted(Rejection rejection, PartitionLeader leader) {
     long expiredUpToMs = clock.wallMs() - leader.log().config().producerIdExpirationMs();
-    return leader.tookOverWithin(ageMs(rejection))
-        && (leader.link().isPromoted() || rejection.batchTimestampMs <= expiredUpToMs);
+    return leader.isEpochYoungerThan(ageMs(rejection))
+        && (rejection.sequence > 0
+            || leader.link().isPromoted()
+            || rejection.batchTimestampMs <= expiredUpToMs);
   }
 
   private @Nullable Rejection lowest(Key key, PartitionLeader leader) {
@@ -172,7 +174,7 @@ final class RejectedSequences {
   private boolean isObsolete(Rejection rejection, PartitionLeader leader) {
     long ageMs = ageMs(rejection);
     return ageMs >= Math.min(IN_FLIGHT_MS, leader.log().config().producerIdExpirationMs())
-        && leader.tookOverWithin(ageMs);
+        && leader.isEpochYoungerThan(ageMs);
   }
 
   private long ageMs(Rejection rejection) {

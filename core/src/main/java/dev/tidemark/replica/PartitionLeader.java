@@ -220,9 +220,12 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** True if another broker may have led this partition within the last {@code ms}. */
   public boolean tookOverWithin(long ms) {
-    return leaderEpoch() > 0
-        && (loss != null || !isSingleReplica())
-        && context().clock().monotonicMs() - meters.epochStartMs() < ms;
+    return (loss != null || !isSingleReplica()) && isEpochYoungerThan(ms);
+  }
+
+  /** True if this leader epoch replaced an earlier one within the last {@code ms}. */
+  public boolean isEpochYoungerThan(long ms) {
+    return leaderEpoch() > 0 && context().clock().monotonicMs() - meters.epochStartMs() < ms;
   }
 
   // --- appending ---

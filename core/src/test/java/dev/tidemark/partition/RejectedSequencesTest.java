@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.LogConfig;
+import dev.tidemark.node.SimBroker;
+import dev.tidemark.node.SimClient;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.virtual.VirtualClock;
+import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RejectedSequencesTest {
   private final LocalPartitions local = new LocalPartitions();
@@ -32,20 +38,56 @@ class RejectedSequencesTest {
 
   /** Another leader may have acknowledged the retry as a duplicate, before the producer expired. */
   @Test
-  void aRejectedBatchThatIsOldEnoughToExpireCausesNoSequenceErrorAfterAnElection()
-      throws IOException {
+  void aFirstBatchThatIsOldEnoughToExpireCausesNoSequenceErrorAfterAnElection() throws IOException {
     long expiredMs = local.clock.wallMs();
     local.clock.advanceMs(LogConfig.defaults().producerIdExpirationMs());
     long nowMs = local.clock.wallMs();
-    refused.onRejected("t", 0, Batches.of(1, 0, 46, expiredMs, "v"), 0);
-    refused.onRejected("t", 0, Batches.of(2, 0, 46, nowMs, "v"), 0);
+    refused.onRejected("t", 0, Batches.of(1, 0, 0, expiredMs, "v"), 0);
+    refused.onRejected("t", 0, Batches.of(2, 0, 0, nowMs, "v"), 0);
     local.clock.advanceMs(1);
     PartitionLeader leader = local.open(0, 3, List.of(1, 2));
 
-    assertThat(refused.checkOrder("t", 0, Batches.of(1, 0, 47, nowMs, "v"), 0, leader).error())
+    assertThat(refused.checkOrder("t", 0, Batches.of(1, 0, 1, nowMs, "v"), 0, leader).error())
         .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-    assertThat(refused.checkOrder("t", 0, Batches.of(2, 0, 47, nowMs, "v"), 0, leader).error())
+    assertThat(refused.checkOrder("t", 0, Batches.of(2, 0, 1, nowMs, "v"), 0, leader).error())
         .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
+  /**
+   * Another leader may have acknowledged the retry. The producer expires by the timestamp of its
+   * last batch, which may be old.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aLaterRejectedBatchFromBeforeAnElectionCausesNoSequenceError(int replicas)
+      throws IOException {
+    ByteBuffer later = Batches.of(1, 0, 48, local.clock.wallMs(), "v");
+    refused.onRejected("t", 0, Batches.of(1, 0, 46, local.clock.wallMs(), "v"), 0);
+    local.clock.advanceMs(1);
+    PartitionLeader leader = local.open(0, 3, List.of(1, 2).subList(0, replicas));
+
+    assertThat(refused.checkOrder("t", 0, later, 0, leader).error())
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    local.clock.advanceMs(60_000);
+    assertThat(refused.checkOrder("t", 0, later, 0, leader)).isNull();
+  }
+
+  @Test
+  void anOldDuplicateDoesNotBlockItsProducerAfterItHasExpired() throws Exception {
+    VirtualClock clock = new VirtualClock(1_700_000_000_000L);
+    SimBroker broker = SimBroker.formatted(new VirtualDisk(1), clock);
+    SimClient client = new SimClient(broker, clock);
+    client.create("t");
+    long oldMs = clock.wallMs() - LogConfig.defaults().producerIdExpirationMs();
+    for (int sequence = 0; sequence < 7; sequence++) {
+      client.produce("t", 0, Batches.of(1, 0, sequence, oldMs, "v"));
+    }
+    assertThat(client.produce("t", 0, Batches.of(1, 0, 1, oldMs, "v")))
+        .isEqualTo(Errors.DUPLICATE_SEQUENCE_NUMBER);
+    assertThat(broker.leader("t").log().expireProducers()).isOne();
+
+    assertThat(client.produce("t", 0, Batches.of(1, 0, 7, clock.wallMs(), "v")))
+        .isEqualTo(Errors.NONE);
   }
 
   @Test
