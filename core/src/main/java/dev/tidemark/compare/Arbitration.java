@@ -1,6 +1,9 @@
 package dev.tidemark.compare;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.DigestQuery;
+import dev.tidemark.log.RangeDigest;
+import dev.tidemark.log.RangeDigest.Status;
 import dev.tidemark.replica.FollowerProof;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.ArrayDeque;
@@ -25,6 +28,7 @@ final class Arbitration {
   record Verdict(Loser loser, List<FollowerProof> withLeader, List<FollowerProof> withFollower) {}
 
   private final PartitionLeader leader;
+  private final FollowerProof follower;
   private final Comparison.Difference difference;
   private final IntFunction<PeerLane> lanes;
   private final Shard shard;
@@ -42,6 +46,7 @@ final class Arbitration {
       Shard shard,
       Consumer<Verdict> callback) {
     this.leader = leader;
+    this.follower = follower;
     this.difference = difference;
     this.lanes = lanes;
     this.shard = shard;
@@ -78,12 +83,12 @@ final class Arbitration {
             difference.offset(),
             leader.followerEndOffset(voter.brokerId()),
             outcome -> {
-              if (outcome instanceof Comparison.Difference) {
+              if (!(outcome instanceof Comparison.Match match)) {
+                // Also after a failure: a busy cleaner can keep a difference from being narrowed.
                 compareWithFollower(voter);
                 return;
               }
-              if (outcome instanceof Comparison.Match match
-                  && match.startOffset() <= difference.query().startOffset()) {
+              if (match.startOffset() <= difference.query().startOffset()) {
                 withLeader.add(voter);
               }
               checkNextVoter();
@@ -92,18 +97,62 @@ final class Arbitration {
   }
 
   private void compareWithFollower(FollowerProof voter) {
+    digest(
+        voter,
+        difference.query(),
+        (own, reply) -> {
+          if (reply.hasArrived() && reply.digest().status() == Status.UNAVAILABLE) {
+            compareAtAnotherHorizon(voter);
+          } else {
+            countVote(voter, agree(reply.digest(), difference.reply().digest()));
+          }
+        });
+  }
+
+  /**
+   * The voter has not reached the query's horizon, or its cleaner has passed it. The difference may
+   * depend on the horizon, so the leader and the follower are asked again too.
+   */
+  private void compareAtAnotherHorizon(FollowerProof voter) {
+    DigestQuery original = difference.query();
+    boolean isOfRecords = original.kind().isOfRecords();
+    long horizon =
+        isOfRecords
+            ? Comparison.committedEndOffset(leader)
+            : Math.min(original.horizon(), leader.followerEndOffset(voter.brokerId()));
+    DigestQuery query = original.withHorizon(Math.max(original.endOffset(), horizon));
+    digest(
+        voter,
+        query,
+        (own, voterReply) -> {
+          RangeDigest vote = voterReply.digest();
+          if (own.status() != Status.OK
+              || vote.status() != Status.OK
+              || agree(vote, own)
+              || (!isOfRecords && (vote.isCompacted() || own.isCompacted()))) {
+            checkNextVoter();
+          } else {
+            digest(
+                follower, query, (unused, reply) -> countVote(voter, agree(vote, reply.digest())));
+          }
+        });
+  }
+
+  private void countVote(FollowerProof voter, boolean isWithFollower) {
+    if (isWithFollower) {
+      withFollower.add(voter);
+    }
+    checkNextVoter();
+  }
+
+  private static boolean agree(RangeDigest one, RangeDigest other) {
+    return one.status() == Status.OK && one.sums().equals(other.sums());
+  }
+
+  private void digest(FollowerProof replica, DigestQuery query, PeerLane.Callback onDigests) {
     lanes
-        .apply(voter.brokerId())
-        .call(
-            leader,
-            new PeerCall.Digest(difference.query()),
-            leader.log().sizeInBytes(),
-            (own, reply) -> {
-              if (reply.digest().sums().equals(difference.reply().digest().sums())) {
-                withFollower.add(voter);
-              }
-              checkNextVoter();
-            });
+        .apply(replica.brokerId())
+        .call(leader, new PeerCall.Digest(query), leader.log().sizeInBytes(), onDigests);
   }
 
   /**

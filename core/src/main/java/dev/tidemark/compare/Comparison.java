@@ -128,9 +128,8 @@ final class Comparison {
       finishWindows();
       return;
     }
-    // The horizon must be above every record that a cleaner may have read. Cleaners read only
-    // records that were committed in this or an earlier epoch.
-    long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
+    // The horizon must be above every record that a cleaner may have read.
+    long horizon = Math.max(endOffset, committedEndOffset(leader));
     if (leader.sourceHorizon() > horizon) {
       // Waiting would keep the follower out of the ISR, without which the mirror cannot catch up.
       finishWindows();
@@ -154,6 +153,11 @@ final class Comparison {
             nextSlice(keyBits, (slice + 1) % (1 << keyBits));
           }
         });
+  }
+
+  /** An offset above every record that was committed in this or an earlier epoch. */
+  static long committedEndOffset(PartitionLeader leader) {
+    return Math.max(leader.highWatermark(), leader.epochStartOffset());
   }
 
   private void finishWindows() {

@@ -69,6 +69,8 @@ final class FollowerAudit {
   private final Purpose purpose;
   private final LogId id;
   private long backoffMs = INITIAL_BACKOFF_MS;
+  private long reliedOnEndOffset = -1;
+  private boolean hasAdmitted;
 
   FollowerAudit(Owner owner, PartitionLeader leader, FollowerProof follower, Purpose purpose) {
     this.owner = owner;
@@ -153,22 +155,41 @@ final class FollowerAudit {
               } else if (verdict.loser() == Arbitration.Loser.LEADER) {
                 stepDown(difference, verdict);
               } else {
-                correctFollower(difference, verdict.loser() == Arbitration.Loser.FOLLOWER);
+                correctFollower(difference, verdict);
               }
             })
         .checkNextVoter();
   }
 
-  private void correctFollower(Comparison.Difference difference, boolean hasMajority) {
+  private void correctFollower(Comparison.Difference difference, Arbitration.Verdict verdict) {
     long offset = difference.offset();
+    boolean hasMajority = verdict.loser() == Arbitration.Loser.FOLLOWER;
     owner
         .differences()
         .put(id, follower.brokerId(), offset, hasMajority ? State.REPAIRING : State.NO_MAJORITY);
-    if (hasMajority && !mayBeElectable(follower)) {
+    if (hasMajority && !mayBeElectable(follower) && haveCopies(verdict.withLeader())) {
       discard(new PeerCall.Discard(offset, difference.reply().generation()));
     } else {
       call(follower, new PeerCall.Differs(offset, true), reply -> retry(this::start));
     }
+  }
+
+  /**
+   * Whether a majority has the committed records that the follower would discard. A voter may be
+   * far behind, and the leader would then have the only copy. Call once the follower is not
+   * electable, since later commits do not rely on it.
+   */
+  private boolean haveCopies(List<FollowerProof> withLeader) {
+    if (reliedOnEndOffset < 0) {
+      reliedOnEndOffset =
+          Math.min(
+              leader.followerEndOffset(follower.brokerId()), Comparison.committedEndOffset(leader));
+    }
+    long copies =
+        withLeader.stream()
+            .filter(voter -> leader.followerEndOffset(voter.brokerId()) >= reliedOnEndOffset)
+            .count();
+    return 2 * (copies + 1) > leader.followerProofs().size() + 1;
   }
 
   /**
@@ -207,15 +228,38 @@ final class FollowerAudit {
       call(one, new PeerCall.Confirm(agreed), reply -> {});
     }
 
-    List<FollowerProof> outside =
-        majority.stream().filter(one -> !leader.inSyncReplicas().contains(one.brokerId())).toList();
-    int missing = leader.commitSlack() + 1 - (majority.size() - outside.size());
-    if (missing > 0 && !outside.isEmpty()) {
-      outside.stream().limit(missing).forEach(leader::onProven);
-    } else {
+    long inSync = majority.stream().filter(this::isInSync).count();
+    if (inSync > 0 && canElectSuccessor(verdict)) {
       withdrawWith(verdict.withLeader(), 0, offset);
+    } else {
+      majority.stream()
+          .filter(one -> !isInSync(one))
+          .limit(leader.commitSlack() + 1 - inSync)
+          .forEach(leader::onProven);
+      hasAdmitted = true;
     }
     retry(this::start);
+  }
+
+  /**
+   * An election needs slack + 1 members of the ISR and ELR. With fewer, the controller compares all
+   * logs, which counts as an unclean election and waits for any replica that is away.
+   */
+  private boolean canElectSuccessor(Arbitration.Verdict verdict) {
+    PartitionRegistration state = owner.state(id);
+    int[] elr = state == null ? Replicas.NONE : state.elr;
+    long members =
+        verdict.withFollower().stream()
+            .filter(one -> isInSync(one) || Replicas.contains(elr, one.brokerId()))
+            .count();
+    int votes = verdict.withFollower().size() + verdict.withLeader().size();
+    boolean mayGainMembers = !hasAdmitted && members < verdict.withFollower().size();
+    return members > leader.commitSlack()
+        || (!mayGainMembers && votes == leader.followerProofs().size());
+  }
+
+  private boolean isInSync(FollowerProof replica) {
+    return leader.inSyncReplicas().contains(replica.brokerId());
   }
 
   /**

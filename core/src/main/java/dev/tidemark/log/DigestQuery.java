@@ -79,6 +79,10 @@ public record DigestQuery(
         keySlice);
   }
 
+  public DigestQuery withHorizon(long newHorizon) {
+    return new DigestQuery(kind, startOffset, endOffset, newHorizon, parts, keyBits, keySlice);
+  }
+
   int partOf(long offset) {
     return (int) ((offset - startOffset) / width());
   }

@@ -43,6 +43,7 @@ class DivergedReplicasTest {
   private static final long INTERVAL_MS = 10_000;
 
   private ClusterDriver cluster;
+  private int fetchBytes = 1 << 20;
 
   private void start(List<Integer> replicas, String... configs) throws IOException {
     cluster =
@@ -52,6 +53,8 @@ class DivergedReplicasTest {
             Map.of(
                 "tidemark.replica.compare.interval.ms",
                 String.valueOf(INTERVAL_MS),
+                "replica.fetch.max.bytes",
+                String.valueOf(fetchBytes),
                 "log.cleaner.backoff.ms",
                 "500"));
     List<String> all =
@@ -241,6 +244,97 @@ class DivergedReplicasTest {
     if (majority.size() > slack) {
       assertThat(Probe.ELECTED_BY_LOG_COMPARISON.count()).isEqualTo(uncleanElections);
     }
+  }
+
+  /** Broker 3 has the first 40 records, and copies the next 600 at about 20 per second. */
+  private void startWithALaggingVoter(String slack) throws IOException {
+    fetchBytes = 1024;
+    start(
+        THREE,
+        "tidemark.commit.slack",
+        slack,
+        "min.insync.replicas",
+        "2",
+        "internal.segment.bytes",
+        "1000000");
+    write(40);
+    stop(3);
+    write(600);
+    delay(1, 3, 300);
+    delay(2, 3, 300);
+  }
+
+  private void delay(int one, int other, long ms) {
+    cluster
+        .cluster()
+        .network
+        .distance(cluster.broker(one).host(), cluster.broker(other).host(), ms);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void aFollowerKeepsCommittedRecordsUntilALaggingVoterHasThem(String slack) throws IOException {
+    startWithALaggingVoter(slack);
+    long committed = cluster.highWatermark(1, TOPIC);
+    forge(2, 9);
+    cluster.broker(3).start();
+
+    cluster.await(() -> cluster.endOffset(2, TOPIC) < committed);
+
+    assertThat(cluster.endOffset(3, TOPIC)).isGreaterThanOrEqualTo(committed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void aLaggingVoterOutvotesTheLeader(String slack) throws IOException {
+    startWithALaggingVoter(slack);
+    long committed = cluster.highWatermark(1, TOPIC);
+    forge(1, 9);
+    cluster.broker(3).start();
+
+    cluster.await(() -> cluster.state(TOPIC).leader == 2);
+
+    assertThat(cluster.endOffset(3, TOPIC)).isLessThan(committed);
+    awaitRepair(1, log(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void aDistantVoterOutvotesTheLeaderWhileTheCleanerIsBusy(String slack) throws IOException {
+    startCompacted("tidemark.commit.slack", slack, "min.insync.replicas", "2");
+    write("kept", "value");
+    cluster.runForMs(200);
+    forge(1, 0);
+    delay(1, 3, 50);
+
+    for (int i = 0; i < 1_200; i++) {
+      var record =
+          new SimpleRecord(1, ("k" + i % 5).getBytes(UTF_8), i % 7 == 0 ? null : new byte[1]);
+      var records = MemoryRecords.withRecords(Compression.NONE, record);
+      var request = ClusterDriver.produceRequest(TOPIC, -1, 1_000, records);
+      int leader = Math.max(1, cluster.state(TOPIC).leader);
+      var unused = cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE);
+      cluster.runForMs(25);
+    }
+
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(List.of(lostTails(1).size(), lostTails(2).size(), lostTails(3).size()))
+        .containsExactly(1, 0, 0);
+  }
+
+  @Test
+  void anOutvotedLeaderStaysWhileAnElectionWouldWaitForAStoppedReplica() throws IOException {
+    start(List.of(1, 2, 3, 4, 5), "tidemark.commit.slack", "3", "min.insync.replicas", "2");
+    write(40);
+    ByteBuffer intact = log(2);
+    forge(1, 9);
+    stop(5);
+
+    cluster.runForMs(3 * INTERVAL_MS);
+    assertThat(cluster.state(TOPIC).leader).isEqualTo(1);
+
+    cluster.broker(5).start();
+    awaitRepair(1, intact);
   }
 
   private boolean differs(int broker) {
