@@ -24,8 +24,16 @@ final class Arbitration {
     UNDECIDED
   }
 
-  /** The loser, and the followers that match each side. */
-  record Verdict(Loser loser, List<FollowerProof> withLeader, List<FollowerProof> withFollower) {}
+  /**
+   * The loser, and the followers that match each side.
+   *
+   * @param hasAllVotes whether every replica has answered, even if it matches neither side
+   */
+  record Verdict(
+      Loser loser,
+      List<FollowerProof> withLeader,
+      List<FollowerProof> withFollower,
+      boolean hasAllVotes) {}
 
   private final PartitionLeader leader;
   private final FollowerProof follower;
@@ -37,6 +45,7 @@ final class Arbitration {
   private final int replicas;
   private final List<FollowerProof> withLeader = new ArrayList<>();
   private final List<FollowerProof> withFollower = new ArrayList<>();
+  private int withNeither;
 
   Arbitration(
       PartitionLeader leader,
@@ -61,7 +70,8 @@ final class Arbitration {
   void checkNextVoter() {
     FollowerProof voter = remainingVoters.poll();
     if (voter == null) {
-      callback.accept(new Verdict(loser(), withLeader, withFollower));
+      int votes = 1 + withLeader.size() + withFollower.size() + withNeither;
+      callback.accept(new Verdict(loser(), withLeader, withFollower, votes == replicas));
     } else if (!voter.isComparable()
         || leader.followerEndOffset(voter.brokerId()) < difference.query().endOffset()) {
       checkNextVoter();
@@ -88,7 +98,7 @@ final class Arbitration {
                 compareWithFollower(voter);
                 return;
               }
-              if (match.startOffset() <= difference.query().startOffset()) {
+              if (match.isComplete() && match.startOffset() <= difference.query().startOffset()) {
                 withLeader.add(voter);
               }
               checkNextVoter();
@@ -104,7 +114,7 @@ final class Arbitration {
           if (reply.hasArrived() && reply.digest().status() == Status.UNAVAILABLE) {
             compareAtAnotherHorizon(voter);
           } else {
-            countVote(voter, agree(reply.digest(), difference.reply().digest()));
+            countVote(voter, reply.digest(), difference.reply().digest());
           }
         });
   }
@@ -132,15 +142,16 @@ final class Arbitration {
               || (!isOfRecords && (vote.isCompacted() || own.isCompacted()))) {
             checkNextVoter();
           } else {
-            digest(
-                follower, query, (unused, reply) -> countVote(voter, agree(vote, reply.digest())));
+            digest(follower, query, (unused, reply) -> countVote(voter, vote, reply.digest()));
           }
         });
   }
 
-  private void countVote(FollowerProof voter, boolean isWithFollower) {
-    if (isWithFollower) {
+  private void countVote(FollowerProof voter, RangeDigest vote, RangeDigest ofFollower) {
+    if (agree(vote, ofFollower)) {
       withFollower.add(voter);
+    } else if (vote.status() == Status.OK) {
+      withNeither++;
     }
     checkNextVoter();
   }

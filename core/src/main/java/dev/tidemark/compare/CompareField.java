@@ -35,7 +35,7 @@ public final class CompareField {
   static final int MAX_CALLS = 512;
 
   private static final int MAX_CALL_BYTES = 80;
-  private static final int FIXED_REPLY_BYTES = 41;
+  private static final int FIXED_REPLY_BYTES = 42;
   private static final byte DIGEST = 0;
   private static final byte CONFIRM = 1;
   private static final byte DIFFERS = 2;
@@ -159,6 +159,7 @@ public final class CompareField {
       field.put((byte) (digest.isCompacted() ? 1 : 0)).put((byte) (digest.isRewritten() ? 1 : 0));
       field.put((byte) (digest.isInconsistent() ? 1 : 0));
       field.putLong(digest.bytesRead()).putLong(reply.verifiedOffset()).putInt(reply.generation());
+      field.put((byte) (reply.differs() ? 1 : 0));
     }
     return with(new DescribeLogDirsResponseData(), field);
   }
@@ -193,7 +194,7 @@ public final class CompareField {
             from.get() != 0,
             from.get() != 0,
             from.getLong());
-    return new PeerCall.Result(digest, from.getLong(), from.getInt());
+    return new PeerCall.Result(digest, from.getLong(), from.getInt(), from.get() != 0);
   }
 
   private static <T extends ApiMessage> T with(T message, ByteBuffer field) {

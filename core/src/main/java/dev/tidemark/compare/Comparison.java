@@ -33,8 +33,10 @@ final class Comparison {
   /**
    * The logs match from {@code startOffset} on. Lower offsets were not requested, or one log has
    * deleted them.
+   *
+   * @param isComplete false if a mirror's compacted records could not be compared yet
    */
-  record Match(long startOffset) implements Outcome {}
+  record Match(long startOffset, boolean isComplete) implements Outcome {}
 
   /** The logs first differ at {@code offset}, as the two results of {@code query} show. */
   record Difference(long offset, DigestQuery query, RangeDigest own, PeerCall.Result reply)
@@ -59,6 +61,8 @@ final class Comparison {
 
   private int attempts;
   private int slicesLeft;
+  private boolean isComplete = true;
+  private boolean isKnownToDiffer;
 
   /** Whether a cleaner has run on either log, and may have removed records without a key. */
   private boolean wasCleaned;
@@ -132,7 +136,13 @@ final class Comparison {
     long horizon = Math.max(endOffset, committedEndOffset(leader));
     if (leader.sourceHorizon() > horizon) {
       // Waiting would keep the follower out of the ISR, without which the mirror cannot catch up.
-      finishWindows();
+      // But a known difference may be in the skipped range, and a match would erase it.
+      if (isKnownToDiffer && differing == null) {
+        fail(Status.UNAVAILABLE, -1, -1);
+      } else {
+        isComplete = false;
+        finishWindows();
+      }
       return;
     }
     Kind kind =
@@ -162,7 +172,7 @@ final class Comparison {
 
   private void finishWindows() {
     if (differing == null) {
-      callback.accept(new Match(startOffset));
+      callback.accept(new Match(startOffset, isComplete));
     } else {
       narrow(differing.forPart(0));
     }
@@ -218,6 +228,7 @@ final class Comparison {
                 requery);
           } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
             attempts = 0;
+            isKnownToDiffer = reply.differs();
             wasCleaned |= own.isRewritten() || theirs.isRewritten();
             onDigests.onReply(own, reply);
           } else if (own.status() != Status.OK) {

@@ -252,10 +252,8 @@ final class FollowerAudit {
         verdict.withFollower().stream()
             .filter(one -> isInSync(one) || Replicas.contains(elr, one.brokerId()))
             .count();
-    int votes = verdict.withFollower().size() + verdict.withLeader().size();
     boolean mayGainMembers = !hasAdmitted && members < verdict.withFollower().size();
-    return members > leader.commitSlack()
-        || (!mayGainMembers && votes == leader.followerProofs().size());
+    return members > leader.commitSlack() || (!mayGainMembers && verdict.hasAllVotes());
   }
 
   private boolean isInSync(FollowerProof replica) {

@@ -45,8 +45,8 @@ public final class FollowerCalls {
   }
 
   private static PeerCall.Result reply(PartitionFollower follower, RangeDigest digest) {
-    return new PeerCall.Result(
-        digest, follower.marks().verifiedOffset(), follower.marks().generation());
+    ReplicaMarks marks = follower.marks();
+    return new PeerCall.Result(digest, marks.verifiedOffset(), marks.generation(), marks.differs());
   }
 
   private void apply(PartitionFollower follower, PeerCall.Operation operation) {

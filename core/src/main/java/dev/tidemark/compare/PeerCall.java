@@ -32,10 +32,11 @@ record PeerCall(LogId id, int leaderEpoch, Operation operation) {
    *
    * @param digest only a status, unless a digest was requested
    * @param verifiedOffset -1 if the replica did not respond
+   * @param differs whether an earlier comparison found a difference that is still in the log
    */
-  record Result(RangeDigest digest, long verifiedOffset, int generation) {
+  record Result(RangeDigest digest, long verifiedOffset, int generation, boolean differs) {
     static Result none(RangeDigest.Status status) {
-      return new Result(RangeDigest.of(status), -1, -1);
+      return new Result(RangeDigest.of(status), -1, -1, false);
     }
 
     boolean hasArrived() {

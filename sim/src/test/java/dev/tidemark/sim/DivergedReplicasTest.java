@@ -337,6 +337,61 @@ class DivergedReplicasTest {
     awaitRepair(1, intact);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {9, 30})
+  void aReplicaThatMatchesNeitherSideDoesNotKeepAnOutvotedLeader(int offset) throws IOException {
+    List<Integer> replicas = List.of(1, 2, 3, 4, 5);
+    start(replicas, "tidemark.commit.slack", "3", "min.insync.replicas", "2");
+    write(40);
+    ByteBuffer intact = log(5);
+    forge(1, 9);
+    forge(2, 9);
+    forge(2, offset);
+
+    cluster.runForMs(120_000);
+
+    assertThat(cluster.isr(TOPIC)).hasSize(5);
+    assertThat(replicas)
+        .allSatisfy(broker -> assertThat(log(broker).limit(intact.limit())).isEqualTo(intact));
+  }
+
+  /** The withdrawal starts a leader epoch, in which the mirror cannot compare records at first. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aCompactedMirrorIsRepaired(int broker) throws IOException {
+    var both =
+        new LinkedClusters(
+            Map.of(
+                "tidemark.replica.compare.interval.ms",
+                String.valueOf(INTERVAL_MS),
+                "log.cleaner.backoff.ms",
+                "500"));
+    String[] configs = {
+      "cleanup.policy",
+      "compact",
+      "internal.segment.bytes",
+      "1024",
+      "min.cleanable.dirty.ratio",
+      "0.01"
+    };
+    cluster = both.source;
+    cluster.create(TOPIC, THREE, configs);
+    write("kept", "value");
+    write(40);
+    both.createMirror(TOPIC, configs);
+    cluster = both.mirror;
+    cluster.await(() -> THREE.stream().allMatch(id -> cluster.highWatermark(id, TOPIC) == 41));
+    forge(broker, 0);
+
+    cluster.runForMs(6 * INTERVAL_MS);
+
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(lostTails(broker)).hasSize(1);
+    assertThat(THREE)
+        .extracting(id -> UTF_8.decode(StoredRecords.of(log(id)).get(0).value()).toString())
+        .containsOnly("value");
+  }
+
   private boolean differs(int broker) {
     return cluster.broker(broker).isReady() && cluster.role(broker, TOPIC).marks().differs();
   }
