@@ -6,6 +6,7 @@ import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.CopySource;
+import dev.tidemark.log.EvictedProducers;
 import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
@@ -83,11 +84,12 @@ public final class FutureLog {
     log.close(true);
   }
 
-  /** Copies the lost tails, the purge mark and the compaction horizon. */
+  /** Copies the files that cannot be rebuilt from the batches. */
   private void copyExtraFiles(Directory from) throws IOException {
     for (String file : from.list()) {
       if (TailCopy.isLostTailFile(file)
           || file.equals(PurgeMark.FILE)
+          || file.equals(EvictedProducers.FILE)
           || file.equals(CompactionHorizon.FILE)) {
         copy(from, file);
       }

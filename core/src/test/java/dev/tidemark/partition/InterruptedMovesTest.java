@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.ProducerLimit;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
@@ -112,6 +113,21 @@ class InterruptedMovesTest {
 
     assertThat(currentLogDir()).isEqualTo("c");
     assertThat(client().produceErrorMessage(TOPIC)).isNull();
+  }
+
+  @Test
+  void aMoveDoesNotBringBackEvictedProducers() throws IOException {
+    startBroker(1);
+    for (int producerId = 0; producerId < 100; producerId++) {
+      client().produce(TOPIC, 0, Batches.of(producerId, 0, 0, clock.wallMs(), "v"));
+    }
+    new ProducerLimit().update(List.of(broker.leader(TOPIC).log()), 40, clock);
+    int kept = broker.leader(TOPIC).log().producers().count();
+    assertThat(kept).isLessThan(100);
+
+    assertThat(client().move(TOPIC, "/c")).isEqualTo(Errors.NONE);
+
+    assertThat(broker.leader(TOPIC).log().producers().count()).isEqualTo(kept);
   }
 
   private static boolean isWithin(String method) {
