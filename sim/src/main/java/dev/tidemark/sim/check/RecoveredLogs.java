@@ -41,6 +41,7 @@ final class RecoveredLogs {
    * A log as the process last saw it.
    *
    * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
+   * @param leaderEpoch the latest that the replica led or had records of, even deleted ones
    * @param wasUnreadable whether the scrubber gave it up after injected read errors. It is then
    *     copied again, like a replica with bad sectors.
    */
@@ -102,7 +103,7 @@ final class RecoveredLogs {
               isBeingEmptied ? 0 : log.durableEndOffset(),
               replica.safeEndOffset(),
               mayUndo ? replica.endBeforeTruncation : -1,
-              replica.leaderEpoch(),
+              Math.max(replica.leaderEpoch(), log.latestEpoch()),
               UNREADABLE.matcher(String.valueOf(log.failure())).matches(),
               losesPower));
     }
