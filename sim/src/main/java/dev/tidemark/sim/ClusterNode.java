@@ -7,6 +7,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.config.HostPort;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
@@ -72,7 +73,7 @@ public final class ClusterNode {
   private @Nullable Shards shards;
   private IntSupplier shardCounts = () -> 1;
   private HeapBudget heap = HeapBudget.UNLIMITED;
-  private boolean supervised;
+  private List<ClusterNode> supervised = List.of();
   private int powerLosses;
   private int fatalErrors;
   private int incarnation;
@@ -375,11 +376,14 @@ public final class ClusterNode {
 
   /** Handles a fatal error. If the node is supervised, its process is killed and restarted. */
   private void onFatalError(String reason) {
-    if (!supervised) {
+    if (supervised.isEmpty()) {
       failures.add(reason);
       return;
     }
-    fatalErrors += machine.hasThrown() ? 0 : 1;
+    boolean couldNotRegister =
+        reason.contains(SupportedConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS.name())
+            && supervised.stream().noneMatch(ClusterNode::leadsQuorum);
+    fatalErrors += machine.hasThrown() || couldNotRegister ? 0 : 1;
     lastFatalError = reason;
     kill();
     int endedIncarnation = incarnation;
@@ -400,9 +404,19 @@ public final class ClusterNode {
   /**
    * Makes the process restart after each fatal error. A pending restart is dropped if the node is
    * killed or started before it is due.
+   *
+   * @param all the nodes of this cluster
    */
-  public void supervise() {
-    supervised = true;
+  public void supervise(List<ClusterNode> all) {
+    supervised = all;
+  }
+
+  private boolean leadsQuorum() {
+    return running
+        && requireNonNull(broker)
+            .quorumMetrics()
+            .filter(one -> one.state().equals("leader"))
+            .isPresent();
   }
 
   /** The last fatal error, if the node is supervised and not ready. */
@@ -411,7 +425,10 @@ public final class ClusterNode {
         .map(reason -> "node %d had a fatal error: %s".formatted(id, reason));
   }
 
-  /** The number of fatal errors, excluding those after an injected exception. */
+  /**
+   * The number of fatal errors, excluding those after an injected exception, and registrations that
+   * timed out while the cluster had no active controller.
+   */
   public int fatalErrorCount() {
     return fatalErrors;
   }

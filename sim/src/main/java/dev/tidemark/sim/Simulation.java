@@ -312,7 +312,7 @@ public final class Simulation {
       SeededRandomness counts = shards.fork(node.host());
       node.drawShards(() -> 1 + counts.nextInt(maxShards));
 
-      node.supervise();
+      node.supervise(cluster.all());
     }
     checks.observe(cluster);
     compareLogsPeriodically();
