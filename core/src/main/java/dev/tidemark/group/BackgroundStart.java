@@ -81,6 +81,11 @@ public final class BackgroundStart<T> {
     return service;
   }
 
+  /** Whether it was stopped before the service had been created. */
+  public boolean isCancelled() {
+    return stopped && service == null;
+  }
+
   /** Runs the waiting actions, and prevents a later creation. */
   public void stop() {
     onCreated(null);

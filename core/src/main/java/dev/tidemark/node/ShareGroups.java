@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,9 @@ final class ShareGroups {
   private ShareFetchHandler fetches() {
     MetadataView view = first.view();
     ShareGroupHandlers.requireEnabled(view.image());
+    if (services.isCancelled()) { // a coordinator's error is not defined for a share session
+      throw Errors.SHARE_SESSION_NOT_FOUND.exception("The broker is shutting down");
+    }
     if (fetches == null) {
       ShardCalls<SharePartitions> shards = first.shards().map(DataShard::sharePartitions);
       fetches =

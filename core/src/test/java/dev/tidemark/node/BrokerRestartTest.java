@@ -8,12 +8,16 @@ import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -331,6 +335,17 @@ class BrokerRestartTest {
     assertThat(client().earliest(TOPIC)).isZero();
     broker.advanceMs(ONE_CHECKPOINT_MS);
     assertThat(client().earliest(TOPIC)).isEqualTo(50);
+  }
+
+  @Test
+  void aFirstShareFetchDuringShutdownGetsASessionError() {
+    var data = new ShareFetchRequestData().setGroupId("g").setMemberId("m");
+    var request = new ShareFetchRequest.Builder(data).build();
+    List<Errors> errors = new ArrayList<>();
+
+    broker.stop(() -> errors.add(broker.call(request, ShareFetchResponse.class).error()));
+
+    assertThat(errors).containsExactly(Errors.SHARE_SESSION_NOT_FOUND);
   }
 
   private List<String> segments() throws IOException {
