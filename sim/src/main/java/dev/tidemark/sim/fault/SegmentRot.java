@@ -1,5 +1,6 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.node.NodeInsight;
@@ -9,6 +10,7 @@ import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.scrub.CheckField;
 import dev.tidemark.scrub.CheckQuery;
 import dev.tidemark.sim.ClusterNode;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -137,7 +139,7 @@ final class SegmentRot {
   private void poll(int waitedMs, Runnable onDone) {
     PartitionReplica replica = replica();
     isCompacted |= replica != null && replica.log().config().compact(); // the policy may change
-    if (isDeleted() || (isCompacted && waitedMs >= MAX_COMPACTED_MS)) {
+    if (isDeleted() || (waitedMs >= MAX_COMPACTED_MS && (isCompacted || wasCompacted()))) {
       node.machine().disk().healLatentRot(path);
     }
     if (!node.machine().disk().hasLatentRot(path)) {
@@ -178,6 +180,20 @@ final class SegmentRot {
   private boolean recoversDamage(PartitionLog closed) {
     return node.machine().disk().hasLatentRot(path)
         && (closed.failure() != null || node.insight() != lastProcess);
+  }
+
+  /** Replicas that were compacted differently stay so when the policy changes to delete. */
+  private boolean wasCompacted() {
+    try {
+      for (ClusterNode one : context.cluster.brokers()) {
+        if (one.directoryOf(id.dirName()).exists(CompactionHorizon.FILE)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      return false; // another fault has failed a disk; the next poll looks again
+    }
   }
 
   private @Nullable PartitionReplica replica() {
