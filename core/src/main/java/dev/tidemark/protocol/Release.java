@@ -4,7 +4,8 @@ package dev.tidemark.protocol;
 enum Release {
   FIRST("0.1.0 (57ce7a5)"),
   SECOND("0.1.0 (b2ce1a1)"),
-  THIRD("0.2.0");
+  THIRD("0.2.0"),
+  FOURTH("0.3.0");
 
   final String label;
 
