@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.image.writer.ImageWriterOptions;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
@@ -263,18 +265,27 @@ final class DecisionLoop {
 
   /** Takes a snapshot only with no batch in flight, when the image matches the log end. */
   private void takeSnapshotIfDue() {
-    // Also wait while an unregistered broker may hold a lease: a controller that starts from the
-    // snapshot would not know of that lease.
-    if (inFlight || !log.isSnapshotDue() || !removals.unregisteredBrokers().isEmpty()) {
+    Consumer<ImageWriter> content = inFlight || !log.isSnapshotDue() ? null : imageContent();
+    if (content == null) {
       return;
     }
-    MetadataImage current = image;
     try {
-      log.takeSnapshot(to -> current.write(to, new ImageWriterOptions.Builder(current).build()));
+      log.takeSnapshot(content);
     } catch (IOException | RuntimeException e) {
       LOG.error(
           "Failed to take a snapshot, so the metadata log keeps growing: {}", e.getMessage(), e);
     }
+  }
+
+  /**
+   * Null while an unregistered broker may hold a lease: a controller that starts from the snapshot
+   * would not know of that lease.
+   */
+  private @Nullable Consumer<ImageWriter> imageContent() {
+    MetadataImage current = image;
+    return removals.unregisteredBrokers().isEmpty()
+        ? to -> current.write(to, new ImageWriterOptions.Builder(current).build())
+        : null;
   }
 
   /** Handles the metadata log's events. */
@@ -341,6 +352,11 @@ final class DecisionLoop {
         applyLeadership();
       }
       listener.onLeadership(current);
+    }
+
+    @Override
+    public @Nullable Consumer<ImageWriter> snapshotContent() {
+      return replayed == null && !isChangingImage ? imageContent() : null;
     }
 
     private MetadataProvenance provenance(MetadataBatch batch) {

@@ -7,8 +7,8 @@ package dev.tidemark.log;
  *     needed
  * @param recoveryPoint every offset below it was synced; 0 if unknown
  * @param logStartOffset 0 if unknown
- * @param appendsSynced whether each append was synced before the next. Recovery then rewrites the
- *     last batch, may truncate only that batch, and reports any earlier damage
+ * @param appendsSynced whether each append was synced before the next. The segments of such a log
+ *     have passed {@link SyncedLogCheck} and {@link SyncedLogRepair}
  * @param afterFailure whether a sync may have failed, in this process or at the end of the previous
  *     one. The kernel may then treat unwritten pages as clean, so recovery rewrites everything from
  *     the recovery point on

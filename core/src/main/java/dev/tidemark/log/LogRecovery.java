@@ -43,17 +43,6 @@ final class LogRecovery {
       LogId id, Directory dir, LogConfig config, LogOpenOptions options, Clock clock)
       throws IOException {
     PartitionFiles.requireOwnedBy(id, dir);
-    if (options.appendsSynced()) {
-      dir.create();
-      SyncedLogCheck.LastBatch last = SyncedLogCheck.run(dir);
-      if (options.cleanShutdown()) {
-        requireEndOffset(dir, last.endOffset(), options.recoveryPoint());
-      } else {
-        // The previous process may have died after a failed sync, so the last batch counts as
-        // unsynced.
-        UnsyncedRewrite.run(dir, last.baseOffset(), last.position());
-      }
-    }
     if (options.afterFailure()) {
       dir.create();
       UnsyncedRewrite.run(dir, options.recoveryPoint(), 0);
@@ -77,19 +66,6 @@ final class LogRecovery {
         e.addSuppressed(alsoFailed);
       }
       throw e;
-    }
-  }
-
-  /**
-   * Throws if the log is shorter than it was at its clean shutdown. No write was in progress then,
-   * so a torn batch cannot explain the difference.
-   */
-  private static void requireEndOffset(Directory dir, long endOffset, long endOffsetAtShutdown)
-      throws CorruptLogException {
-    if (endOffset < endOffsetAtShutdown) {
-      throw new CorruptLogException(
-          "%s ends at offset %d, but ended at %d at the last clean shutdown: it was truncated or replaced since. Nothing was changed. Restore the directory from a backup."
-              .formatted(dir.path(), endOffset, endOffsetAtShutdown));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.quorum.BootstrapRecords;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumVoter;
+import dev.tidemark.quorum.RefetchMarker;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -228,8 +229,8 @@ public final class LogDirectories {
       for (String name : dir.list()) {
         if (name.matches(".+-\\d+") && !name.equals(log) && dir.isDirectory(name)) {
           throw new LogDirRejectedException(
-              "%s/%s is missing or empty, though %s contains %s. The topics are unknown without the metadata log; restore it from a backup, or start with empty directories."
-                  .formatted(dirs.get(0).path(), log, dir.path(), name));
+              "%s/%s is missing or empty, though %s contains %s. The topics are unknown without the metadata log; restore it from a backup, or start with empty directories. For one controller of several, %s instead."
+                  .formatted(dirs.get(0).path(), log, dir.path(), name, RefetchMarker.SEE_RUNBOOK));
         }
       }
     }

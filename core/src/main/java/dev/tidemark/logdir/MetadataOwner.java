@@ -45,7 +45,7 @@ final class MetadataOwner {
     String expected = owner.getProperty(key);
     if (!found.equals(expected)) {
       throw new LogDirRejectedException(
-          "%s/%s has %s=%s, but %s/%s says that the metadata log belongs to %s=%s: one of the two files was edited or copied from elsewhere. Nothing was changed; set %s=%s again, or restore the file from a backup."
+          "%s/%s has %s=%s, but %s/%s says that the metadata log belongs to %s=%s: one of the two files was edited or copied from elsewhere. Nothing was changed; set %s=%s again, or restore the file from a backup. If neither was, and only the second is damaged, delete %s."
               .formatted(
                   logDir.path(),
                   LogDirIdentity.FILE,
@@ -56,7 +56,8 @@ final class MetadataOwner {
                   key,
                   expected,
                   key,
-                  expected));
+                  expected,
+                  FILE));
     }
   }
 }

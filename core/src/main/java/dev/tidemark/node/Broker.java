@@ -22,6 +22,7 @@ import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
 import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quorum.QuorumVoter;
+import dev.tidemark.quorum.RefetchMarker;
 import dev.tidemark.quota.ClientQuotas;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -264,14 +265,14 @@ public final class Broker {
   /**
    * Whether this node may start without a metadata log and fetch it from the quorum. A controller
    * may do so only as an observer. That requires a new log directory, whose id is not a voter's,
-   * and no static voters, since those could start an empty cluster.
+   * and no static voters, since those could start an empty cluster; or an operator's word that the
+   * node is no longer a voter.
    */
   private boolean canFetchMetadataLog() throws IOException {
     var cluster = config.cluster();
+    boolean isNew = cluster.staticVoters().isEmpty() && LogDirectories.isUnused(directories.get(0));
     return !cluster.isController()
-        || (!cluster.isStandalone()
-            && cluster.staticVoters().isEmpty()
-            && LogDirectories.isUnused(directories.get(0)));
+        || (!cluster.isStandalone() && (isNew || RefetchMarker.isIn(directories.get(0))));
   }
 
   private void startControl(

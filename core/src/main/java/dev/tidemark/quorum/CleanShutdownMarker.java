@@ -1,10 +1,10 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
 
 /**
  * A marker file with the end offset of a metadata log that was closed cleanly. If the log is
@@ -16,20 +16,17 @@ final class CleanShutdownMarker {
 
   private CleanShutdownMarker() {}
 
-  /**
-   * Returns the options for opening a log whose appends were all synced. After a clean shutdown,
-   * they also check the end offset.
-   */
-  static LogOpenOptions opening(Directory dir) throws IOException {
-    if (dir.exists(FILE)) {
-      String text = new String(dir.readAll(FILE), StandardCharsets.UTF_8).trim();
-      try {
-        return LogOpenOptions.ofSyncedAppends(Long.parseLong(text));
-      } catch (NumberFormatException e) {
-        return LogOpenOptions.ofSyncedAppends(); // checked as after an unclean shutdown
-      }
+  /** The end offset at the clean shutdown; empty if there was none. */
+  static OptionalLong read(Directory dir) throws IOException {
+    if (!dir.exists(FILE)) {
+      return OptionalLong.empty();
     }
-    return LogOpenOptions.ofSyncedAppends();
+    String text = new String(dir.readAll(FILE), StandardCharsets.UTF_8).trim();
+    try {
+      return OptionalLong.of(Long.parseLong(text));
+    } catch (NumberFormatException e) {
+      return OptionalLong.empty(); // checked as after an unclean shutdown
+    }
   }
 
   /** Deletes the marker durably. Call before writing to the log. */

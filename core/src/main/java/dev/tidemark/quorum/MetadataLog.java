@@ -89,6 +89,14 @@ public interface MetadataLog extends AutoCloseable {
       onCommit(snapshot);
     }
 
+    /**
+     * The content for a snapshot at the last delivered batch, with which the log replaces damaged
+     * files; null if none can be taken now.
+     */
+    default @Nullable Consumer<ImageWriter> snapshotContent() {
+      return null;
+    }
+
     /** The leader or the epoch has changed. All pending appends have failed. */
     default void onLeaderChange(Leadership leadership) {}
   }

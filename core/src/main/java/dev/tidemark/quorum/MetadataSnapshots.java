@@ -1,6 +1,7 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.CorruptLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,41 +22,26 @@ final class MetadataSnapshots {
   static final int KEPT = 2;
 
   private final Directory dir;
+  private @Nullable IOException readFailure;
 
   MetadataSnapshots(Directory dir) {
     this.dir = dir;
   }
 
-  record Loaded(SnapshotId id, MetadataBatches.Snapshot content) {}
+  MetadataBatches.Snapshot load(SnapshotId id) throws IOException {
+    return MetadataBatches.decodeSnapshot(
+        dir.path() + "/" + id.fileName(), ByteBuffer.wrap(dir.readAll(id.fileName())));
+  }
 
   /**
-   * Loads the latest valid snapshot that ends at or above {@code logStartOffset}; null if there is
-   * none. Also deletes partially written snapshots.
+   * Reads a whole snapshot file.
+   *
+   * @throws CorruptLogException if it is damaged or incomplete
    */
-  @Nullable Loaded load(long logStartOffset) throws IOException {
-    List<SnapshotId> ids = new ArrayList<>();
-    for (String name : dir.list()) {
-      SnapshotId id = SnapshotId.parse(name);
-      if (id != null) {
-        ids.add(id);
-      } else if (name.endsWith(SnapshotId.PART_SUFFIX)) {
-        dir.delete(name);
-      }
-    }
-    Collections.sort(ids, Collections.reverseOrder());
-    for (SnapshotId id : ids) {
-      if (id.endOffset() < logStartOffset) {
-        break;
-      }
-      String path = dir.path() + "/" + id.fileName();
-      try {
-        ByteBuffer file = ByteBuffer.wrap(dir.readAll(id.fileName()));
-        return new Loaded(id, MetadataBatches.decodeSnapshot(path, file));
-      } catch (IOException | RuntimeException e) {
-        LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
-      }
-    }
-    return null;
+  static ByteBuffer readVerified(Directory dir, String name) throws IOException {
+    ByteBuffer file = ByteBuffer.wrap(dir.readAll(name));
+    MetadataBatches.validateSnapshot(dir.path() + "/" + name, file.duplicate());
+    return file;
   }
 
   /**
@@ -75,13 +61,22 @@ final class MetadataSnapshots {
   }
 
   private boolean isValid(SnapshotId id) {
-    String path = dir.path() + "/" + id.fileName();
     try {
-      MetadataBatches.validateSnapshot(path, ByteBuffer.wrap(dir.readAll(id.fileName())));
+      var unused = readVerified(dir, id.fileName());
       return true;
     } catch (IOException | RuntimeException e) {
+      if (e instanceof IOException failure && !(e instanceof CorruptLogException)) {
+        readFailure = failure;
+      }
       LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
       return false;
+    }
+  }
+
+  /** Throws if {@link #listValid} has skipped a snapshot that it could not read. */
+  void requireReadable() throws IOException {
+    if (readFailure != null) {
+      throw readFailure;
     }
   }
 

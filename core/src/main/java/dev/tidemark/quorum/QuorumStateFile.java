@@ -5,19 +5,26 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.CorruptLogException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's {@code quorum-state} file, data version 1: a voter's last epoch and its vote. */
+/**
+ * Kafka's {@code quorum-state} file, data version 1: a voter's last epoch and its vote. An added
+ * field holds a checksum, since one flipped bit turns a digit into another.
+ */
 final class QuorumStateFile {
   static final String FILE = "quorum-state";
 
   static final int NONE = -1;
+
+  private static final String CRC = "tidemarkCrc";
 
   private QuorumStateFile() {}
 
@@ -28,7 +35,10 @@ final class QuorumStateFile {
    */
   record Content(int leaderId, int epoch, int votedId, Uuid votedDirectoryId) {}
 
-  /** The file's content; empty if the file does not exist. */
+  /**
+   * The file's content; empty if the file does not exist. Throws {@link CorruptLogException} if it
+   * is damaged.
+   */
   static Optional<Content> read(Directory dir) throws IOException {
     if (!dir.exists(FILE)) {
       return Optional.empty();
@@ -37,17 +47,19 @@ final class QuorumStateFile {
       Map<String, String> fields = parse(dir.readAll(FILE));
       String epoch = fields.get("leaderEpoch");
       if (epoch == null) {
-        throw new IOException(
-            "%s/%s is damaged: it has no leaderEpoch; restore it from a backup"
-                .formatted(dir.path(), FILE));
+        throw new IllegalArgumentException("it has no leaderEpoch");
       }
       String directoryId = fields.get("votedDirectoryId");
-      return Optional.of(
+      Content content =
           new Content(
               idOf(fields.get("leaderId")),
               Integer.parseInt(epoch),
               idOf(fields.get("votedId")),
-              directoryId == null ? Uuid.ZERO_UUID : Uuid.fromString(directoryId)));
+              directoryId == null ? Uuid.ZERO_UUID : Uuid.fromString(directoryId));
+      if (fields.containsKey(CRC) && !fields.get(CRC).equals(crcOf(content))) {
+        throw new IllegalArgumentException("its checksum does not match");
+      }
+      return Optional.of(content);
     } catch (JsonProcessingException e) {
       throw damaged(dir, "it is not valid JSON", e);
     } catch (IllegalArgumentException e) {
@@ -56,9 +68,10 @@ final class QuorumStateFile {
   }
 
   private static IOException damaged(Directory dir, @Nullable String reason, Exception cause) {
-    return new IOException(
-        "%s/%s is damaged (%s); restore it from a backup".formatted(dir.path(), FILE, reason),
-        cause);
+    var damaged =
+        new CorruptLogException("%s/%s is damaged (%s)".formatted(dir.path(), FILE, reason));
+    damaged.initCause(cause);
+    return damaged;
   }
 
   private static int idOf(@Nullable String value) {
@@ -87,10 +100,19 @@ final class QuorumStateFile {
 
   /** Replaces the file; durable when this returns. */
   static void write(Directory dir, Content content) throws IOException {
-    String text =
-        "{\"leaderId\":%d,\"leaderEpoch\":%d,\"votedId\":%d,\"votedDirectoryId\":\"%s\",\"data_version\":1}"
-            .formatted(
-                content.leaderId(), content.epoch(), content.votedId(), content.votedDirectoryId());
+    String text = "{%s,\"%s\":%s}".formatted(fieldsOf(content), CRC, crcOf(content));
     dir.writeAtomically(FILE, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String fieldsOf(Content content) {
+    return "\"leaderId\":%s,\"leaderEpoch\":%s,\"votedId\":%s,\"votedDirectoryId\":\"%s\",\"data_version\":1"
+        .formatted(
+            content.leaderId(), content.epoch(), content.votedId(), content.votedDirectoryId());
+  }
+
+  private static String crcOf(Content content) {
+    CRC32C crc = new CRC32C();
+    crc.update(fieldsOf(content).getBytes(StandardCharsets.UTF_8));
+    return Long.toString(crc.getValue());
   }
 }

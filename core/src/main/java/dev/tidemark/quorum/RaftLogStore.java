@@ -2,18 +2,16 @@ package dev.tidemark.quorum;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -38,6 +35,7 @@ import org.apache.kafka.raft.ValidOffsetAndEpoch;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RawSnapshotReader;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,75 +60,32 @@ final class RaftLogStore implements RaftLog {
   private final CommittedOffsetFile committed;
   private final BatchHeader header = new BatchHeader();
   private long highWatermark;
+  private @Nullable UncheckedIOException readFailure;
 
-  private RaftLogStore(
-      Directory dir,
-      PartitionLog log,
-      MetadataSnapshots files,
-      NavigableSet<SnapshotId> snapshots,
-      UnsyncedMarker unsyncedMarker,
-      CommittedOffsetFile committed) {
-    this.committed = committed;
+  private RaftLogStore(Directory dir, RecoveredLog recovered) throws IOException {
     this.dir = dir;
-    this.log = log;
-    this.files = files;
-    this.snapshots = snapshots;
-    this.unsyncedMarker = unsyncedMarker;
+    this.log = recovered.log();
+    this.committed = recovered.committed();
+    this.files = new MetadataSnapshots(dir);
+    this.snapshots = recovered.snapshots();
+    this.unsyncedMarker = new UnsyncedMarker(dir);
     this.highWatermark = log.logStartOffset();
   }
 
-  /** The state of a failed log that {@link #reopen} needs. */
-  record ReopenState(long recoveryPoint, long logStartOffset, long committedOffset) {}
-
-  /**
-   * Opens or creates the log. Blocks.
-   *
-   * @throws CorruptLogException if synced data is damaged or missing
-   */
-  static RaftLogStore open(Directory dir, Clock clock) throws IOException {
-    dir.create();
-    UnsyncedMarker unsyncedMarker = new UnsyncedMarker(dir);
-    OptionalLong unsyncedFrom = unsyncedMarker.read();
-    LogOpenOptions opening =
-        unsyncedFrom.isPresent()
-            ? LogOpenOptions.afterFailure(unsyncedFrom.getAsLong(), 0)
-            : CleanShutdownMarker.opening(dir);
-    return open(dir, unsyncedMarker, opening, 0, clock);
-  }
-
-  /** Reopens a log that has failed in this process. */
-  static RaftLogStore reopen(Directory dir, ReopenState state, Clock clock) throws IOException {
-    LogOpenOptions opening =
-        LogOpenOptions.afterFailure(state.recoveryPoint(), state.logStartOffset());
-    return open(dir, new UnsyncedMarker(dir), opening, state.committedOffset(), clock);
-  }
-
-  private static RaftLogStore open(
-      Directory dir,
-      UnsyncedMarker unsyncedMarker,
-      LogOpenOptions opening,
-      long committedOffset,
-      Clock clock)
+  /** Opens or creates the log, as {@link RecoveredLog#open} does. */
+  static RaftLogStore open(
+      Directory dir, RecoveredLog.Known known, DamageAdvice advice, Clock clock)
       throws IOException {
-    PartitionLog log = PartitionLog.open(SingleVoterLog.LOG_ID, dir, logConfig(), opening, clock);
+    RecoveredLog recovered = RecoveredLog.open(dir, known, advice, clock);
+    PartitionLog log = recovered.log();
     try {
       log.flushAndWait(); // a killed process may have left records in the page cache
       dir.sync(); // its last vote may be unsynced too
-      unsyncedMarker.delete();
+      RaftLogStore opened = new RaftLogStore(dir, recovered);
+      opened.unsyncedMarker.delete();
       CleanShutdownMarker.delete(dir);
-      MetadataSnapshots files = new MetadataSnapshots(dir);
-      NavigableSet<SnapshotId> snapshots = files.listValid();
-      if (log.logStartOffset() > 0
-          && (snapshots.isEmpty() || snapshots.last().endOffset() < log.logStartOffset())) {
-        throw new CorruptLogException(
-            "%s starts at offset %d, and no snapshot covers the earlier records: restore the directory from a backup"
-                .formatted(dir.path(), log.logStartOffset()));
-      }
-      CommittedOffsetFile committed =
-          new CommittedOffsetFile(dir, committedOffset, log.logEndOffset());
-      RaftLogStore opened = new RaftLogStore(dir, log, files, snapshots, unsyncedMarker, committed);
       if (opened.truncateToLatestSnapshot()) {
-        LOG.info("{} continues from {}", dir.path(), snapshots.last().fileName());
+        LOG.info("{} continues from {}", dir.path(), opened.snapshots.last().fileName());
       }
       return opened;
     } catch (IOException | RuntimeException e) {
@@ -139,16 +94,18 @@ final class RaftLogStore implements RaftLog {
     }
   }
 
-  /** Disables retention: segments are deleted only once a snapshot covers them. */
-  private static LogConfig logConfig() {
-    return LogConfig.defaults()
-        .withDelete(false)
-        .withRetentionMs(-1)
-        .withMaxMessageBytes(MetadataBatches.MAX_BYTES);
+  RecoveredLog.Known reopenState() {
+    return new RecoveredLog.Known(log.recoveryPoint(), committed.offset());
   }
 
-  ReopenState reopenState() {
-    return new ReopenState(log.recoveryPoint(), log.logStartOffset(), committed.offset());
+  /** A lower bound of the high watermark. Above the end offset if the log has lost records. */
+  long committedOffset() {
+    return committed.offset();
+  }
+
+  /** Why a read has failed, or null. Raft swallows the exception while it serves a Fetch. */
+  @Nullable UncheckedIOException readFailure() {
+    return readFailure;
   }
 
   @Override
@@ -232,6 +189,7 @@ final class RaftLogStore implements RaftLog {
   private int limitToEpoch(ByteBuffer batches, int epoch) {
     int at = batches.position();
     int count = 0;
+    int previousEpoch = lastFetchedEpoch();
     long next = log.logEndOffset();
     while (batches.limit() - at >= BatchHeader.SIZE) {
       header.wrap(batches, at);
@@ -240,6 +198,10 @@ final class RaftLogStore implements RaftLog {
             "The leader sent a batch at offset %d instead of %d"
                 .formatted(header.baseOffset(), next));
       }
+      if (header.leaderEpoch() < previousEpoch) {
+        throw new CorruptRecordException("The leader sent a damaged epoch at offset " + next);
+      }
+      previousEpoch = header.leaderEpoch();
       if (header.leaderEpoch() > epoch) {
         batches.limit(at);
         break;
@@ -257,6 +219,9 @@ final class RaftLogStore implements RaftLog {
 
   @Override
   public void initializeLeaderEpoch(int epoch) {
+    if (log.logEndOffset() < committed.offset()) {
+      throw new ShortenedLogGuard.ElectedException();
+    }
     log.assignEpochStart(epoch);
   }
 
@@ -272,7 +237,13 @@ final class RaftLogStore implements RaftLog {
   private void flushIfNeeded() throws IOException {
     if (log.syncedEndOffset() < log.logEndOffset()) {
       log.flushAndWait();
+      storeCommitted();
     }
+  }
+
+  /** The only voter of a quorum raises its high watermark before it syncs. */
+  private void storeCommitted() {
+    committed.advanceTo(Math.min(highWatermark, log.syncedEndOffset()));
   }
 
   // --- reading ---
@@ -281,18 +252,25 @@ final class RaftLogStore implements RaftLog {
   public LogFetchInfo read(long startOffset, Isolation isolation, int maxBytes) {
     long end = isolation == Isolation.COMMITTED ? highWatermark : log.logEndOffset();
     try {
+      log.checkBaseOffset(startOffset);
       LogRead read = log.read(startOffset, Math.min(maxBytes, MAX_READ_BYTES), true, end);
-      FileSlice slice = read.slice();
       MemoryRecords records =
-          slice == null
+          read.slice() == null
               ? MemoryRecords.EMPTY
-              : MemoryRecords.readableRecords(MetadataBatches.copy(slice));
+              : MemoryRecords.readableRecords(VerifiedReads.batches(log, read));
       return new LogFetchInfo(records, new LogOffsetMetadata(startOffset));
     } catch (LogOffsetOutOfRangeException e) {
       throw new OffsetOutOfRangeException(e.getMessage());
+    } catch (CorruptLogException e) { // its remedy is that of a partition
+      throw onReadFailure(new IOException(dir.path() + " is damaged near offset " + startOffset));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw onReadFailure(e);
     }
+  }
+
+  private UncheckedIOException onReadFailure(IOException cause) {
+    readFailure = new UncheckedIOException(cause);
+    return readFailure;
   }
 
   @Override
@@ -340,13 +318,14 @@ final class RaftLogStore implements RaftLog {
               .formatted(newHighWatermark.offset(), dir.path(), log.logEndOffset()));
     }
     highWatermark = Math.max(newHighWatermark.offset(), log.logStartOffset());
-    committed.advanceTo(highWatermark);
+    storeCommitted();
   }
 
   // --- truncation ---
 
   private void requireKeepsCommitted(long newEndOffset) {
-    long committedOffset = Math.max(highWatermark, committed.offset());
+    long committedOffset =
+        Math.min(log.logEndOffset(), Math.max(highWatermark, committed.offset()));
     if (newEndOffset < committedOffset) {
       throw new QuorumConflictException(
           "the quorum leader lacks committed metadata: it would truncate %s to offset %d, but all records below %d are committed. Nothing was truncated. Stop the controllers that were reformatted or restored from a backup"
@@ -469,7 +448,7 @@ final class RaftLogStore implements RaftLog {
 
   private Optional<RawSnapshotWriter> newSnapshot(OffsetAndEpoch id) {
     SnapshotId snapshotId = SnapshotId.of(id);
-    if (snapshots.contains(snapshotId)) {
+    if (snapshots.contains(snapshotId) && readFailure == null) { // or it may be the damaged file
       return Optional.empty();
     }
     try {
@@ -486,9 +465,9 @@ final class RaftLogStore implements RaftLog {
       return Optional.empty();
     }
     try {
-      return Optional.of(new StoredSnapshot(dir, snapshotId));
+      return Optional.of(new StoredSnapshot(dir, snapshotId, this::onReadFailure));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw onReadFailure(e);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On a disk failure the node leaves the quorum: pending appends fail, the listener is notified
  * that no leader is known, and the log is reopened after a backoff. The listener then gets the
- * batches that it has not received yet, and none twice.
+ * batches that it has not received yet, and none twice. If a read has failed, the node first takes
+ * a snapshot from memory, so that reopening can drop the damaged files. Damage that remains stops
+ * the node.
  */
 public final class RaftMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataLog.class);
@@ -50,11 +53,12 @@ public final class RaftMetadataLog implements MetadataLog {
   private final Shard shard;
   private final Dialer dialer;
   private final Directory dir;
+  private final DamageAdvice advice;
   private final PendingAppends pending = new PendingAppends();
   private final SnapshotTrigger snapshotTrigger;
   private @Nullable Listener listener;
   private @Nullable RaftNode node;
-  private RaftLogStore.@Nullable ReopenState reopenState;
+  private RecoveredLog.@Nullable Known reopenState;
   private @Nullable Throwable failure;
   private Leadership leadership = Leadership.UNKNOWN;
   private Consumer<String> fatalErrorHandler = LOG::error;
@@ -75,6 +79,8 @@ public final class RaftMetadataLog implements MetadataLog {
     this.shard = shard;
     this.dialer = dialer;
     this.dir = logDir.directory(SingleVoterLog.LOG_ID.dirName());
+    var role = config.canVote() ? DamageAdvice.Role.CONTROLLER : DamageAdvice.Role.OBSERVER;
+    this.advice = new DamageAdvice(config.nodeId(), role, dir.path());
     this.snapshotTrigger = new SnapshotTrigger(config.snapshots(), shard.clock());
   }
 
@@ -84,18 +90,19 @@ public final class RaftMetadataLog implements MetadataLog {
       throw new IllegalStateException("The metadata log is already started");
     }
     listener = commitListener;
-    startNode(RaftLogStore.open(dir, shard.clock()));
+    startNode(RecoveredLog.Known.NOTHING);
     if (node == null) { // the disk failed during the start, so fail the start instead of retrying
       closed = true;
       throw new IOException(unavailable());
     }
   }
 
-  private void startNode(RaftLogStore log) throws IOException {
+  private void startNode(RecoveredLog.Known known) throws IOException {
+    RaftLogStore log = RaftLogStore.open(dir, known, advice, shard.clock());
     RaftNode started = new RaftNode(config, log, shard, dialer, new NodeListener());
     node = started;
     try {
-      started.start(dir);
+      started.start(dir, advice);
     } catch (IOException | RuntimeException e) {
       node = null;
       started.abandon(e);
@@ -314,6 +321,21 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     @Override
+    public void onUnreadable() {
+      RaftNode current = node;
+      Consumer<ImageWriter> content = requireListener().snapshotContent();
+      if (current == null || content == null) {
+        return;
+      }
+      LOG.warn("Node {} cannot read all of {}; taking a new snapshot", config.nodeId(), dir.path());
+      try {
+        snapshotDelivered(current, content);
+      } catch (RuntimeException e) {
+        LOG.error("Failed to take a snapshot in place of the unreadable metadata", e);
+      }
+    }
+
+    @Override
     public void onFailed(RuntimeException cause) {
       RaftNode failed = node;
       node = null;
@@ -324,7 +346,10 @@ public final class RaftMetadataLog implements MetadataLog {
       reopenState = failed == null ? null : failed.reopenState();
       endLeadership(failure);
       if (cause instanceof QuorumConflictException) {
-        fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
+        int leaderId = failed == null ? -1 : failed.leaderAndEpoch().leaderId().orElse(-1);
+        boolean isOther = leaderId >= 0 && leaderId != config.nodeId();
+        fatalErrorHandler.accept(
+            cause.getMessage() + (isOther ? " (the leader is node " + leaderId + ")" : ""));
       } else {
         LOG.error("The metadata log failed and will be reopened", cause);
         reopenLater();
@@ -345,14 +370,17 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   private void reopen() {
-    RaftLogStore.ReopenState saved = reopenState;
+    RecoveredLog.Known saved = reopenState;
     if (closed || node != null || saved == null) {
       return;
     }
     try {
-      startNode(RaftLogStore.reopen(dir, saved, shard.clock()));
+      startNode(saved);
       LOG.warn("The metadata log was reopened and has rejoined the quorum");
       failure = null;
+    } catch (CorruptLogException e) {
+      failure = e;
+      fatalErrorHandler.accept(String.valueOf(e.getMessage()));
     } catch (IOException | RuntimeException e) {
       failure = e;
       LOG.error("Failed to reopen the metadata log; will retry: {}", e.getMessage());
@@ -374,18 +402,22 @@ public final class RaftMetadataLog implements MetadataLog {
       throw new IOException(unavailable());
     }
     snapshotTrigger.onAttempt();
-    SnapshotId id = new SnapshotId(deliveredEndOffset, lastEpoch);
     try {
-      SnapshotWriter<ApiMessageAndVersion> writer = current.createSnapshot(id, lastTimeMs);
-      if (writer != null) {
-        writeSnapshot(content, writer);
-        LOG.info("Wrote the metadata snapshot {}", id.fileName());
-      }
-      snapshotTrigger.onTaken();
+      snapshotDelivered(current, content);
       current.cleanLog();
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     }
+  }
+
+  private void snapshotDelivered(RaftNode current, Consumer<ImageWriter> content) {
+    SnapshotId id = new SnapshotId(deliveredEndOffset, lastEpoch);
+    SnapshotWriter<ApiMessageAndVersion> writer = current.createSnapshot(id, lastTimeMs);
+    if (writer != null) {
+      writeSnapshot(content, writer);
+      LOG.info("Wrote the metadata snapshot {}", id.fileName());
+    }
+    snapshotTrigger.onTaken();
   }
 
   private static void writeSnapshot(

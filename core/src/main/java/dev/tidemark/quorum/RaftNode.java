@@ -4,7 +4,6 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +14,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.metrics.MetricConfig;
@@ -77,6 +75,7 @@ final class RaftNode {
   private final CommittedVoters voters;
   private final QuorumNodeConfig config;
   private final StandaloneVoterGuard standalone;
+  private final ShortenedLogGuard shortened;
   private Timers.@Nullable Timer timer;
   private @Nullable RuntimeException listenerFailure;
   private long requests;
@@ -96,6 +95,9 @@ final class RaftNode {
     void onSnapshot(MetadataBatch snapshot);
 
     void onLeaderChange(Leadership leadership);
+
+    /** A file is damaged or unreadable. The log is still open, and {@link #onFailed} follows. */
+    void onUnreadable();
 
     /** The node has failed and its log is closed. This is the last event. */
     void onFailed(RuntimeException cause);
@@ -143,12 +145,13 @@ final class RaftNode {
             new LogContext("[quorum node " + config.nodeId() + "] "),
             RaftClientConfigs.config(config.timeouts()));
     this.standalone = new StandaloneVoterGuard(client, config);
-    channel.dropResponsesIf(standalone::isForeign);
+    this.shortened = new ShortenedLogGuard(log);
+    channel.dropResponsesIf(one -> standalone.isForeign(one) || shortened.blocks(one));
     channel.searchAmong(voters::voters);
   }
 
   /** Joins the quorum and runs the first turn, in which a single voter elects itself. */
-  void start(Directory dir) throws IOException {
+  void start(Directory dir, DamageAdvice advice) throws IOException {
     try {
       client.initialize(
           RaftClientConfigs.staticVoters(config),
@@ -157,10 +160,15 @@ final class RaftNode {
           ignored -> {});
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
-    } catch (CorruptRecordException e) {
-      throw new CorruptLogException(
-          "%s is damaged before its last batches: %s; restore the directory from a backup"
-              .formatted(dir.path(), e.getMessage()));
+    } catch (ShortenedLogGuard.ElectedException e) {
+      throw advice.forOnlyVoter().shortened(shortened.describe(dir.path()));
+    }
+    if (shortened.isShortened()) {
+      LOG.warn(
+          "{}. Node {} fetches them again, and helps to elect no leader that lacks them. If no voter has them, {}",
+          shortened.describe(dir.path()),
+          config.nodeId(),
+          RefetchMarker.SEE_RUNBOOK);
     }
     client.register(new RaftListener());
     turn();
@@ -232,11 +240,15 @@ final class RaftNode {
     try {
       inbox.onPoll();
       client.poll();
-      if (listenerFailure != null) {
-        throw listenerFailure;
+      RuntimeException swallowed = listenerFailure == null ? log.readFailure() : listenerFailure;
+      if (swallowed != null) {
+        throw swallowed;
       }
       return true;
     } catch (RuntimeException e) {
+      if (log.readFailure() != null) {
+        eventListener.onUnreadable();
+      }
       fail(e);
       return false;
     }
@@ -302,6 +314,10 @@ final class RaftNode {
    */
   void handle(
       ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> onResponse) {
+    if (shortened.blocks(request)) {
+      onResponse.accept(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
+      return;
+    }
     if (standalone.isImpossible(request)) {
       standalone.investigate(request, channel, this::fail);
       ApiMessage errorResponse = RaftApis.errorResponse(request, Errors.INVALID_REQUEST);
@@ -403,7 +419,7 @@ final class RaftNode {
     boolean unused = log.maybeClean();
   }
 
-  RaftLogStore.ReopenState reopenState() {
+  RecoveredLog.Known reopenState() {
     return log.reopenState();
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot that Raft is writing, either its own or one fetched from the leader. It has a
- * temporary name until it is complete and synced, so a file with a snapshot's name is always
- * complete.
+ * temporary name until it is complete, synced and verified, so a file with a snapshot's name is
+ * always complete.
  */
 final class RawSnapshotFile implements RawSnapshotWriter {
   private final Directory dir;
@@ -94,6 +95,7 @@ final class RawSnapshotFile implements RawSnapshotWriter {
       } finally {
         current.close();
       }
+      verify();
       dir.rename(id.partName(), id.fileName());
       dir.sync();
     } catch (IOException e) {
@@ -101,6 +103,19 @@ final class RawSnapshotFile implements RawSnapshotWriter {
     }
     frozen = true;
     onFrozen.accept(id);
+  }
+
+  /** Raft drops the whole log for a fetched snapshot before it reads any of it. */
+  private void verify() throws IOException {
+    try {
+      var unused = MetadataSnapshots.readVerified(dir, id.partName());
+    } catch (CorruptLogException e) {
+      dir.delete(id.partName());
+      throw new IOException(
+          e.getMessage()
+              + ". It has replaced nothing. If it keeps arriving like this, restart the active controller",
+          e);
+    }
   }
 
   /** Deletes the file unless the snapshot is frozen. */

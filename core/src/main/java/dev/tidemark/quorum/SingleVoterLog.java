@@ -6,16 +6,15 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.writer.ImageWriter;
@@ -60,11 +59,13 @@ public final class SingleVoterLog implements MetadataLog {
   private final MetadataSnapshots snapshots;
   private final SingleVoterMetrics metrics = new SingleVoterMetrics();
   private @Nullable PartitionLog log;
+  private @Nullable CommittedOffsetFile committedFile;
   private @Nullable Listener listener;
   private @Nullable Throwable failure;
   private long failedAtMs;
   private long committedEndOffset;
   private int epoch;
+  private int snapshotEpoch;
   private @Nullable List<Integer> voters;
   private long bytesSinceSnapshot;
   private long sinceMs = NEVER;
@@ -91,28 +92,30 @@ public final class SingleVoterLog implements MetadataLog {
     if (log != null) {
       throw new IllegalStateException("The metadata log is already started");
     }
-    dir.create();
-    PartitionLog opened =
-        PartitionLog.open(LOG_ID, dir, logConfig(), CleanShutdownMarker.opening(dir), clock);
-    log = opened;
+    RecoveredLog recovered = open();
+    PartitionLog opened = recovered.log();
     listener = commitListener;
-    replay(opened, commitListener);
+    replay(opened, deliverSnapshot(recovered.snapshots(), commitListener), commitListener);
     requireSingleVoter();
     CleanShutdownMarker.delete(dir);
     becomeLeader(opened);
     commitListener.onLeaderChange(new Leadership(nodeId, epoch, true));
   }
 
-  /** Disables retention: segments are deleted only once a snapshot covers them. */
-  private static LogConfig logConfig() {
-    return LogConfig.defaults()
-        .withDelete(false)
-        .withRetentionMs(-1)
-        .withMaxMessageBytes(MetadataBatches.MAX_BYTES);
+  private RecoveredLog open() throws IOException {
+    RecoveredLog recovered =
+        RecoveredLog.open(
+            dir,
+            new RecoveredLog.Known(Long.MAX_VALUE, committedEndOffset),
+            new DamageAdvice(nodeId, DamageAdvice.Role.STANDALONE, dir.path()),
+            clock);
+    log = recovered.log();
+    committedFile = recovered.committed();
+    return recovered;
   }
 
-  private void replay(PartitionLog from, Listener to) throws IOException {
-    long offset = deliverSnapshot(from, to);
+  private void replay(PartitionLog from, long startOffset, Listener to) throws IOException {
+    long offset = startOffset;
     Listener tracking =
         batch -> {
           recordAppend(batch.appendTimeMs());
@@ -155,25 +158,16 @@ public final class SingleVoterLog implements MetadataLog {
   }
 
   /** Returns the offset at which the replay of the log starts. */
-  private long deliverSnapshot(PartitionLog from, Listener to) throws IOException {
-    MetadataSnapshots.Loaded snapshot = snapshots.load(from.logStartOffset());
-    if (snapshot == null) {
-      if (from.logStartOffset() > 0) {
-        throw new CorruptLogException(
-            "%s starts at offset %d, and no snapshot covers the earlier records: restore the directory from a backup"
-                .formatted(dir.path(), from.logStartOffset()));
-      }
+  private long deliverSnapshot(NavigableSet<SnapshotId> ids, Listener to) throws IOException {
+    if (ids.isEmpty()) {
       return 0;
     }
-    SnapshotId id = snapshot.id();
-    if (id.endOffset() > from.logEndOffset()) {
-      throw new CorruptLogException(
-          "%s ends at offset %d, below its snapshot %s: restore the directory from a backup"
-              .formatted(dir.path(), from.logEndOffset(), id.fileName()));
-    }
-    updateVoters(snapshot.content().voters());
+    SnapshotId id = ids.last();
+    MetadataBatches.Snapshot snapshot = snapshots.load(id);
+    snapshotEpoch = id.epoch();
+    updateVoters(snapshot.voters());
     sinceMs = clock.wallMs();
-    List<ApiMessageAndVersion> records = snapshot.content().records();
+    List<ApiMessageAndVersion> records = snapshot.records();
     if (!records.isEmpty()) {
       to.onSnapshot(new MetadataBatch(0, id.endOffset() - 1, id.epoch(), sinceMs, records));
     }
@@ -186,7 +180,7 @@ public final class SingleVoterLog implements MetadataLog {
   }
 
   private void becomeLeader(PartitionLog to) throws IOException {
-    epoch = Math.max(QuorumStateFile.readEpoch(dir), Math.max(to.latestEpoch(), 0)) + 1;
+    epoch = Math.max(QuorumStateFile.readEpoch(dir), Math.max(to.latestEpoch(), snapshotEpoch)) + 1;
     QuorumStateFile.write(dir, new QuorumStateFile.Content(nodeId, epoch, nodeId, directoryId));
     long nowMs = clock.wallMs();
     try {
@@ -203,7 +197,12 @@ public final class SingleVoterLog implements MetadataLog {
     } catch (AppendRejectedException e) {
       throw new IOException(to.dir().path() + " rejected a control record: " + e.getMessage(), e);
     }
-    committedEndOffset = to.logEndOffset();
+    commit(to);
+  }
+
+  private void commit(PartitionLog synced) {
+    committedEndOffset = synced.logEndOffset();
+    Objects.requireNonNull(committedFile).advanceTo(committedEndOffset);
   }
 
   /** The log to append to, reopened if it has failed. */
@@ -219,14 +218,7 @@ public final class SingleVoterLog implements MetadataLog {
     }
     failedAtMs = clock.monotonicMs();
     current.close(false);
-    PartitionLog opened =
-        PartitionLog.open(LOG_ID, dir, logConfig(), LogOpenOptions.ofSyncedAppends(), clock);
-    log = opened;
-    if (opened.logEndOffset() < committedEndOffset) {
-      throw new CorruptLogException(
-          "%s ends at offset %d although it was synced up to %d: restore it from a backup and restart the broker"
-              .formatted(dir.path(), opened.logEndOffset(), committedEndOffset));
-    }
+    PartitionLog opened = open().log();
     opened.truncateTo(committedEndOffset);
     becomeLeader(opened);
     failure = null;
@@ -254,7 +246,7 @@ public final class SingleVoterLog implements MetadataLog {
       metrics.onCommit(records.size(), startMs, clock.monotonicMs());
       bytesSinceSnapshot += bytes;
       recordAppend(nowMs);
-      committedEndOffset = to.logEndOffset();
+      commit(to);
       batch = new MetadataBatch(result.baseOffset(), result.lastOffset(), epoch, nowMs, records);
     } catch (AppendRejectedException e) {
       reply.fail(new IOException("Metadata records were rejected: " + e.getMessage(), e));

@@ -3,7 +3,6 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.OptionalLong;
 
 /**
  * A marker file with the offset from which several batches were written with a single sync.
@@ -22,19 +21,16 @@ final class UnsyncedMarker {
     this.exists = dir.exists(FILE);
   }
 
-  /** The marked offset; empty if there is no marker. */
-  OptionalLong read() throws IOException {
+  /** The marked offset; Long.MAX_VALUE if there is no marker. */
+  long read() throws IOException {
     if (!exists) {
-      return OptionalLong.empty();
+      return Long.MAX_VALUE;
     }
     String text = new String(dir.readAll(FILE), StandardCharsets.UTF_8).trim();
     try {
-      return OptionalLong.of(Long.parseLong(text));
+      return Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new IOException(
-          "%s/%s is damaged: it holds no offset; restore the directory from a backup"
-              .formatted(dir.path(), FILE),
-          e);
+      return 0; // the committed offset still limits what recovery takes for a torn write
     }
   }
 

@@ -164,10 +164,11 @@ class LogRecoveryTest {
     fixture.disk.processKill();
     int lastByte = (int) fixture.dir().size(FIRST) - 1;
     fixture.disk.rot("orders-0/" + FIRST, lastByte);
-    assertThatThrownBy(() -> fixture.open(LogOpenOptions.ofSyncedAppends()))
-        .isInstanceOf(CorruptLogException.class)
-        .hasMessageContaining(FIRST)
-        .hasMessageContaining("follows");
+    var expected =
+        new SyncedLogCheck.Expected(new EpochEnd(0, 0), Long.MAX_VALUE, LogOpenOptions.ANY_EPOCH);
+    SyncedLogCheck check = SyncedLogCheck.run(fixture.dir(), expected);
+    assertThat(check.isDamaged()).isTrue();
+    assertThat(check.describeEnd()).contains(FIRST, "follows");
     assertThat(fixture.dir().size(FIRST)).isEqualTo(lastByte + 1);
   }
 

@@ -165,7 +165,9 @@ class MetadataSnapshotTest {
         committed.addAll(life.committed);
       }
       Incarnation after = new Incarnation(SMALL);
-      assertThat(after.topics).as("power off at change %s", change).startsWith(array(committed));
+      assertThat(after.topics.stream().limit(committed.size()).toList())
+          .as("power off at change %s", change)
+          .isEqualTo(committed);
       assertThat(after.topics.size()).isLessThanOrEqualTo(committed.size() + 1);
       after.add("more");
       after.log.close();
@@ -201,10 +203,6 @@ class MetadataSnapshotTest {
     assertThat(failedSnapshots).isGreaterThan(10);
   }
 
-  private static String[] array(List<String> list) {
-    return list.toArray(new String[0]);
-  }
-
   @Test
   void a_corrupt_snapshot_is_skipped_in_favor_of_the_previous_one_and_the_log() throws Exception {
     Incarnation life = withTopics(40);
@@ -223,7 +221,7 @@ class MetadataSnapshotTest {
     assertThatThrownBy(() -> new Incarnation(SMALL))
         .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("no snapshot covers the earlier records")
-        .hasMessageContaining("restore");
+        .hasMessageContaining("Restore");
   }
 
   @Test

@@ -54,6 +54,6 @@ class QuorumStateFileTest {
   private void assertDamaged(String json) {
     assertThatThrownBy(() -> read(json), "%s", json)
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll("quorum-state is damaged", "restore it from a backup");
+        .hasMessageContaining("quorum-state is damaged");
   }
 }

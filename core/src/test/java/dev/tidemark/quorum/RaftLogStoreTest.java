@@ -42,7 +42,8 @@ class RaftLogStoreTest {
   }
 
   private RaftLogStore open() throws IOException {
-    return RaftLogStore.open(dir(), clock);
+    var advice = new DamageAdvice(1, DamageAdvice.Role.CONTROLLER, dir().path());
+    return RaftLogStore.open(dir(), RecoveredLog.Known.NOTHING, advice, clock);
   }
 
   private static MemoryRecords batch(long baseOffset, int epoch, String... topics) {
@@ -385,6 +386,43 @@ class RaftLogStoreTest {
     assertThat(stored.orElseThrow().sizeInBytes()).isEqualTo(whole.limit());
     assertThat(((UnalignedMemoryRecords) stored.orElseThrow().slice(40, 1 << 20)).buffer())
         .isEqualTo(whole.slice(40, whole.limit() - 40));
+  }
+
+  @Test
+  void aDamagedFetchedSnapshotReplacesNothing() throws IOException {
+    RawSnapshotWriter writer =
+        withTenTopics().createNewSnapshotUnchecked(new OffsetAndEpoch(50, 3)).orElseThrow();
+    writer.append(new UnalignedMemoryRecords(snapshot().put(70, (byte) 99)));
+    assertThatThrownBy(writer::freeze).hasMessageContaining("has replaced nothing");
+    assertThat(dir().list()).noneMatch(name -> name.contains(SnapshotId.SUFFIX));
+    disk.processKill();
+    assertThat(topics(open())).hasSize(10);
+  }
+
+  @Test
+  void aFollowerAcceptsNoBatchWhoseEpochFalls() throws IOException {
+    RaftLogStore log = open();
+    assertThatThrownBy(() -> log.appendAsFollower(together(batch(0, 3, "a"), batch(1, 2, "b")), 3))
+        .isInstanceOf(CorruptRecordException.class);
+  }
+
+  @Test
+  void theStoredCommittedOffsetNeverLeadsTheSyncedLog() throws IOException {
+    RaftLogStore log = withTenTopics();
+    log.appendAsLeader(batch(10, 1, "unsynced"), 1);
+    commitAll(log);
+    assertThat(new CommittedOffsetFile(dir(), 0).offset()).isEqualTo(10);
+    log.flush(false);
+    assertThat(new CommittedOffsetFile(dir(), 0).offset()).isEqualTo(11);
+  }
+
+  @Test
+  void theCommittedOffsetOfAnEarlierReleaseMayLeadTheLog() throws IOException {
+    withTenTopics();
+    disk.processKill();
+    byte[] old = ByteBuffer.allocate(16).putLong(11).putLong(~11L).array();
+    dir().writeAtomically(CommittedOffsetFile.FILE, old);
+    assertThat(open().committedOffset()).isEqualTo(10);
   }
 
   @Test

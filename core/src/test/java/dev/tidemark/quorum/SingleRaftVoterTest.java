@@ -360,7 +360,7 @@ class SingleRaftVoterTest {
    * damage.
    */
   @Test
-  void damageThatOnlyRaftFindsFailsStartupAndNamesTheRemedy() throws Exception {
+  void damageInSyncedBatchesFailsStartupAndNamesTheRemedy() throws Exception {
     format();
     Directory folder = machine.disk().root().directory("__cluster_metadata-0");
     PartitionLog log =
@@ -384,7 +384,6 @@ class SingleRaftVoterTest {
     machine.disk().rot("__cluster_metadata-0/" + first, second + BatchHeader.MAGIC_AT);
     assertThatThrownBy(Incarnation::new)
         .isInstanceOf(CorruptLogException.class)
-        .hasMessageContaining("__cluster_metadata-0 is damaged")
-        .hasMessageContaining("restore the directory");
+        .hasMessageContainingAll("node 1", ".log is damaged", RefetchMarker.SEE_RUNBOOK);
   }
 }

@@ -313,7 +313,13 @@ class SingleVoterLogTest {
     List<Long> ends = endsOfThreeAppends();
     for (long end = ends.get(1); end < ends.get(2); end++) {
       disk = new VirtualDisk(1);
-      endsOfThreeAppends();
+      SingleVoterLog interrupted = open();
+      interrupted.start(batch -> {});
+      interrupted.append(topics("a"), new Recorder());
+      interrupted.append(topics("b"), new Recorder());
+      disk.faults().failNext(Change.SYNC, 0);
+      interrupted.append(topics("c"), new Recorder());
+      disk.processKill();
       try (LogFile file = dir().open("00000000000000000000.log", OpenMode.READ_WRITE)) {
         file.truncate(end);
       }

@@ -411,7 +411,7 @@ public final class ClusterNode {
     supervised = all;
   }
 
-  private boolean leadsQuorum() {
+  public boolean leadsQuorum() {
     return running
         && requireNonNull(broker)
             .quorumMetrics()
