@@ -12,8 +12,7 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. When
- * all slots are taken, the least recently used session is evicted if it has been idle for two
+ * The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. At either limit, the least recently used sessions are evicted if they have been idle for two
  * minutes, as in Kafka. Otherwise the client gets no session and sends full fetch requests.
  */
 public final class FetchSessions {
@@ -80,7 +79,7 @@ public final class FetchSessions {
     if (session == null) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false);
     }
-    if (cachedPartitions + session.weight() + partitionsOf(request) > maxPartitions) {
+    if (!evictIdleFor(session.weight() + partitionsOf(request))) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false); // forces a full fetch
     }
     cache(session);
@@ -121,11 +120,7 @@ public final class FetchSessions {
   }
 
   private FetchSession newSession(boolean usesTopicIds, int partitions) {
-    if (cachedPartitions + partitions > maxPartitions) {
-      return uncached(usesTopicIds);
-    }
-    long nowMs = clock.monotonicMs();
-    if (sessions.size() >= maxSessions && !evictIdle(nowMs)) {
+    if (!evictIdleFor(partitions)) {
       return uncached(usesTopicIds);
     }
     int id;
@@ -135,20 +130,21 @@ public final class FetchSessions {
       int shards = share.placement().count();
       id = randomness.nextInt(Integer.MAX_VALUE / shards) * shards + share.index();
     } while (id == FetchMetadata.INVALID_SESSION_ID || sessions.containsKey(id));
-    return new FetchSession(id, usesTopicIds, nowMs);
+    return new FetchSession(id, usesTopicIds, clock.monotonicMs());
   }
 
-  private boolean evictIdle(long nowMs) {
-    var oldest = sessions.values().iterator();
-    if (!oldest.hasNext()) {
+  /** Evicts idle sessions until one more of this weight fits. Returns whether it does. */
+  private boolean evictIdleFor(int weight) {
+    if (weight > maxPartitions) {
       return false;
     }
-    FetchSession session = oldest.next();
-    if (nowMs - session.lastUsedMs() < MIN_IDLE_BEFORE_EVICTION_MS) {
-      return false;
+    while (sessions.size() >= maxSessions || cachedPartitions + weight > maxPartitions) {
+      FetchSession oldest = sessions.values().stream().findFirst().orElse(null);
+      if (oldest == null || clock.monotonicMs() - oldest.lastUsedMs() < MIN_IDLE_BEFORE_EVICTION_MS) {
+        return false;
+      }
+      drop(oldest.id());
     }
-    oldest.remove();
-    cachedPartitions -= session.weight();
     return true;
   }
 

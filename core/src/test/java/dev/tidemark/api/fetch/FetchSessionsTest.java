@@ -1,5 +1,6 @@
 package dev.tidemark.api.fetch;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Clock;
@@ -142,5 +143,30 @@ class FetchSessionsTest {
     FetchSessions.Lookup tooMany =
         sessions.lookUp(request(0, 0, java.util.Arrays.copyOf(half, half.length + 1)), VERSION);
     assertThat(tooMany.session().id()).as("served, not kept").isZero();
+  }
+
+  private int openWithAllPartitionsBut(int free) {
+    int[] partitions = IntStream.range(free, FetchSessions.MAX_PARTITIONS).toArray();
+    return sessions.lookUp(request(0, 0, partitions), VERSION).session().id();
+  }
+
+  @Test
+  void atThePartitionLimitAnIdleSessionIsEvictedForANewOne() {
+    assertThat(openWithAllPartitionsBut(0)).isNotZero();
+    assertThat(sessions.lookUp(request(0, 0, 0), VERSION).session().id()).isZero();
+    nowMs += 120_000;
+
+    assertThat(sessions.lookUp(request(0, 0, 0), VERSION).session().id()).isNotZero();
+    assertThat(sessions.size()).isOne();
+  }
+
+  @Test
+  void atThePartitionLimitAnIdleSessionIsEvictedForOneThatGrows() {
+    assertThat(openWithAllPartitionsBut(1)).isNotZero();
+    int id = sessions.lookUp(request(0, 0, 0), VERSION).session().id();
+    nowMs += 120_000;
+
+    assertThat(sessions.lookUp(request(id, 1, 1), VERSION).error()).isEqualTo(Errors.NONE);
+    assertThat(sessions.size()).isOne();
   }
 }
