@@ -117,10 +117,10 @@ final class LogRecovery {
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookValid();
     long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
-    // After a clean shutdown the recovery point equals the log end offset. A higher end suggests a
-    // damaged base offset, a field that the CRC does not cover.
+    // After a clean shutdown the recovery point is the log end offset, or the last offset if the log
+    // has no summary. A higher end suggests a damaged base offset, which the CRC does not cover.
     boolean isRaised =
-        end > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();
+        end - 1 > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();
     if (end >= 0 && !isRaised) {
       state.logEndOffset = end;
       active.loadMaxTimestamp(state.clock.wallMs());

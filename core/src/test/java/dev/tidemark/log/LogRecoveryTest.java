@@ -262,4 +262,17 @@ class LogRecoveryTest {
     assertThat(recovered.logStartOffset()).isEqualTo(7);
     assertThat(recovered.logEndOffset()).isEqualTo(7);
   }
+
+  /** A log without a summary, as one with many producers, is opened at its own recovery point. */
+  @Test
+  void aCleanStartAtTheCheckpointedRecoveryPointRebuildsNothing() throws Exception {
+    fixture.append(log, 1, "a", "b");
+    log.close(true);
+    long changes = fixture.disk.faults().changes();
+
+    PartitionLog again = fixture.open(new LogOpenOptions(true, log.recoveryPoint(), 0));
+
+    assertThat(again.logEndOffset()).isEqualTo(22);
+    assertThat(fixture.disk.faults().changes()).isEqualTo(changes);
+  }
 }
