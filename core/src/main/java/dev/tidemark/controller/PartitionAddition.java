@@ -84,10 +84,10 @@ final class PartitionAddition {
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
           "There is no topic with the name '" + requested.name() + "'.");
     }
-    if (topic.name().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
+    if (Topic.isInternal(topic.name())) {
       throw new RejectedException(
           Errors.INVALID_PARTITIONS,
-          "Share groups find their state by this topic's partition count, so it cannot change. Reassign its partitions to spread the load.");
+          "Coordinators find their state by this topic's partition count, so it cannot change. Reassign its partitions to spread the load.");
     }
     int present = topic.partitions().size();
     int additional = requested.count() - present;

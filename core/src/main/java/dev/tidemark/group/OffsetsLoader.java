@@ -38,12 +38,8 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   /** The load fails after this many polls, which take ten minutes. */
   private static final int MAX_WAITS = 60_000;
 
-  /**
-   * How long a loaded partition waits for its high watermark to reach the LEO. Until then, reads
-   * would miss the previous leader's last commits. The wait is bounded because the high watermark
-   * does not advance below min ISR.
-   */
-  private static final long HIGH_WATERMARK_WAIT_MS = 2_000;
+  /** The longest polling interval for the high watermark, which stands still below min ISR. */
+  private static final long MAX_COMMIT_POLL_MS = 250;
 
   /** The owner of the partitions being loaded. */
   interface Listener {
@@ -121,7 +117,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private long records;
     private long bytes;
     private int waits;
-    private long highWatermarkWaitedMs;
+    private long commitPollMs = WAIT_MS;
 
     Load(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
       this.partition = partition;
@@ -275,11 +271,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       }
     }
 
+    /** Waits until all is committed, since reads could miss an earlier leader's last commits. */
     private void finish() {
-      if (partitions.highWatermark(partition) < offset
-          && highWatermarkWaitedMs < HIGH_WATERMARK_WAIT_MS) {
-        highWatermarkWaitedMs += WAIT_MS;
-        shard.timers().schedule(WAIT_MS, this::step);
+      if (partitions.highWatermark(partition) < offset) {
+        shard.timers().schedule(commitPollMs, this::step);
+        commitPollMs = Math.min(commitPollMs + 1, MAX_COMMIT_POLL_MS);
         return;
       }
       future.complete(new LoadSummary(startedMs, shard.clock().wallMs(), 0, records, bytes));

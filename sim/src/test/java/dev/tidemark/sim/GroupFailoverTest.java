@@ -1,5 +1,9 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.protocol.AdminRequests;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -210,7 +214,7 @@ class GroupFailoverTest {
   }
 
   @Test
-  void groupsLoadWhileTheHighWatermarkIsBehindTheLogEnd() throws IOException {
+  void groupsLoadOnceTheHighWatermarkHasReachedTheLogEnd() throws IOException {
     ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", List.of(1, 2, 3));
     cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "3");
@@ -222,7 +226,7 @@ class GroupFailoverTest {
     cluster.broker(1).kill();
     cluster.await(() -> cluster.leads(2, OFFSETS));
 
-    assertThat(committedOnceLoaded(cluster, 2)).isEqualTo(41L);
+    assertThat(committedOnceLoaded(cluster, 2)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
     cluster.heal();
     cluster.broker(1).start();
@@ -230,5 +234,38 @@ class GroupFailoverTest {
     cluster.runForMs(40_000); // broker 3's Fetch on the cut link has to time out
     commitOnceLoaded(cluster, 2, 43);
     assertThat(committed(cluster, 2)).isEqualTo(43L);
+  }
+
+  @Test
+  void aCoordinatorThatRestartsBelowMinIsrServesNoEarlierOffset() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 2);
+    cluster.create("t", List.of(1, 2));
+    cluster.create(OFFSETS, List.of(1, 2), "min.insync.replicas", "2");
+    commitOnceLoaded(cluster, 1, 100);
+    cluster.runForMs(12_000); // checkpoints the high watermark
+    commitOnceLoaded(cluster, 1, 200);
+    cluster.broker(2).kill();
+    cluster.broker(1).kill();
+    cluster.runForMs(2_000);
+    cluster.broker(1).start();
+    cluster.await(() -> cluster.leads(1, OFFSETS));
+    cluster.runForMs(20_000);
+    cluster.disconnect(1);
+
+    assertThat(committedOnceLoaded(cluster, 1)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+    cluster.broker(2).start();
+    assertThat(committedOnceLoaded(cluster, 1)).isEqualTo(200L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {OFFSETS, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME})
+  void aCoordinatorsTopicCannotGrow(String topic) throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    cluster.create(topic, List.of(1));
+
+    var response = (CreatePartitionsResponseData) cluster.callController(AdminRequests.createPartitions(topic, 2));
+
+    assertThat(Errors.forCode(response.results().get(0).errorCode())).isEqualTo(Errors.INVALID_PARTITIONS);
   }
 }

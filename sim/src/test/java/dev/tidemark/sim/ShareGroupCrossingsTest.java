@@ -192,23 +192,6 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
   }
 
   @Test
-  void theStateTopicCannotGrow() throws IOException {
-    start(1, Map.of());
-    var request = new CreatePartitionsRequestData().setTimeoutMs(5_000);
-    request
-        .topics()
-        .add(
-            new CreatePartitionsRequestData.CreatePartitionsTopic()
-                .setName(STATE)
-                .setCount(2)
-                .setAssignments(null));
-
-    var result = ((CreatePartitionsResponseData) cluster.callController(request)).results().get(0);
-
-    assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.INVALID_PARTITIONS);
-  }
-
-  @Test
   void aLateCopyOfAResetChangesNothing() throws IOException {
     start(1, Map.of());
     ShareClient a = new ShareClient(cluster, "a", "t");

@@ -27,6 +27,7 @@ public final class OffsetsPoller {
   private final GroupHistory history;
   private final List<Integer> partitions;
   private int coordinator = NONE;
+  private boolean requiresStable;
 
   /** Starts polling. */
   public OffsetsPoller(
@@ -49,6 +50,7 @@ public final class OffsetsPoller {
           this::onCoordinator);
       return;
     }
+    requiresStable = !requiresStable; // only with the flag does a fetch wait for pending writes
     List<Long> known = partitions.stream().map(history::known).toList();
     var topic =
         new OffsetFetchRequestData.OffsetFetchRequestTopics()
@@ -62,7 +64,7 @@ public final class OffsetsPoller {
         coordinator,
         ApiKeys.OFFSET_FETCH,
         OFFSETS_VERSION,
-        new OffsetFetchRequestData().setRequireStable(true).setGroups(List.of(group)),
+        new OffsetFetchRequestData().setRequireStable(requiresStable).setGroups(List.of(group)),
         response -> onOffsets(known, response));
   }
 
