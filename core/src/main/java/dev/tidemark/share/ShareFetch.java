@@ -1,5 +1,6 @@
 package dev.tidemark.share;
 
+import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.env.Timers;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
@@ -85,17 +86,35 @@ public final class ShareFetch {
 
   /** The partitions that have no result yet. */
   private Map<Integer, List<TopicIdPartition>> byOwner() {
+    return byOwner(shards.placement(), remaining.partitions().stream().filter(one -> !results.containsKey(one)).toList());
+  }
+
+  private static Map<Integer, List<TopicIdPartition>> byOwner(ShardPlacement placement, List<TopicIdPartition> partitions) {
     Map<Integer, List<TopicIdPartition>> byOwner = new LinkedHashMap<>();
-    for (TopicIdPartition one : remaining.partitions()) {
-      if (!results.containsKey(one)) {
-        byOwner
-            .computeIfAbsent(
-                shards.placement().ownerOf(one.topic(), one.partition()),
-                owner -> new ArrayList<>())
-            .add(one);
-      }
+    for (TopicIdPartition one : partitions) {
+      byOwner.computeIfAbsent(placement.ownerOf(one.topic(), one.partition()), owner -> new ArrayList<>()).add(one);
     }
     return byOwner;
+  }
+
+  /**
+   * The partitions that should go last in the next fetch: those that delivered, and those that had
+   * nothing when the whole limit was left. An idle one that stayed first would keep its shard first.
+   */
+  public static List<TopicIdPartition> turnsTaken(ShardPlacement placement, List<TopicIdPartition> wanted, Map<TopicIdPartition, PartitionData> results) {
+    List<TopicIdPartition> taken = new ArrayList<>();
+    boolean isLimitWhole = true;
+    for (List<TopicIdPartition> ofShard : byOwner(placement, wanted).values()) {
+      for (TopicIdPartition one : ofShard) {
+        PartitionData result = results.get(one);
+        boolean hasDelivered = result != null && !result.acquiredRecords().isEmpty();
+        if (hasDelivered || isLimitWhole) {
+          taken.add(one);
+        }
+        isLimitWhole &= !hasDelivered;
+      }
+    }
+    return isLimitWhole ? List.of() : taken;
   }
 
   private void visit(

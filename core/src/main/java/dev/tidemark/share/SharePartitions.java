@@ -192,21 +192,26 @@ public final class SharePartitions {
     }
   }
 
-  /** Records that a member's session no longer has a partition, and may end its locks there. */
+  /** Records that a member's session no longer has a partition. Its locks there stay. */
   public void leave(
-      String group, String member, ShareSettings settings, TopicIdPartition id, boolean releases) {
+      String group, String member, ShareSettings settings, TopicIdPartition id) {
     LedSharePartition partition = find(new Key(group, id));
     if (partition != null) {
-      partition.leave(member, settings, releases);
+      partition.leave(member, settings, false);
     }
+  }
+
+  /** Records that a member's session has ended, and ends all of its locks. */
+  public void release(String group, String member, ShareSettings settings) {
+    partitionsOf(group).forEach(partition -> partition.leave(member, settings, true));
   }
 
   /** Ends all locks of a group as if they had timed out. */
   public void expireLocks(String group) {
-    for (LedSharePartition partition : List.copyOf(open.values())) {
-      if (partition.group().equals(group)) {
-        partition.expireLocksBefore(Long.MAX_VALUE);
-      }
-    }
+    partitionsOf(group).forEach(partition -> partition.expireLocksBefore(Long.MAX_VALUE));
+  }
+
+  private List<LedSharePartition> partitionsOf(String group) {
+    return open.values().stream().filter(partition -> partition.group().equals(group)).toList();
   }
 }

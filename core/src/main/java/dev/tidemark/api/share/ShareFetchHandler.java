@@ -201,8 +201,6 @@ public final class ShareFetchHandler {
       done.run();
       return;
     }
-    Collections.rotate(
-        readable, -(data.shareSessionEpoch() % readable.size())); // so that none starves
     Member member = session.member();
     int maxBytes = Math.min(data.maxBytes(), MAX_RESPONSE_BYTES);
     ShareFetch fetch =
@@ -224,6 +222,8 @@ public final class ShareFetchHandler {
                     () -> {
                       found.forEach(
                           (partition, one) -> fetched.put(PartitionId.of(partition), one));
+                      ShareFetch.turnsTaken(shards.placement(), readable, found)
+                          .forEach(one -> session.moveToEnd(PartitionId.of(one)));
                       done.run();
                     }),
             request::onHandlerFailure);

@@ -65,6 +65,14 @@ final class ShareSession {
     partitions.putIfAbsent(partition, true);
   }
 
+  /** Lets all other partitions go first in the next fetch. */
+  void moveToEnd(PartitionId partition) {
+    Boolean isDue = partitions.remove(partition);
+    if (isDue != null) {
+      partitions.put(partition, isDue);
+    }
+  }
+
   /** Whether a response must list the partition. After an error, the next one must too. */
   boolean mustList(PartitionId partition, PartitionData data) {
     boolean hasError = data.errorCode() != Errors.NONE.code();

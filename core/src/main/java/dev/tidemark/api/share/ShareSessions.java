@@ -55,7 +55,7 @@ public final class ShareSessions {
       remove(old);
       old.partitions().stream()
           .filter(one -> !partitions.contains(one))
-          .forEach(one -> leave(member, one, false));
+          .forEach(one -> leave(member, one));
     }
     try {
       if (sessions.size() >= maxSessions) {
@@ -66,7 +66,7 @@ public final class ShareSessions {
       checkCapacity(partitions.size(), bytesOf(member, partitions.size()));
     } catch (ShareSessionLimitReachedException e) {
       if (old != null) {
-        old.partitions().forEach(one -> leave(member, one, false));
+        release(member);
       }
       throw e;
     }
@@ -98,11 +98,11 @@ public final class ShareSessions {
     }
   }
 
-  /** Removes a partition from a session. The member keeps its locks there. */
+  /** Removes a partition from a session. The member keeps its locks there until the session ends. */
   void forget(ShareSession session, PartitionId partition) {
     if (isOpen(session) && session.partitions().remove(partition)) {
       usedBytes -= PARTITION_BYTES;
-      leave(session.member(), partition, false);
+      leave(session.member(), partition);
     }
   }
 
@@ -129,7 +129,7 @@ public final class ShareSessions {
   void close(ShareSession session) {
     if (isOpen(session)) {
       remove(session);
-      session.partitions().forEach(one -> leave(session.member(), one, true));
+      release(session.member());
     }
   }
 
@@ -146,13 +146,21 @@ public final class ShareSessions {
     }
   }
 
-  private void leave(Member member, PartitionId partition, boolean releases) {
+  /** Covers all shards, since the member may hold locks in partitions that have left its session. */
+  private void release(Member member) {
+    ShareSettings current = settings.apply(member.group());
+    for (int i = 0; i < shards.placement().count(); i++) {
+      shards.run(i, owner -> owner.release(member.group(), member.id(), current));
+    }
+  }
+
+  private void leave(Member member, PartitionId partition) {
     TopicIdPartition id = partition.in(view.image());
     if (id != null) { // otherwise its share partition has closed
       ShareSettings current = settings.apply(member.group());
       shards.run(
           shards.placement().ownerOf(id.topic(), id.partition()),
-          owner -> owner.leave(member.group(), member.id(), current, id, releases));
+          owner -> owner.leave(member.group(), member.id(), current, id));
     }
   }
 
