@@ -67,7 +67,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       Partitions partitions,
       MetadataView view,
       Dialer dialer,
-      LedPartitionCalls controller,
+      LedPartitionCalls controller, LargeScans largeScans,
       BiConsumer<LogId, Long> onDamage) {
     this.context =
         new PeerLane.Context(
@@ -76,7 +76,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
             view,
             dialer,
             config.cluster().interBrokerListener(),
-            new LocalDigests(onDamage));
+            new LocalDigests(shard, largeScans, onDamage));
     this.partitions = partitions;
     this.withdrawals = new Withdrawals(config.nodeId(), shard.timers(), view, controller);
     this.differences = new Differences(config.nodeId(), shard.clock(), view);

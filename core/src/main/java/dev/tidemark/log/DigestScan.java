@@ -57,13 +57,15 @@ public final class DigestScan {
   /**
    * Call on the log's shard. Does no I/O. Records that are missing at or above {@code
    * expectedStartOffset} count as a hole, not as deleted.
+   *
+   * @param isLarge whether the keys may take 12 MiB, not 48 KiB, before there are too many
    */
-  public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query) {
+  public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query, boolean isLarge) {
     this.logStartOffset = expectedStartOffset;
     this.view = log.view();
     this.query = query;
     this.sums = new long[query.parts()];
-    this.records = query.kind().isOfRecords() ? new LiveRecords(query) : null;
+    this.records = query.kind().isOfRecords() ? new LiveRecords(query, isLarge) : null;
     this.sumEndOffset = records == null ? query.endOffset() : query.horizon();
     this.scanEndOffset = sumEndOffset;
     this.nextOffset = query.startOffset();
@@ -116,7 +118,7 @@ public final class DigestScan {
       position =
           nextOffset <= first.baseOffset() || first.size() == 0 ? 0 : first.positionOf(nextOffset);
     }
-    while (nextOffset < scanEndOffset && bytesRead < maxBytesRead) {
+    while (nextOffset < scanEndOffset && mayRead(maxBytesRead)) {
       Segment segment = log.segments.get(segmentIndex);
       long segmentEnd = log.segments.endOffset(segmentIndex, log.logEndOffset);
       if (position < segment.size()) {
@@ -130,6 +132,10 @@ public final class DigestScan {
         position = 0;
       }
     }
+  }
+
+  private boolean mayRead(long maxBytesRead) {
+    return bytesRead < maxBytesRead && (records == null || !records.isFull());
   }
 
   /**
@@ -161,7 +167,7 @@ public final class DigestScan {
       skipsRecords = batch.sizeInBytes() >= SKIP_BYTES;
     } while (nextOffset < scanEndOffset
         && position < segment.size()
-        && bytesRead < maxBytesRead
+        && mayRead(maxBytesRead)
         && (checksCrc || skips == skipsRecords));
   }
 

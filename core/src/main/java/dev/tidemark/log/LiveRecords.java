@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class LiveRecords {
   private static final int MIN_SLOTS = 64;
 
+  /** 48 KiB, for about 1,500 keys: less than the buffer that a scan reads with. */
+  private static final int SMALL_SLOTS = 1 << 11;
+
   /** 12 MiB, for about 390,000 keys. */
   private static final int MAX_SLOTS = 1 << 19;
 
@@ -32,6 +35,7 @@ final class LiveRecords {
   private static final int SLOT = 3;
 
   private final DigestQuery query;
+  private final int maxSlots;
   private final long[] keyless;
   private final Map<Long, Long> openTransactions = new TreeMap<>();
   private final CRC32C castagnoli = new CRC32C();
@@ -40,8 +44,9 @@ final class LiveRecords {
   private int keys;
   private boolean isFull;
 
-  LiveRecords(DigestQuery query) {
+  LiveRecords(DigestQuery query, boolean isLarge) {
     this.query = query;
+    this.maxSlots = isLarge ? MAX_SLOTS : SMALL_SLOTS;
     this.keyless = new long[query.parts()];
   }
 
@@ -141,7 +146,7 @@ final class LiveRecords {
     if (keys < slots / 4 * 3) {
       return true;
     }
-    if (slots == MAX_SLOTS) {
+    if (slots == maxSlots) {
       isFull = true;
       return false;
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import dev.tidemark.compare.LargeScans;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.acl.Authorization;
@@ -85,6 +86,7 @@ final class DataShard {
       ClientQuotas quotas,
       SharedThrottles throttles,
       LinkQuotas linkQuotas,
+      LargeScans largeScans,
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
 
@@ -150,6 +152,7 @@ final class DataShard {
             view,
             dialer,
             calls,
+            node.largeScans,
             (id, offset) -> storage().scrubber().suspect(id, offset));
     ReplicationConfig replicating = config.replication(config.cluster().interBrokerListener());
     Replication replication =

@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import dev.tidemark.compare.LargeScans;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
@@ -132,6 +133,7 @@ final class DataShards {
                 config.get(SupportedConfigs.QUOTA_WINDOW_NUM)),
             new SharedThrottles(window),
             new LinkQuotas(window),
+            new LargeScans(config.heap().maxLargeScans()),
             this::services,
             fatalErrorHandler);
     all =

@@ -68,7 +68,7 @@ class DigestScanTest {
               log,
               log.logStartOffset(),
               new DigestQuery(
-                  kind, startOffset, endOffset, log.logEndOffset(), 1, keyBits, keySlice));
+                  kind, startOffset, endOffset, log.logEndOffset(), 1, keyBits, keySlice), true);
       Optional<RangeDigest> result = scan.step();
       while (result.isEmpty()) {
         result = scan.step();
@@ -144,7 +144,7 @@ class DigestScanTest {
     replica.log = replica.fixture.open();
 
     DigestQuery beforeTheMarker = new DigestQuery(Kind.LIVE_RECORDS, 0, 1, 1, 1, 0, 0);
-    assertThat(new DigestScan(replica.log, 0, beforeTheMarker).step().orElseThrow().status())
+    assertThat(new DigestScan(replica.log, 0, beforeTheMarker, true).step().orElseThrow().status())
         .isEqualTo(RangeDigest.Status.UNAVAILABLE);
     assertThat(replica.digest(Kind.LIVE_RECORDS).status()).isEqualTo(RangeDigest.Status.OK);
   }

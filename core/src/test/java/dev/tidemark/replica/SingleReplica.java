@@ -46,7 +46,7 @@ public final class SingleReplica {
   }
 
   /** Leads a log as its only replica, starting from no known high watermark. */
-  static PartitionLeader leader(PartitionLog log, int leaderEpoch, ReplicaContext context) {
+  public static PartitionLeader leader(PartitionLog log, int leaderEpoch, ReplicaContext context) {
     List<Integer> self = List.of(context.brokerId());
     CommittedPartition committed =
         new CommittedPartition(context.brokerId(), leaderEpoch, 0, self, self);
