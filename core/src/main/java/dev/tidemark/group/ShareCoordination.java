@@ -1,5 +1,6 @@
 package dev.tidemark.group;
 
+import org.apache.kafka.coordinator.share.TruncatingShareShard;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
@@ -87,7 +88,7 @@ public final class ShareCoordination implements MetadataListener {
             .withEventProcessor(led.events())
             .withPartitionWriter(led.writer())
             .withLoader(led.newLoader(serde))
-            .withCoordinatorShardBuilderSupplier(() -> new ShareCoordinatorShard.Builder(config))
+            .withCoordinatorShardBuilderSupplier(() -> new TruncatingShareShard.Factory(config, metrics, time))
             .withWriteTimeout(Duration.ofMillis(config.shareCoordinatorWriteTimeoutMs()))
             .withCoordinatorRuntimeMetrics(new NoRuntimeMetrics())
             .withCoordinatorMetrics(metrics)
@@ -155,7 +156,7 @@ public final class ShareCoordination implements MetadataListener {
     }
     // The coordinator never reads a request's context.
     if (request instanceof WriteShareGroupStateRequestData write) {
-      return service.writeState(null, write);
+      return isRunning() ? ordered.write(write) : service.writeState(null, write);
     } else if (request instanceof ReadShareGroupStateRequestData read) {
       return service.readState(null, read);
     } else if (request instanceof ReadShareGroupStateSummaryRequestData summary) {

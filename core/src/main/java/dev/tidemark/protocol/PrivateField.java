@@ -187,6 +187,12 @@ public enum PrivateField {
       "DeleteShareGroupStateRequest.topics.partitions",
       "int64",
       "The deletion's state epoch. State with a higher one is kept."),
+  EPOCH_HISTORY(
+      10_121,
+      Release.FOURTH,
+      "ReadShareGroupStateRequest.topics.partitions WriteShareGroupStateRequest.topics.partitions ShareSnapshotValue ShareUpdateValue",
+      "int32 leader epoch, int64 high watermark, int64 end offset, then int32 epoch and int64 start offset, repeated",
+      "The leader epochs of the records that a share group's state refers to."),
 
   // --- tools ---
   LOST_TAIL(

@@ -77,7 +77,7 @@ final class LedSharePartition implements HighWatermarkListener {
       ShareSettings settings,
       Runnable onClosed) {
     this.context = context;
-    this.events = new PartitionEvents(context, this::run);
+    this.events = new PartitionEvents(context, leader, this::run);
     this.group = group;
     this.id = id;
     this.leader = leader;

@@ -1,5 +1,7 @@
 package dev.tidemark.share;
 
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.log.EpochHistory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.shard.ShardCalls;
 import java.util.function.Consumer;
@@ -14,10 +16,12 @@ final class PartitionEvents {
   private static final int INTERNAL_ERROR_RETRIES = 3;
 
   private final ShareContext context;
+  private final PartitionLeader leader;
   private final Consumer<Runnable> runner;
 
-  PartitionEvents(ShareContext context, Consumer<Runnable> runner) {
+  PartitionEvents(ShareContext context, PartitionLeader leader, Consumer<Runnable> runner) {
     this.context = context;
+    this.leader = leader;
     this.runner = runner;
   }
 
@@ -54,7 +58,8 @@ final class PartitionEvents {
    * a few times only, since it may be permanent, as for a state that is too large to store.
    */
   void callState(StateCall call, Consumer<PartitionData> done) {
-    callState(call, 0, INTERNAL_ERROR_RETRIES, done);
+    EpochHistory log = new EpochHistory(leader.leaderEpoch(), leader.highWatermark(), leader.log().logEndOffset(), leader.log().epochStarts());
+    callState(call.about(log), 0, INTERNAL_ERROR_RETRIES, done);
   }
 
   private void callState(

@@ -1,5 +1,8 @@
 package dev.tidemark.share;
 
+import org.apache.kafka.common.protocol.Message;
+import org.jspecify.annotations.Nullable;
+import dev.tidemark.log.EpochHistory;
 import dev.tidemark.protocol.PrivateField;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +39,14 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 /**
  * A request to the share coordinator about one group in one partition. Kafka's {@link
  * PartitionData} has the fields of all five APIs, and serves as both argument and result.
+ *
+ * @param history of the leader's log, in a read or a write
  */
-record StateCall(Api api, String group, Uuid topicId, PartitionData data) {
+record StateCall(Api api, String group, Uuid topicId, PartitionData data, @Nullable EpochHistory history) {
+  StateCall(Api api, String group, Uuid topicId, PartitionData data) {
+    this(api, group, topicId, data, null);
+  }
+
   enum Api {
     INITIALIZE,
     READ,
@@ -59,6 +68,15 @@ record StateCall(Api api, String group, Uuid topicId, PartitionData data) {
         topicId,
         new PartitionData(
             data.partition(), stateEpoch, startOffset, 0, Errors.NONE.code(), null, 0, List.of()));
+  }
+
+  /** A read is checked against the whole log, and a write stores only its committed end. */
+  StateCall about(EpochHistory log) {
+    return switch (api) {
+      case READ -> new StateCall(api, group, topicId, data, log);
+      case WRITE -> new StateCall(api, group, topicId, data, log.committed());
+      case INITIALIZE, DELETE, SUMMARY -> this;
+    };
   }
 
   PartitionData succeeded() {
@@ -164,15 +182,16 @@ record StateCall(Api api, String group, Uuid topicId, PartitionData data) {
     };
   }
 
-  private static <P, T> List<T> topics(
+  private static <P extends Message, T> List<T> topics(
       List<StateCall> calls,
       Function<PartitionData, P> partition,
       BiFunction<Uuid, List<P>, T> topic) {
     Map<Uuid, List<P>> byTopic = new LinkedHashMap<>();
     for (StateCall call : calls) {
+      P struct = partition.apply(call.data);
       byTopic
           .computeIfAbsent(call.topicId, id -> new ArrayList<>())
-          .add(partition.apply(call.data));
+          .add(call.history == null ? struct : call.history.addTo(struct));
     }
     return byTopic.entrySet().stream()
         .map(one -> topic.apply(one.getKey(), one.getValue()))

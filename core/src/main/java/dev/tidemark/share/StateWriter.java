@@ -1,5 +1,6 @@
 package dev.tidemark.share;
 
+import org.apache.kafka.coordinator.share.TruncatingShareShard;
 import dev.tidemark.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,10 +63,7 @@ final class StateWriter implements Persister {
     this.startOffset = loaded.startOffset();
     this.finishedCount =
         loaded.startOffset()
-            + loaded.stateBatches().stream()
-                .filter(StateWriter::isFinished)
-                .mapToLong(batch -> batch.lastOffset() - batch.firstOffset() + 1)
-                .sum();
+            + TruncatingShareShard.finishedCount(loaded.stateBatches());
     this.onRejected = onRejected;
     this.nextCheckMs = events.context().shard().clock().monotonicMs() + CHECK_INTERVAL_MS;
   }
@@ -155,11 +153,6 @@ final class StateWriter implements Persister {
 
   boolean isCheckDue() {
     return events.context().shard().clock().monotonicMs() >= nextCheckMs;
-  }
-
-  private static boolean isFinished(PersisterStateBatch batch) {
-    return batch.deliveryState() == RecordState.ACKNOWLEDGED.id()
-        || batch.deliveryState() == RecordState.ARCHIVED.id();
   }
 
   /** {@link ShardSharePartition#finishedCount} as of the latest change. */

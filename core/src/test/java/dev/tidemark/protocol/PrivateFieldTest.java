@@ -1,5 +1,7 @@
 package dev.tidemark.protocol;
 
+import org.apache.kafka.coordinator.share.generated.ShareUpdateValue;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -60,6 +62,7 @@ class PrivateFieldTest {
             MARKER_LEADER_EPOCH 10090 SECOND
             LAST_PRODUCER_EPOCH 10090 SECOND
             STATE_EPOCH 10120 THIRD
+            EPOCH_HISTORY 10121 FOURTH
             LOST_TAIL 10000 FIRST
             SNAPSHOT 10070 SECOND
             RANGE_CHECK 10071 SECOND
@@ -114,6 +117,8 @@ class PrivateFieldTest {
       collectTags(api.name + "Response", api.responseSchemas(), kafka);
     }
     collectTags("TransactionLogValue", TransactionLogValue.SCHEMAS, kafka);
+    collectTags("ShareSnapshotValue", ShareSnapshotValue.SCHEMAS, kafka);
+    collectTags("ShareUpdateValue", ShareUpdateValue.SCHEMAS, kafka);
     collectTags("LeaderChangeMessage", LeaderChangeMessage.SCHEMAS, kafka);
 
     assertThat(kafka.get("FetchResponse.responses.partitions")).contains(0, 1, 2);

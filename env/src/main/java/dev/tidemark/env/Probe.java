@@ -124,6 +124,8 @@ public enum Probe {
   SHARE_STATE_RETRIED,
   /** A share group's next records have been deleted. */
   SHARE_RECORDS_DELETED,
+  /** A share group's state is cut back because its partition has lost committed records. */
+  SHARE_STATE_TRUNCATED,
   /** A coordinator has appended a transaction's new partitions. */
   TXN_PARTITIONS_APPENDED,
   /** A coordinator has appended the decision to commit or abort. */

@@ -112,6 +112,13 @@ final class GroupSetup {
     }
   }
 
+  /** Adds a share group on the topic that may lose records. Call after {@link #start}. */
+  void startOnUnsafeTopic(ClusterChecks checks, Violations violations) {
+    if (hasShareGroups) {
+      startShareGroup(draw("salvagers", ClusterChecks.UNSAFE_TOPIC, 1, false), checks, violations);
+    }
+  }
+
   /** With short segments, which pruning deletes, and with reassignments. */
   private void createStateTopic() {
     String name = Topic.SHARE_GROUP_STATE_TOPIC_NAME;

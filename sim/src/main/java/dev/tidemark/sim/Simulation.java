@@ -382,6 +382,9 @@ public final class Simulation {
           Topic.TRANSACTION_STATE_TOPIC_NAME);
     }
     groups.start(TOPIC, transactional != null, checks, violations);
+    if (hasUnsafe) {
+      groups.startOnUnsafeTopic(checks, violations);
+    }
     Operator operator =
         coverage.addIf(Feature.OPERATOR, cluster.randomness("operator").chance(PERCENT_OPERATOR))
             ? new Operator(

@@ -1,5 +1,7 @@
 package dev.tidemark.sim.check;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -56,6 +58,10 @@ public final class ShareHistory {
 
   private static final class Offset {
     private @Nullable Call delivery;
+
+    /** The leader epochs of the records delivered here; a loss can give an offset several. */
+    private final Set<Integer> epochs = new HashSet<>(2);
+
     private int count;
     private long lockedUntilMs;
     private long finishedAtMs = Long.MAX_VALUE;
@@ -100,10 +106,13 @@ public final class ShareHistory {
     return "offset %d of %s-%d".formatted(offset, group.topic, partition);
   }
 
-  /** Whether an unclean election has voided the promises. */
+  /** Whether an unclean election has voided the promises about finished records. */
   private boolean hasLostRecords(int partition) {
-    return log(partition).hasLostRecords()
-        || logsOf(Topic.SHARE_GROUP_STATE_TOPIC_NAME).stream()
+    return log(partition).hasLostRecords() || hasLostState();
+  }
+
+  private boolean hasLostState() {
+    return logsOf(Topic.SHARE_GROUP_STATE_TOPIC_NAME).stream()
             .anyMatch(CommittedLog::hasLostRecords)
         || logsOf(group.deadLetterTopic()).stream().anyMatch(CommittedLog::hasLostRecords);
   }
@@ -135,6 +144,7 @@ public final class ShareHistory {
       }
     }
     Offset one = at(partition, offset);
+    one.epochs.add(batch.partitionLeaderEpoch());
     if (one.finishedAtMs < call.sentAtMs && !hasLostRecords(partition)) {
       violation(
           Invariant.ACCEPTED_STAYS,
@@ -213,7 +223,7 @@ public final class ShareHistory {
     readDeadLetters();
     String first = null;
     for (int i = 0; i < group.partitions; i++) {
-      if (!hasLostRecords(i) && !isFinishedBelow(i, endOffsets.get(i)) && first == null) {
+      if (!hasLostState() && !isFinishedBelow(i, endOffsets.get(i)) && first == null) {
         first = "%s (stored start offset %d)".formatted(where(i, verifiedTo[i]), storedStarts[i]);
       }
     }
@@ -235,7 +245,7 @@ public final class ShareHistory {
       for (DecodedRecord record : batch.records()) {
         Offset one = at(partition, record.offset());
         verifiedTo[partition] = Math.max(verifiedTo[partition], record.offset());
-        if (!one.mayBeAccepted
+        if (!(one.mayBeAccepted && one.epochs.contains(batch.batch.partitionLeaderEpoch()))
             && !one.isDeadLetter
             && record.offset() >= log.deletableOffset()
             && !log.isRemovable(batch, record)) {
