@@ -1,10 +1,9 @@
 package dev.tidemark.compare;
 
-import dev.tidemark.env.Shard;
-import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Reply;
+import dev.tidemark.env.Shard;
 import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.DigestScan;
 import dev.tidemark.log.LogId;
@@ -15,10 +14,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Computes digests of this broker's replicas in the background. Each starts with a small table of keys, so that small logs never wait, and starts again as one of the {@link LargeScans} if that overflows. Owned by the data shard. */
+/**
+ * Computes digests of this broker's replicas in the background. Each starts with a small table of
+ * keys, so that small logs never wait, and starts again as one of the {@link LargeScans} if that
+ * overflows. Owned by the data shard.
+ */
 final class LocalDigests {
   private static final String QUEUE = "compare";
 
@@ -75,8 +79,12 @@ final class LocalDigests {
     }
 
     private void step(DigestScan scan) {
-      key.replica.background().run(QUEUE, scan::step,
-          Reply.of(result -> proceed(() -> onStep(scan, result)), failure -> abandon()));
+      key.replica
+          .background()
+          .run(
+              QUEUE,
+              scan::step,
+              Reply.of(result -> proceed(() -> onStep(scan, result)), failure -> abandon()));
     }
 
     private void onStep(DigestScan scan, Optional<RangeDigest> result) {

@@ -67,7 +67,8 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       Partitions partitions,
       MetadataView view,
       Dialer dialer,
-      LedPartitionCalls controller, LargeScans largeScans,
+      LedPartitionCalls controller,
+      LargeScans largeScans,
       BiConsumer<LogId, Long> onDamage) {
     this.context =
         new PeerLane.Context(

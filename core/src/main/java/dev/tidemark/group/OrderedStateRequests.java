@@ -1,9 +1,5 @@
 package dev.tidemark.group;
 
-import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
-import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
-import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
-import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import dev.tidemark.protocol.PrivateField;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +17,10 @@ import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.InitializeStateResult;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Initializes and deletes share state, unless the request is a late copy. One that has timed out
- * can still arrive, and Kafka's coordinator would then discard the progress since. Writes also pass here, because Kafka's service drops their tagged fields.
+ * can still arrive, and Kafka's coordinator would then discard the progress since. Writes also pass
+ * here, because Kafka's service drops their tagged fields.
  */
 final class OrderedStateRequests {
   private static final Logger LOG = LoggerFactory.getLogger(OrderedStateRequests.class);
@@ -136,30 +137,48 @@ final class OrderedStateRequests {
         .thenApply(done -> response);
   }
 
-  CompletableFuture<WriteShareGroupStateResponseData> write(WriteShareGroupStateRequestData request) {
+  CompletableFuture<WriteShareGroupStateResponseData> write(
+      WriteShareGroupStateRequestData request) {
     var response = new WriteShareGroupStateResponseData();
     List<CompletableFuture<?>> all = new ArrayList<>();
     for (var topic : request.topics()) {
       var ofTopic = new WriteStateResult().setTopicId(topic.topicId());
       response.results().add(ofTopic);
       for (var partition : topic.partitions()) {
-        var result = new WriteShareGroupStateResponseData.PartitionResult().setPartition(partition.partition());
+        var result =
+            new WriteShareGroupStateResponseData.PartitionResult()
+                .setPartition(partition.partition());
         ofTopic.partitions().add(result);
-        var key = SharePartitionKey.getInstance(request.groupId(), topic.topicId(), partition.partition());
-        all.add(write(key, partition).thenAccept(error -> result.setErrorCode(error.error().code()).setErrorMessage(error.message())));
+        var key =
+            SharePartitionKey.getInstance(
+                request.groupId(), topic.topicId(), partition.partition());
+        all.add(
+            write(key, partition)
+                .thenAccept(
+                    error ->
+                        result
+                            .setErrorCode(error.error().code())
+                            .setErrorMessage(error.message())));
       }
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> response);
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+        .thenApply(done -> response);
   }
 
-  private CompletableFuture<ApiError> write(SharePartitionKey key, WriteShareGroupStateRequestData.PartitionData partition) {
+  private CompletableFuture<ApiError> write(
+      SharePartitionKey key, WriteShareGroupStateRequestData.PartitionData partition) {
     var topic = new WriteStateData().setTopicId(key.topicId()).setPartitions(List.of(partition));
-    var one = new WriteShareGroupStateRequestData().setGroupId(key.groupId()).setTopics(List.of(topic));
-    return schedule("write-share-group-state", key, shard -> {
-      var done = shard.writeState(one);
-      var only = done.response().results().get(0).partitions().get(0);
-      return new CoordinatorResult<>(done.records(), new ApiError(only.errorCode(), only.errorMessage()));
-    });
+    var one =
+        new WriteShareGroupStateRequestData().setGroupId(key.groupId()).setTopics(List.of(topic));
+    return schedule(
+        "write-share-group-state",
+        key,
+        shard -> {
+          var done = shard.writeState(one);
+          var only = done.response().results().get(0).partitions().get(0);
+          return new CoordinatorResult<>(
+              done.records(), new ApiError(only.errorCode(), only.errorMessage()));
+        });
   }
 
   /** Succeeds without running {@code operation} if the stored state epoch shows that it is late. */
@@ -170,13 +189,26 @@ final class OrderedStateRequests {
       CoordinatorRuntime.CoordinatorWriteOperation<
               ShareCoordinatorShard, ApiError, CoordinatorRecord>
           operation) {
-    return schedule(name, key, shard -> isLate.test(storedEpoch(shard, key))
-        ? new CoordinatorResult<>(List.of(), ApiError.NONE) : operation.generateRecordsAndResult(shard));
+    return schedule(
+        name,
+        key,
+        shard ->
+            isLate.test(storedEpoch(shard, key))
+                ? new CoordinatorResult<>(List.of(), ApiError.NONE)
+                : operation.generateRecordsAndResult(shard));
   }
 
-  private CompletableFuture<ApiError> schedule(String name, SharePartitionKey key,
-      CoordinatorRuntime.CoordinatorWriteOperation<ShareCoordinatorShard, ApiError, CoordinatorRecord> operation) {
-    return runtime.scheduleWriteOperation(name, new TopicPartition(Topic.SHARE_GROUP_STATE_TOPIC_NAME, service.partitionFor(key)), operation)
+  private CompletableFuture<ApiError> schedule(
+      String name,
+      SharePartitionKey key,
+      CoordinatorRuntime.CoordinatorWriteOperation<
+              ShareCoordinatorShard, ApiError, CoordinatorRecord>
+          operation) {
+    return runtime
+        .scheduleWriteOperation(
+            name,
+            new TopicPartition(Topic.SHARE_GROUP_STATE_TOPIC_NAME, service.partitionFor(key)),
+            operation)
         .exceptionally(
             failure ->
                 CoordinatorOperationExceptionHelper.handleOperationException(

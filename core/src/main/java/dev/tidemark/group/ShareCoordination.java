@@ -1,6 +1,5 @@
 package dev.tidemark.group;
 
-import org.apache.kafka.coordinator.share.TruncatingShareShard;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
@@ -35,6 +34,7 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.share.ShareCoordinatorService;
 import org.apache.kafka.coordinator.share.ShareCoordinatorShard;
+import org.apache.kafka.coordinator.share.TruncatingShareShard;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -88,7 +88,8 @@ public final class ShareCoordination implements MetadataListener {
             .withEventProcessor(led.events())
             .withPartitionWriter(led.writer())
             .withLoader(led.newLoader(serde))
-            .withCoordinatorShardBuilderSupplier(() -> new TruncatingShareShard.Factory(config, metrics, time))
+            .withCoordinatorShardBuilderSupplier(
+                () -> new TruncatingShareShard.Factory(config, metrics, time))
             .withWriteTimeout(Duration.ofMillis(config.shareCoordinatorWriteTimeoutMs()))
             .withCoordinatorRuntimeMetrics(new NoRuntimeMetrics())
             .withCoordinatorMetrics(metrics)

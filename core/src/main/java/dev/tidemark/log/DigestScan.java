@@ -60,7 +60,8 @@ public final class DigestScan {
    *
    * @param isLarge whether the keys may take 12 MiB, not 48 KiB, before there are too many
    */
-  public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query, boolean isLarge) {
+  public DigestScan(
+      PartitionLog log, long expectedStartOffset, DigestQuery query, boolean isLarge) {
     this.logStartOffset = expectedStartOffset;
     this.view = log.view();
     this.query = query;

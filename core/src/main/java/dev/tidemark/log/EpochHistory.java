@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param leaderEpoch of the leader that had this log; above all of {@code epochs} on a mirror
  * @param epochs ascending; the last one reaches to {@code endOffset}, which is exclusive
  */
-public record EpochHistory(int leaderEpoch, long highWatermark, long endOffset, List<EpochStart> epochs) {
+public record EpochHistory(
+    int leaderEpoch, long highWatermark, long endOffset, List<EpochStart> epochs) {
   /** Bounds what each stored record carries. */
   private static final int MAX_COMMITTED_EPOCHS = 8;
 
   private static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
   private static final int EPOCH_BYTES = Integer.BYTES + Long.BYTES;
 
-  /** The last few epochs below the high watermark, which only a loss of committed records changes. */
+  /**
+   * The last few epochs below the high watermark, which only a loss of committed records changes.
+   */
   public EpochHistory committed() {
     return committedBelow(highWatermark);
   }

@@ -117,7 +117,8 @@ final class LogRecovery {
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookValid();
     long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
-    // After a clean shutdown the recovery point is the log end offset, or the last offset if the log
+    // After a clean shutdown the recovery point is the log end offset, or the last offset if the
+    // log
     // has no summary. A higher end suggests a damaged base offset, which the CRC does not cover.
     boolean isRaised =
         end - 1 > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();

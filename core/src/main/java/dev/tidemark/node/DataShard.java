@@ -1,11 +1,11 @@
 package dev.tidemark.node;
 
-import dev.tidemark.compare.LargeScans;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
+import dev.tidemark.compare.LargeScans;
 import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;

@@ -1,8 +1,8 @@
 package dev.tidemark.node;
 
-import dev.tidemark.compare.LargeScans;
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.compare.LargeScans;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Shard;

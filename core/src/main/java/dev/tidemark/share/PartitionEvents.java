@@ -1,8 +1,8 @@
 package dev.tidemark.share;
 
-import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.log.EpochHistory;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.EpochHistory;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardCalls;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,7 +58,12 @@ final class PartitionEvents {
    * a few times only, since it may be permanent, as for a state that is too large to store.
    */
   void callState(StateCall call, Consumer<PartitionData> done) {
-    EpochHistory log = new EpochHistory(leader.leaderEpoch(), leader.highWatermark(), leader.log().logEndOffset(), leader.log().epochStarts());
+    EpochHistory log =
+        new EpochHistory(
+            leader.leaderEpoch(),
+            leader.highWatermark(),
+            leader.log().logEndOffset(),
+            leader.log().epochStarts());
     callState(call.about(log), 0, INTERNAL_ERROR_RETRIES, done);
   }
 

@@ -1,8 +1,8 @@
 package dev.tidemark.share;
 
-import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.env.Timers;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.shard.ShardPlacement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -86,22 +86,32 @@ public final class ShareFetch {
 
   /** The partitions that have no result yet. */
   private Map<Integer, List<TopicIdPartition>> byOwner() {
-    return byOwner(shards.placement(), remaining.partitions().stream().filter(one -> !results.containsKey(one)).toList());
+    return byOwner(
+        shards.placement(),
+        remaining.partitions().stream().filter(one -> !results.containsKey(one)).toList());
   }
 
-  private static Map<Integer, List<TopicIdPartition>> byOwner(ShardPlacement placement, List<TopicIdPartition> partitions) {
+  private static Map<Integer, List<TopicIdPartition>> byOwner(
+      ShardPlacement placement, List<TopicIdPartition> partitions) {
     Map<Integer, List<TopicIdPartition>> byOwner = new LinkedHashMap<>();
     for (TopicIdPartition one : partitions) {
-      byOwner.computeIfAbsent(placement.ownerOf(one.topic(), one.partition()), owner -> new ArrayList<>()).add(one);
+      byOwner
+          .computeIfAbsent(
+              placement.ownerOf(one.topic(), one.partition()), owner -> new ArrayList<>())
+          .add(one);
     }
     return byOwner;
   }
 
   /**
    * The partitions that should go last in the next fetch: those that delivered, and those that had
-   * nothing when the whole limit was left. An idle one that stayed first would keep its shard first.
+   * nothing when the whole limit was left. An idle one that stayed first would keep its shard
+   * first.
    */
-  public static List<TopicIdPartition> turnsTaken(ShardPlacement placement, List<TopicIdPartition> wanted, Map<TopicIdPartition, PartitionData> results) {
+  public static List<TopicIdPartition> turnsTaken(
+      ShardPlacement placement,
+      List<TopicIdPartition> wanted,
+      Map<TopicIdPartition, PartitionData> results) {
     List<TopicIdPartition> taken = new ArrayList<>();
     boolean isLimitWhole = true;
     for (List<TopicIdPartition> ofShard : byOwner(placement, wanted).values()) {

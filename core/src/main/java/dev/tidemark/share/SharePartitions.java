@@ -193,8 +193,7 @@ public final class SharePartitions {
   }
 
   /** Records that a member's session no longer has a partition. Its locks there stay. */
-  public void leave(
-      String group, String member, ShareSettings settings, TopicIdPartition id) {
+  public void leave(String group, String member, ShareSettings settings, TopicIdPartition id) {
     LedSharePartition partition = find(new Key(group, id));
     if (partition != null) {
       partition.leave(member, settings, false);

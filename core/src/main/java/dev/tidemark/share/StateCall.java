@@ -1,7 +1,5 @@
 package dev.tidemark.share;
 
-import org.apache.kafka.common.protocol.Message;
-import org.jspecify.annotations.Nullable;
 import dev.tidemark.log.EpochHistory;
 import dev.tidemark.protocol.PrivateField;
 import java.util.ArrayList;
@@ -24,6 +22,7 @@ import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.share.SharePartitionKey;
@@ -35,6 +34,7 @@ import org.apache.kafka.server.share.persister.ReadShareGroupStateResult;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryResult;
 import org.apache.kafka.server.share.persister.TopicData;
 import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to the share coordinator about one group in one partition. Kafka's {@link
@@ -42,7 +42,8 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
  *
  * @param history of the leader's log, in a read or a write
  */
-record StateCall(Api api, String group, Uuid topicId, PartitionData data, @Nullable EpochHistory history) {
+record StateCall(
+    Api api, String group, Uuid topicId, PartitionData data, @Nullable EpochHistory history) {
   StateCall(Api api, String group, Uuid topicId, PartitionData data) {
     this(api, group, topicId, data, null);
   }

@@ -1,6 +1,5 @@
 package dev.tidemark.share;
 
-import org.apache.kafka.coordinator.share.TruncatingShareShard;
 import dev.tidemark.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.function.Consumer;
 import kafka.server.share.ShardSharePartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.server.share.fetch.RecordState;
+import org.apache.kafka.coordinator.share.TruncatingShareShard;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
@@ -62,8 +61,7 @@ final class StateWriter implements Persister {
     this.loaded = loaded;
     this.startOffset = loaded.startOffset();
     this.finishedCount =
-        loaded.startOffset()
-            + TruncatingShareShard.finishedCount(loaded.stateBatches());
+        loaded.startOffset() + TruncatingShareShard.finishedCount(loaded.stateBatches());
     this.onRejected = onRejected;
     this.nextCheckMs = events.context().shard().clock().monotonicMs() + CHECK_INTERVAL_MS;
   }

@@ -68,7 +68,8 @@ class DigestScanTest {
               log,
               log.logStartOffset(),
               new DigestQuery(
-                  kind, startOffset, endOffset, log.logEndOffset(), 1, keyBits, keySlice), true);
+                  kind, startOffset, endOffset, log.logEndOffset(), 1, keyBits, keySlice),
+              true);
       Optional<RangeDigest> result = scan.step();
       while (result.isEmpty()) {
         result = scan.step();

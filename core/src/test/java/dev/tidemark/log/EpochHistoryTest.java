@@ -10,9 +10,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EpochHistoryTest {
   private static EpochHistory history(String epochs, long highWatermark, long endOffset) {
-    return new EpochHistory(20, highWatermark, endOffset,
-        Pattern.compile("([0-9]+)@([0-9]+)").matcher(epochs).results()
-            .map(one -> new EpochStart(Integer.parseInt(one.group(1)), Long.parseLong(one.group(2)))).toList());
+    return new EpochHistory(
+        20,
+        highWatermark,
+        endOffset,
+        Pattern.compile("([0-9]+)@([0-9]+)")
+            .matcher(epochs)
+            .results()
+            .map(
+                one -> new EpochStart(Integer.parseInt(one.group(1)), Long.parseLong(one.group(2))))
+            .toList());
   }
 
   @ParameterizedTest(name = "{0}")
@@ -27,14 +34,18 @@ class EpochHistoryTest {
     "an epoch in between, 0@0 1@30 3@110, 120, 30",
     "replaced and partly deleted, 3@80, 120, 80"
   })
-  void logsDivergeWhereTheirLastCommonEpochEnds(String name, String epochs, long endOffset, long expected) {
-    assertThat(history("0@0 2@50", 100, 100).divergenceFrom(history(epochs, 0, endOffset))).as(name).isEqualTo(expected);
+  void logsDivergeWhereTheirLastCommonEpochEnds(
+      String name, String epochs, long endOffset, long expected) {
+    assertThat(history("0@0 2@50", 100, 100).divergenceFrom(history(epochs, 0, endOffset)))
+        .as(name)
+        .isEqualTo(expected);
   }
 
   @Test
   void onlyTheLastCommittedEpochsAreStored() {
     EpochHistory all = history("0@0 1@1 2@2 3@3 4@4 5@5 6@6 7@7 8@8 9@9", 9, 12);
 
-    assertThat(EpochHistory.in(all.committed().addTo(new PartitionData()))).isEqualTo(history("1@1 2@2 3@3 4@4 5@5 6@6 7@7 8@8", 9, 9));
+    assertThat(EpochHistory.in(all.committed().addTo(new PartitionData())))
+        .isEqualTo(history("1@1 2@2 3@3 4@4 5@5 6@6 7@7 8@8", 9, 9));
   }
 }

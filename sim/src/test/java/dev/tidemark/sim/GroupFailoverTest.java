@@ -1,11 +1,8 @@
 package dev.tidemark.sim;
 
-import dev.tidemark.protocol.AdminRequests;
-import org.apache.kafka.common.message.CreatePartitionsResponseData;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +11,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -24,6 +22,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups move with the leadership of their offsets partition. */
 class GroupFailoverTest {
@@ -259,13 +259,17 @@ class GroupFailoverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {OFFSETS, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME})
+  @ValueSource(
+      strings = {OFFSETS, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME})
   void aCoordinatorsTopicCannotGrow(String topic) throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 1);
     cluster.create(topic, List.of(1));
 
-    var response = (CreatePartitionsResponseData) cluster.callController(AdminRequests.createPartitions(topic, 2));
+    var response =
+        (CreatePartitionsResponseData)
+            cluster.callController(AdminRequests.createPartitions(topic, 2));
 
-    assertThat(Errors.forCode(response.results().get(0).errorCode())).isEqualTo(Errors.INVALID_PARTITIONS);
+    assertThat(Errors.forCode(response.results().get(0).errorCode()))
+        .isEqualTo(Errors.INVALID_PARTITIONS);
   }
 }

@@ -1,21 +1,23 @@
 package dev.tidemark.sim;
 
-import org.apache.kafka.common.internals.Topic;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a share group has finished does not apply to other records at the same offsets. */
 class ShareAfterLossTest extends ShareGroupFixture {
   private static final int COORDINATOR = 3;
-  private static final String[] LOSSY = {"min.insync.replicas", "1", "unclean.leader.election.enable", "true"};
+  private static final String[] LOSSY = {
+    "min.insync.replicas", "1", "unclean.leader.election.enable", "true"
+  };
 
   private int members;
 
@@ -107,7 +109,12 @@ class ShareAfterLossTest extends ShareGroupFixture {
 
   @Test
   void theLossIsFoundAfterTheStateWasPrunedAndLoadedAgain() throws IOException {
-    startWithOneReplicaLeft(Map.of("share.coordinator.cold.partition.snapshot.interval.ms", "2000", "share.coordinator.state.topic.prune.interval.ms", "2000"));
+    startWithOneReplicaLeft(
+        Map.of(
+            "share.coordinator.cold.partition.snapshot.interval.ms",
+            "2000",
+            "share.coordinator.state.topic.prune.interval.ms",
+            "2000"));
     produce(5);
     accept(1, 0, 9);
     long written = cluster.endOffset(COORDINATOR, STATE);

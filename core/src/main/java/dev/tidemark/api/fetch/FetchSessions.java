@@ -12,7 +12,8 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. At either limit, the least recently used sessions are evicted if they have been idle for two
+ * The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. At
+ * either limit, the least recently used sessions are evicted if they have been idle for two
  * minutes, as in Kafka. Otherwise the client gets no session and sends full fetch requests.
  */
 public final class FetchSessions {
@@ -140,7 +141,8 @@ public final class FetchSessions {
     }
     while (sessions.size() >= maxSessions || cachedPartitions + weight > maxPartitions) {
       FetchSession oldest = sessions.values().stream().findFirst().orElse(null);
-      if (oldest == null || clock.monotonicMs() - oldest.lastUsedMs() < MIN_IDLE_BEFORE_EVICTION_MS) {
+      if (oldest == null
+          || clock.monotonicMs() - oldest.lastUsedMs() < MIN_IDLE_BEFORE_EVICTION_MS) {
         return false;
       }
       drop(oldest.id());

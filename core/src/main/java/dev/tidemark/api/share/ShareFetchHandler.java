@@ -16,7 +16,6 @@ import dev.tidemark.share.ShareFetch;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareSettings;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -98,7 +98,9 @@ public final class ShareSessions {
     }
   }
 
-  /** Removes a partition from a session. The member keeps its locks there until the session ends. */
+  /**
+   * Removes a partition from a session. The member keeps its locks there until the session ends.
+   */
   void forget(ShareSession session, PartitionId partition) {
     if (isOpen(session) && session.partitions().remove(partition)) {
       usedBytes -= PARTITION_BYTES;
@@ -146,7 +148,9 @@ public final class ShareSessions {
     }
   }
 
-  /** Covers all shards, since the member may hold locks in partitions that have left its session. */
+  /**
+   * Covers all shards, since the member may hold locks in partitions that have left its session.
+   */
   private void release(Member member) {
     ShareSettings current = settings.apply(member.group());
     for (int i = 0; i < shards.placement().count(); i++) {

@@ -1,12 +1,12 @@
 package dev.tidemark.api.fetch;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;

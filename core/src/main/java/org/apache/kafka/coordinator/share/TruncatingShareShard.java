@@ -1,31 +1,32 @@
 package org.apache.kafka.coordinator.share;
 
-import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
-import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
-import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
-import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorMetrics;
-import org.apache.kafka.server.share.persister.PersisterStateBatch;
-import org.apache.kafka.server.share.fetch.RecordState;
-import org.apache.kafka.server.share.SharePartitionKey;
-import org.apache.kafka.timeline.TimelineHashMap;
-import org.apache.kafka.timeline.SnapshotRegistry;
-import org.apache.kafka.common.utils.internals.LogContext;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.coordinator.share.generated.ShareUpdateKey;
-import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import dev.tidemark.env.Probe;
-import org.jspecify.annotations.Nullable;
-import dev.tidemark.log.EpochHistory;
 import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.EpochHistory;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorMetrics;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
+import org.apache.kafka.coordinator.share.generated.ShareUpdateKey;
+import org.apache.kafka.server.share.SharePartitionKey;
+import org.apache.kafka.server.share.fetch.RecordState;
+import org.apache.kafka.server.share.persister.PersisterStateBatch;
+import org.apache.kafka.timeline.SnapshotRegistry;
+import org.apache.kafka.timeline.TimelineHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Kafka's share coordinator, which also stores the {@link EpochHistory} that each state refers to.
@@ -41,7 +42,13 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   private final Time time;
 
   private TruncatingShareShard(Factory parts, SnapshotRegistry registry, TopicPartition partition) {
-    super(parts.logContext, parts.config, parts.metrics, parts.metrics.newMetricsShard(registry, partition), registry, parts.time);
+    super(
+        parts.logContext,
+        parts.config,
+        parts.metrics,
+        parts.metrics.newMetricsShard(registry, partition),
+        registry,
+        parts.time);
     this.histories = new TimelineHashMap<>(registry, 0);
     this.time = parts.time;
   }
@@ -89,7 +96,8 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   @Override
   public void replay(long offset, long producerId, short producerEpoch, CoordinatorRecord record) {
     super.replay(offset, producerId, producerEpoch, record);
-    EpochHistory history = record.value() == null ? null : EpochHistory.in(record.value().message());
+    EpochHistory history =
+        record.value() == null ? null : EpochHistory.in(record.value().message());
     if (history != null) {
       histories.put(keyOf(record), history);
     } else if (record.key() instanceof ShareSnapshotKey) { // such as a reset or a deletion
@@ -98,8 +106,10 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   }
 
   @Override
-  public CoordinatorResult<WriteShareGroupStateResponseData, CoordinatorRecord> writeState(WriteShareGroupStateRequestData request) {
-    return withHistory(super.writeState(request), EpochHistory.in(request.topics().get(0).partitions().get(0)));
+  public CoordinatorResult<WriteShareGroupStateResponseData, CoordinatorRecord> writeState(
+      WriteShareGroupStateRequestData request) {
+    return withHistory(
+        super.writeState(request), EpochHistory.in(request.topics().get(0).partitions().get(0)));
   }
 
   @Override
@@ -108,7 +118,8 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   }
 
   @Override
-  public CoordinatorResult<ReadShareGroupStateResponseData, CoordinatorRecord> readStateAndMaybeUpdateLeaderEpoch(ReadShareGroupStateRequestData request) {
+  public CoordinatorResult<ReadShareGroupStateResponseData, CoordinatorRecord>
+      readStateAndMaybeUpdateLeaderEpoch(ReadShareGroupStateRequestData request) {
     var read = super.readStateAndMaybeUpdateLeaderEpoch(request);
     var result = read.response().results().get(0).partitions().get(0);
     var topic = request.topics().get(0);
@@ -120,7 +131,8 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
     ShareGroupOffset state = getShareStateMapValue(key);
     EpochHistory stored = histories.get(key);
     if (stored == null) {
-      return new CoordinatorResult<>(List.of(snapshot(key, state, current.committed())), read.response());
+      return new CoordinatorResult<>(
+          List.of(snapshot(key, state, current.committed())), read.response());
     }
     long divergence = stored.divergenceFrom(current);
     // A log never shrinks within a leader epoch, but a delayed request makes it seem so.
@@ -128,19 +140,31 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
       return withHistory(read, current);
     }
     Probe.SHARE_STATE_TRUNCATED.reached();
-    LOG.warn("Share partition {}: the log has lost its committed records from offset {} on. The group will get the records that replace them", key.asCoordinatorKey(), divergence);
+    LOG.warn(
+        "Share partition {}: the log has lost its committed records from offset {} on. The group will get the records that replace them",
+        key.asCoordinatorKey(),
+        divergence);
     ShareGroupOffset kept = truncated(state, divergence);
     result.setStartOffset(kept.startOffset());
     result.setStateBatches(kept.stateBatches().stream().map(TruncatingShareShard::toWire).toList());
-    return new CoordinatorResult<>(List.of(snapshot(key, kept, current.committedBelow(divergence))), read.response());
+    return new CoordinatorResult<>(
+        List.of(snapshot(key, kept, current.committedBelow(divergence))), read.response());
   }
 
   private static ShareGroupOffset truncated(ShareGroupOffset state, long endOffset) {
-    List<PersisterStateBatch> batches = state.stateBatches().stream()
-        .filter(one -> one.firstOffset() < endOffset)
-        .map(one -> new PersisterStateBatch(one.firstOffset(), Math.min(one.lastOffset(), endOffset - 1), one.deliveryState(), one.deliveryCount()))
-        .toList();
-    return state.builderSupplier()
+    List<PersisterStateBatch> batches =
+        state.stateBatches().stream()
+            .filter(one -> one.firstOffset() < endOffset)
+            .map(
+                one ->
+                    new PersisterStateBatch(
+                        one.firstOffset(),
+                        Math.min(one.lastOffset(), endOffset - 1),
+                        one.deliveryState(),
+                        one.deliveryCount()))
+            .toList();
+    return state
+        .builderSupplier()
         .setStartOffset(Math.min(state.startOffset(), endOffset))
         .setDeliveryCompleteCount((int) finishedCount(batches))
         .setStateBatches(batches)
@@ -150,7 +174,10 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   /** The number of accepted or archived offsets in stored batches. */
   public static long finishedCount(List<PersisterStateBatch> batches) {
     return batches.stream()
-        .filter(one -> one.deliveryState() == RecordState.ACKNOWLEDGED.id() || one.deliveryState() == RecordState.ARCHIVED.id())
+        .filter(
+            one ->
+                one.deliveryState() == RecordState.ACKNOWLEDGED.id()
+                    || one.deliveryState() == RecordState.ARCHIVED.id())
         .mapToLong(one -> one.lastOffset() - one.firstOffset() + 1)
         .sum();
   }
@@ -164,20 +191,27 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   }
 
   /** One record that replaces the state and fences earlier leaders. */
-  private CoordinatorRecord snapshot(SharePartitionKey key, ShareGroupOffset state, EpochHistory history) {
-    CoordinatorRecord record = ShareCoordinatorRecordHelpers.newShareSnapshotRecord(key.groupId(), key.topicId(), key.partition(),
-        state.builderSupplier()
-            .setSnapshotEpoch(state.snapshotEpoch() + 1)
-            .setLeaderEpoch(history.leaderEpoch())
-            .setCreateTimestamp(time.milliseconds())
-            .setWriteTimestamp(time.milliseconds())
-            .build());
+  private CoordinatorRecord snapshot(
+      SharePartitionKey key, ShareGroupOffset state, EpochHistory history) {
+    CoordinatorRecord record =
+        ShareCoordinatorRecordHelpers.newShareSnapshotRecord(
+            key.groupId(),
+            key.topicId(),
+            key.partition(),
+            state
+                .builderSupplier()
+                .setSnapshotEpoch(state.snapshotEpoch() + 1)
+                .setLeaderEpoch(history.leaderEpoch())
+                .setCreateTimestamp(time.milliseconds())
+                .setWriteTimestamp(time.milliseconds())
+                .build());
     history.addTo(record.value().message());
     return record;
   }
 
   /** Keeps the longer history, since a new leader's high watermark may trail the stored state. */
-  private <T> CoordinatorResult<T, CoordinatorRecord> withHistory(CoordinatorResult<T, CoordinatorRecord> result, @Nullable EpochHistory reported) {
+  private <T> CoordinatorResult<T, CoordinatorRecord> withHistory(
+      CoordinatorResult<T, CoordinatorRecord> result, @Nullable EpochHistory reported) {
     for (CoordinatorRecord record : result.records()) {
       EpochHistory history = histories.get(keyOf(record));
       if (reported != null && (history == null || reported.highWatermark() > history.endOffset())) {
