@@ -16,6 +16,10 @@ public final class BootId {
   private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
   private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+  private static final Path SYSFS = Path.of("/sys");
+
+  /** The drivers that have a directory in sysfs for each file system that they have loaded. */
+  private static final List<String> DRIVERS = List.of("ext4", "xfs");
 
   private BootId() {}
 
@@ -32,13 +36,37 @@ public final class BootId {
           new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8).lines().toList();
       Set<String> used = new TreeSet<>();
       for (String logDir : logDirs) {
-        used.add(mountOf(Path.of(logDir).toRealPath(), mounts));
+        used.add(instanceOf(mountOf(Path.of(logDir).toRealPath(), mounts), SYSFS));
       }
       return bootId + "/" + Integer.toHexString(used.toString().hashCode());
     } catch (IOException e) {
       LOG.debug("Cannot read the mounts of {}", logDirs, e);
       return "";
     }
+  }
+
+  /**
+   * Identifies the page cache behind a result of {@link #mountOf}. A mount id does that badly:
+   * Linux reuses the lowest free one, and a restarted container gets new ones although nothing was
+   * lost. But a driver's directory for a device lives exactly as long as that cache, and sysfs gives
+   * each new directory a new inode number.
+   *
+   * <p>Other file systems are left with the mount id. Distrusting it would make each of their kills
+   * a power loss, after which a partition waits for all its replicas.
+   */
+  static String instanceOf(String mount, Path sysfs) throws IOException {
+    String number = mount.substring(mount.indexOf(' ') + 1);
+    Path device = sysfs.resolve("dev/block").resolve(number);
+    if (Files.isSymbolicLink(device)) {
+      Path name = Files.readSymbolicLink(device).getFileName();
+      for (String driver : DRIVERS) {
+        Path loaded = sysfs.resolve("fs").resolve(driver).resolve(name);
+        if (Files.exists(loaded)) {
+          return driver + " " + number + " " + Files.getAttribute(loaded, "unix:ino");
+        }
+      }
+    }
+    return mount;
   }
 
   /**

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import java.io.IOException;
+import java.nio.file.Files;
 import org.junit.jupiter.api.io.TempDir;
 
 class BootIdTest {
@@ -19,6 +21,23 @@ class BootIdTest {
 
     assertThat(BootId.mountOf(Path.of("/my data/logs"), mounts)).isEqualTo("32 8:32");
     assertThat(BootId.mountOf(Path.of("/my data2"), mounts)).isEqualTo("20 8:1");
+  }
+
+  @Test
+  void aFileSystemThatIsLoadedAgainDiffersWhateverItsMountId(@TempDir Path sysfs)
+      throws IOException {
+    Path devices = Files.createDirectories(sysfs.resolve("dev/block"));
+    Files.createSymbolicLink(devices.resolve("8:16"), Path.of("../../devices/block/sdb"));
+    assertThat(BootId.instanceOf("31 8:16", sysfs)).as("another driver").isEqualTo("31 8:16");
+    assertThat(BootId.instanceOf("31 0:44", sysfs)).as("no block device").isEqualTo("31 0:44");
+    Path loaded = Files.createDirectories(sysfs.resolve("fs/xfs/sdb"));
+    String first = BootId.instanceOf("31 8:16", sysfs);
+    assertThat(BootId.instanceOf("77 8:16", sysfs)).as("a new container").isEqualTo(first);
+
+    Files.move(loaded, sysfs.resolve("unloaded"));
+    Files.createDirectory(loaded);
+
+    assertThat(BootId.instanceOf("31 8:16", sysfs)).isNotEqualTo(first);
   }
 
   @Test
