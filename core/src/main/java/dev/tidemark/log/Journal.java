@@ -102,7 +102,7 @@ public final class Journal {
     this.port = port;
   }
 
-  /** Lets {@code log} use this journal whenever its topic syncs before acknowledging. */
+  /** Lets {@code log} use this journal whenever acknowledgements wait for its syncs. */
   public void attach(PartitionLog log) {
     log.state().flushes.useJournal(new JournaledAppends(log, this));
   }

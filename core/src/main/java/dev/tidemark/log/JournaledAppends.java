@@ -10,6 +10,7 @@ final class JournaledAppends {
   private final PartitionLog log;
   private final Journal journal;
   private @Nullable JournalMark mark;
+  private boolean expectsSyncs;
 
   /**
    * What one flush does to the log's marks.
@@ -41,14 +42,21 @@ final class JournaledAppends {
     this.journal = journal;
   }
 
+  void expectSyncs() {
+    expectsSyncs = true;
+  }
+
+  private boolean syncsOften() {
+    return expectsSyncs || log.config().syncBeforeAck();
+  }
+
   /** Ends and starts marks for a flush that is being prepared, before it takes any segment. */
   MarkChange onFlush() {
     Segment active = log.state().segments.active();
     JournalMark ended = mark != null && mark.hasEnded() ? mark : null;
     JournalMark started = null;
     if (mark == null || ended != null) {
-      boolean isNeeded =
-          log.config().syncBeforeAck() && active.isDirty() && !log.isClosedOrFailed();
+      boolean isNeeded = syncsOften() && active.isDirty() && !log.isClosedOrFailed();
       started = isNeeded ? journal.newMark(log) : null;
       mark = started;
     }
@@ -85,7 +93,7 @@ final class JournaledAppends {
         && mark.durableBytes() >= 0
         && !mark.hasEnded()
         && mark.durableBytes() < mark.segment.size()
-        && log.config().syncBeforeAck()
+        && syncsOften()
         && !log.isClosedOrFailed()
         && log.state().flushes.areOnlyBatchesUnsynced();
   }

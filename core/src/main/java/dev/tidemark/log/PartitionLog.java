@@ -540,6 +540,14 @@ public final class PartitionLog implements AutoCloseable {
     return journaled != null && journaled.offer(listener);
   }
 
+  /** Lets the log use the {@link Journal} even if its topic does not sync every record. */
+  public void expectSyncs() {
+    JournaledAppends journaled = state.flushes.journaled();
+    if (journaled != null) {
+      journaled.expectSyncs();
+    }
+  }
+
   /** Flushes on the calling thread. Blocks. */
   public void flushAndWait() throws IOException {
     flush().runAndComplete();

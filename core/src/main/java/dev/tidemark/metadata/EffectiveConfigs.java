@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.image.ConfigurationImage;
 import org.apache.kafka.image.MetadataImage;
@@ -51,6 +53,10 @@ public final class EffectiveConfigs {
       if (own != null) {
         levels.add(new Level(key, own, ConfigSource.TOPIC_CONFIG));
       }
+      String builtIn = builtInOverrides(topic).get(key);
+      if (builtIn != null) {
+        levels.add(new Level(key, builtIn, ConfigSource.DEFAULT_CONFIG));
+      }
     }
     List<ConfigSynonym> synonyms = ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.get(key);
     if (synonyms == null) {
@@ -66,6 +72,19 @@ public final class EffectiveConfigs {
       }
     }
     return levels;
+  }
+
+  /**
+   * The defaults of one topic that take precedence over the brokers' configs. They are not stored,
+   * so they also apply to a topic that an earlier release created.
+   *
+   * <p>The transaction log syncs, because partitions act on its records: a coordinator that lost
+   * them would hand out used epochs again, and never end the transactions that it forgot.
+   */
+  static Map<String, String> builtInOverrides(String topic) {
+    return topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
+        ? Map.of(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1")
+        : Map.of();
   }
 
   /** All values of a broker config, the effective one first. */

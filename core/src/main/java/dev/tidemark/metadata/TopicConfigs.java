@@ -36,6 +36,9 @@ public final class TopicConfigs {
       effective = deriveShared(image);
       shared = effective;
     }
+    for (Map.Entry<String, String> config : EffectiveConfigs.builtInOverrides(topic).entrySet()) {
+      effective = effective.with(config.getKey(), config.getValue());
+    }
     ConfigurationImage own =
         image.configs().resourceData().get(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     if (own != null) {

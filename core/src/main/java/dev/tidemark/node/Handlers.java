@@ -72,6 +72,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -171,9 +172,12 @@ final class Handlers {
             view,
             first.dialer(),
             config.cluster().interBrokerListener());
-    transactions =
-        new Transactions(
-            config, peers, partitions, producerIds, new MarkerWriter(first.router(), groups));
+    MarkerWriter markers =
+        new MarkerWriter(
+            first.router(),
+            groups,
+            () -> logs.logConfig(Topic.TRANSACTION_STATE_TOPIC_NAME).syncBeforeAck());
+    transactions = new Transactions(config, peers, partitions, producerIds, markers);
     transactions.register(registry, first.lease());
     registerLogDirs(registry, first.router(), logs::logDirStatuses);
     registerMetadata(registry, controller, membership.clusterId(), freeSpace);

@@ -10,12 +10,13 @@ import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.WaitingAcknowledgement;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Appends a transaction marker to a leader and waits for its commit. */
+/** Appends a transaction marker to a leader and waits for its sync and its commit. */
 final class MarkerAppend {
   private MarkerAppend() {}
 
@@ -29,8 +30,22 @@ final class MarkerAppend {
         : leader.checkEpoch(marker.leaderEpoch());
   }
 
+  /** Syncs the leader's log, which must already have the marker. */
+  static void sync(Partitions partitions, TransactionMarker marker, Consumer<Errors> done) {
+    Errors error = checkLeader(partitions, marker);
+    if (error == Errors.NONE) {
+      requireNonNull(partitions.find(marker.partition())).forceSync(done::accept);
+    } else {
+      done.accept(error);
+    }
+  }
+
   static void run(
-      Partitions partitions, TransactionMarker marker, long nowMs, Consumer<Errors> done) {
+      Partitions partitions,
+      TransactionMarker marker,
+      boolean syncs,
+      long nowMs,
+      Consumer<Errors> done) {
     Errors error = checkLeader(partitions, marker);
     if (error != Errors.NONE) {
       done.accept(error);
@@ -50,7 +65,7 @@ final class MarkerAppend {
       }
       appended = leader.append(marker.batch(nowMs), AppendOrigin.TRANSACTION_MARKER);
     } catch (SegmentRollingException e) {
-      leader.log().afterRoll(() -> runAfterRoll(partitions, marker, nowMs, done));
+      leader.log().afterRoll(() -> runAfterRoll(partitions, marker, syncs, nowMs, done));
       return;
     } catch (AppendRejectedException e) {
       done.accept(e.error());
@@ -60,12 +75,28 @@ final class MarkerAppend {
       return;
     }
     Probe.TXN_MARKER_APPENDED.reached();
-    leader.whenCommitted(appended.lastOffset() + 1, done::accept);
+    WaitingAcknowledgement afterSync =
+        result -> {
+          if (result == Errors.NONE) {
+            leader.whenCommitted(appended.lastOffset() + 1, done::accept);
+          } else {
+            done.accept(result);
+          }
+        };
+    if (syncs) {
+      leader.forceSync(afterSync);
+    } else {
+      afterSync.onAcknowledged(Errors.NONE);
+    }
   }
 
   /** No request handler is on the stack here, which would answer for an exception. */
   private static void runAfterRoll(
-      Partitions partitions, TransactionMarker marker, long nowMs, Consumer<Errors> done) {
+      Partitions partitions,
+      TransactionMarker marker,
+      boolean syncs,
+      long nowMs,
+      Consumer<Errors> done) {
     AtomicBoolean isAnswered = new AtomicBoolean();
     Consumer<Errors> once =
         error -> {
@@ -74,7 +105,7 @@ final class MarkerAppend {
           }
         };
     try {
-      run(partitions, marker, nowMs, once);
+      run(partitions, marker, syncs, nowMs, once);
     } catch (RuntimeException e) {
       once.accept(Errors.UNKNOWN_SERVER_ERROR);
       throw e;

@@ -143,14 +143,23 @@ public final class PartitionRouter {
         onFailure);
   }
 
-  /** Appends a transaction marker, and calls back once it is committed or has failed. */
-  public void appendMarker(TransactionMarker marker, Consumer<Errors> done) {
+  /**
+   * Appends a transaction marker, and calls back once it is committed or has failed. With {@code
+   * syncs}, it is also synced on this broker.
+   */
+  public void appendMarker(TransactionMarker marker, boolean syncs, Consumer<Errors> done) {
     shards.requireCurrent();
     shards.call(
         ownerOf(marker.partition().topic(), marker.partition().partition()),
-        (owner, result) -> owner.appendMarker(marker, result),
+        (owner, result) -> owner.appendMarker(marker, syncs, result),
         done,
         ShardCalls::rethrow);
+  }
+
+  /** Syncs a marker that a coordinator has appended to a partition of this shard. */
+  public void syncMarker(TransactionMarker marker, Consumer<Errors> done) {
+    shards.requireCurrent();
+    shards.local().syncMarker(marker, done);
   }
 
   /** Whether this shard leads a marker's partition, in the epoch that the marker names. */

@@ -87,8 +87,12 @@ public final class ShardPartitions {
         .map(leader -> TransactionChecks.guard(leader.log(), producerId, producerEpoch));
   }
 
-  void appendMarker(TransactionMarker marker, Consumer<Errors> done) {
-    MarkerAppend.run(partitions, marker, shard.inApplicationTime().clock().wallMs(), done);
+  void appendMarker(TransactionMarker marker, boolean syncs, Consumer<Errors> done) {
+    MarkerAppend.run(partitions, marker, syncs, shard.inApplicationTime().clock().wallMs(), done);
+  }
+
+  void syncMarker(TransactionMarker marker, Consumer<Errors> done) {
+    MarkerAppend.sync(partitions, marker, done);
   }
 
   Errors checkLeaderFor(TransactionMarker marker) {

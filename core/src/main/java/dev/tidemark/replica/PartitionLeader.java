@@ -29,6 +29,7 @@ public final class PartitionLeader extends PartitionReplica {
 
   private final Acknowledgements waitingForCommit = new Acknowledgements();
   private final Acknowledgements waitingForSync = new Acknowledgements();
+  private final Acknowledgements waitingForForcedSync = new Acknowledgements();
   private final IsrState isrState;
   private final LeaderLogStart logStart;
   private final LeaderObservers observers = new LeaderObservers();
@@ -370,6 +371,24 @@ public final class PartitionLeader extends PartitionReplica {
     await(waitingForSync, storedEndOffset(), endOffsetExclusive, acknowledgement);
   }
 
+  /** Syncs this replica's log whatever the topic's config, and then runs the callback. */
+  public void forceSync(WaitingAcknowledgement acknowledgement) {
+    await(waitingForForcedSync, log().durableEndOffset(), log().logEndOffset(), acknowledgement);
+    if (!waitingForForcedSync.isEmpty()) {
+      try {
+        log().expectSyncs();
+        startSync();
+      } catch (RuntimeException e) {
+        throw log().failUnexpectedly("sync", e);
+      }
+    }
+  }
+
+  @Override
+  boolean awaitsSync() {
+    return super.awaitsSync() || !waitingForForcedSync.isEmpty();
+  }
+
   private void await(
       Acknowledgements queue,
       long reached,
@@ -388,12 +407,14 @@ public final class PartitionLeader extends PartitionReplica {
 
   private void failWaiting(Errors error) {
     waitingForSync.failAll(error);
+    waitingForForcedSync.failAll(error);
     waitingForCommit.failAll(error);
   }
 
   @Override
   void onSynced() {
     advanceHighWatermark();
+    waitingForForcedSync.completeUpTo(log().durableEndOffset());
   }
 
   @Override

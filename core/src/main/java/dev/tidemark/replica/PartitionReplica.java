@@ -304,9 +304,14 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   private void onDurable() {
     onSynced();
-    if (storedEndOffset() < log.logEndOffset()) {
+    if (awaitsSync()) {
       startSync();
     }
+  }
+
+  /** Whether an acknowledgement needs records that are not durable yet. */
+  boolean awaitsSync() {
+    return storedEndOffset() < log.logEndOffset();
   }
 
   /** Starts a sync of the log's own files, unless one is running. */

@@ -14,6 +14,7 @@ import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
 import dev.tidemark.node.SimFetch;
 import dev.tidemark.protocol.MarkerFields;
+import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,6 +55,9 @@ class TransactionsTest {
           "offsets.topic.num.partitions", "1",
           "transactional.id.expiration.ms", "100000",
           "transaction.remove.expired.transaction.cleanup.interval.ms", "10000");
+
+  /** The queue of the log directory's syncs, without those of its journal. */
+  private static final String SEGMENT_SYNCS = PartitionLeader.SYNCS + " /data";
 
   private SimBroker broker = SimBroker.create(CONFIG);
 
@@ -279,6 +283,78 @@ class TransactionsTest {
 
     assertThat(producer.state()).isEqualTo("CompleteCommit");
     assertThat(stableOffset(producer)).isEqualTo(20L);
+  }
+
+  private void cutPower(SimTransactor producer) {
+    broker = broker.afterPowerLoss(1);
+    broker.advanceMs(200);
+    producer.broker = broker;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPowerLossForgetsNeitherTheOwnerOfAnIdNorItsOpenTransaction(boolean version2) {
+    client().create("synced", "flush.messages", "1");
+    SimTransactor zombie = producer(version2);
+    broker = broker.stoppedAndStarted();
+    for (int i = 0; i < 50; i++) {
+      producer(version2).send("synced", "abandoned");
+    }
+    SimTransactor owner = producer(version2);
+    owner.send("synced", "live");
+
+    cutPower(owner);
+    zombie.broker = broker;
+
+    assertThat(zombie.add("a")).isEqualTo(Errors.PRODUCER_FENCED);
+    assertThat(owner.end(true)).isEqualTo(Errors.NONE);
+    assertThat(committed("synced")).containsExactly("live");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionCompletesOnlyOnceItsMarkersAreSynced(boolean inOffsetsTopic) {
+    SimTransactor producer = producer(true);
+    if (inOffsetsTopic) {
+      assertThat(producer.sendOffset("g", "a", 7, true)).isEqualTo(Errors.NONE);
+    } else {
+      producer.send("a", "a1");
+    }
+    broker.hold(SEGMENT_SYNCS); // the coordinator's own records go through the journal
+
+    assertThat(producer.end(true)).isEqualTo(Errors.NONE);
+    broker.advanceMs(200);
+    assertThat(producer.state()).isEqualTo("PrepareCommit");
+    broker.release();
+    assertThat(producer.state()).isEqualTo("CompleteCommit");
+  }
+
+  @Test
+  void laterMarkersShareTheJournalsSync() {
+    SimTransactor producer = producer(true);
+    for (String value : List.of("1", "2")) {
+      producer.send("a", value);
+      producer.send("b", value);
+      assertThat(producer.end(true)).isEqualTo(Errors.NONE);
+      assertThat(producer.state()).isEqualTo("CompleteCommit");
+      broker.hold(SEGMENT_SYNCS);
+    }
+
+    cutPower(producer);
+
+    assertThat(committed("a")).containsExactly("1", "2");
+    assertThat(committed("b")).containsExactly("1", "2");
+  }
+
+  @Test
+  void transactionsWaitForNoSyncIfTheTransactionLogIsConfiguredNotToSync() {
+    client().create("__transaction_state", "flush.messages", String.valueOf(Long.MAX_VALUE));
+    broker.hold(PartitionLeader.SYNCS);
+    SimTransactor producer = producer(true);
+    producer.send("a", "a1");
+
+    assertThat(producer.end(true)).isEqualTo(Errors.NONE);
+    assertThat(producer.state()).isEqualTo("CompleteCommit");
   }
 
   private static Object stableOffset(SimTransactor producer) {

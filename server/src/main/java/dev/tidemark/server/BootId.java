@@ -48,8 +48,8 @@ public final class BootId {
   /**
    * Identifies the page cache behind a result of {@link #mountOf}. A mount id does that badly:
    * Linux reuses the lowest free one, and a restarted container gets new ones although nothing was
-   * lost. But a driver's directory for a device lives exactly as long as that cache, and sysfs gives
-   * each new directory a new inode number.
+   * lost. But a driver's directory for a device lives exactly as long as that cache, and sysfs
+   * gives each new directory a new inode number.
    *
    * <p>Other file systems are left with the mount id. Distrusting it would make each of their kills
    * a power loss, after which a partition waits for all its replicas.

@@ -2,11 +2,11 @@ package dev.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.nio.file.Files;
 import org.junit.jupiter.api.io.TempDir;
 
 class BootIdTest {

@@ -15,6 +15,8 @@ public enum Feature {
   UNCLEAN_TOPIC,
   TRANSACTIONS,
   COMPACTED_TRANSACTIONS,
+  /** The run ends with power outages under transactions on topics that do not sync. */
+  UNSYNCED_TRANSACTIONS,
   /** Partitions expire transactional producers between their transactions. */
   EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */

@@ -67,6 +67,7 @@ public final class Simulation {
 
   private final long seed;
   private final Plan plan;
+  private final @Nullable Consumer<String> lines;
   private final Layout layout;
   private final List<PartitionHistory> histories = new ArrayList<>();
 
@@ -142,6 +143,7 @@ public final class Simulation {
   public Simulation(long seed, Plan plan, @Nullable Consumer<String> lines) {
     this.seed = seed;
     this.plan = plan;
+    this.lines = lines;
     this.cluster = new SimulatedCluster(seed, lines);
     this.violations = cluster.violations;
     this.emphasis = Emphasis.draw(cluster.randomness("emphasis"), plan.faults);
@@ -438,6 +440,13 @@ public final class Simulation {
       link.verify(end);
     }
     end.verifyFramesAreReleased();
+    if (coverage.addIf(
+        Feature.UNSYNCED_TRANSACTIONS,
+        transactional != null && plan.faults.containsKey(FaultKind.POWER_LOSS_ALL))) {
+      new TransactionOutages(seed, lines)
+          .run()
+          .forEach(one -> violations.add("unsynced transactions, " + one));
+    }
   }
 
   /**

@@ -3,18 +3,29 @@ package dev.tidemark.api.transaction;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.protocol.TransactionMarker;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a transaction marker to a partition that this broker leads. Owned by the data shard. */
+/**
+ * Writes a transaction marker to a partition that this broker leads. Owned by the data shard.
+ *
+ * <p>A coordinator forgets a transaction once its markers are acknowledged, so a marker that is
+ * lost afterward leaves records that hang, or that share the outcome of the producer's next
+ * transaction. The leader therefore syncs each marker. Followers need not: after all replicas have
+ * lost power, the election compares their logs.
+ */
 public final class MarkerWriter {
   private final PartitionRouter router;
   private final GroupCoordination groups;
+  private final BooleanSupplier syncs;
 
-  public MarkerWriter(PartitionRouter router, GroupCoordination groups) {
+  /** {@code syncs} says whether the transaction log syncs; markers do only if it does. */
+  public MarkerWriter(PartitionRouter router, GroupCoordination groups, BooleanSupplier syncs) {
+    this.syncs = syncs;
     this.router = router;
     this.groups = groups;
   }
@@ -22,7 +33,7 @@ public final class MarkerWriter {
   /** Calls back once the marker is committed, or with an error if that cannot be guaranteed. */
   public void write(TransactionMarker marker, Consumer<Errors> done) {
     if (!marker.partition().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-      router.appendMarker(marker, done);
+      router.appendMarker(marker, syncs.getAsBoolean(), done);
       return;
     }
     groups.whenStarted(() -> writeToOffsets(marker, done));
@@ -43,7 +54,13 @@ public final class MarkerWriter {
         marker.coordinatorEpoch(),
         TransactionResult.forId(marker.commit()),
         marker.version2(),
-        failure -> done.accept(errorOf(failure)));
+        failure -> {
+          if (failure == null && syncs.getAsBoolean()) {
+            router.syncMarker(marker, done);
+          } else {
+            done.accept(errorOf(failure));
+          }
+        });
   }
 
   private static Errors errorOf(@Nullable Throwable failure) {

@@ -11,14 +11,14 @@ import org.apache.kafka.common.record.internal.Records;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a consumer's Fetch request for one partition, and reads its response. */
-final class PartitionFetch {
-  static final int VERSION = 12;
+public final class PartitionFetch {
+  public static final int VERSION = 12;
   private static final int MAX_WAIT_MS = 100;
   private static final int MAX_BYTES = 1 << 16;
 
   private PartitionFetch() {}
 
-  static FetchRequestData request(String topic, int partition, long position) {
+  public static FetchRequestData request(String topic, int partition, long position) {
     return new FetchRequestData()
         .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(-1))
         .setReplicaId(-1)
@@ -38,7 +38,7 @@ final class PartitionFetch {
   }
 
   /** Returns null if there was no response, or none for the partition. */
-  static FetchResponseData.@Nullable PartitionData data(@Nullable ApiMessage response) {
+  public static FetchResponseData.@Nullable PartitionData data(@Nullable ApiMessage response) {
     return response instanceof FetchResponseData fetched && !fetched.responses().isEmpty()
         ? fetched.responses().get(0).partitions().get(0)
         : null;

@@ -72,6 +72,11 @@ abstract class TransactionalApp {
     return mayExpire;
   }
 
+  /** Whether a partition may have lost acknowledged records of an open transaction. */
+  boolean mayLoseRecords() {
+    return false;
+  }
+
   /** The transactional id, which is also the group id. */
   final String id() {
     return id;

@@ -307,6 +307,8 @@ final class Transactor {
         && !requests.isVersion2()) {
       // As in Kafka, a marker recreates an expired producer's state without its sequence number.
       recover(call, error);
+    } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && app.mayLoseRecords()) {
+      recover(call, error);
     } else {
       app.history.onUnexpected("%s got %s for %s".formatted(client.name(), error, call.api()));
     }
