@@ -152,7 +152,7 @@ final class LocalDigests {
     boolean isOvertaken =
         query.kind().isOfRecords()
             && Math.max(replica.marks().compactionHorizon(), sourceHorizon) > query.horizon();
-    return !replica.isStopped() && replica.log().failure() == null && !isOvertaken;
+    return !replica.isStopped() && replica.log().isScannable() && !isOvertaken;
   }
 
   private void finish(Key key, RangeDigest digest) {

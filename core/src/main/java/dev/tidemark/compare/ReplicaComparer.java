@@ -159,6 +159,11 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   }
 
   @Override
+  public boolean isElectable(LogId id) {
+    return withdrawals.isElectable(id);
+  }
+
+  @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     differences.removeObsolete();
     if (delta.clusterDelta() != null) {

@@ -206,6 +206,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofInt("tidemark.read.wait.ms", 50, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS =
       add(ConfigDefinition.ofLong("tidemark.leader.isolation.timeout.ms", 300_000L, 0));
+  public static final ConfigDefinition<Long> TIDEMARK_CLOCK_SKEW_MAX_MS =
+      add(ConfigDefinition.ofLong("tidemark.clock.skew.max.ms", 600_000L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_JOURNAL_BYTES =
       add(ConfigDefinition.ofLong("tidemark.journal.bytes", 134_217_728L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LOST_TAIL_MAX_BYTES =

@@ -63,6 +63,7 @@ final class ClusterControl {
   private final HeartbeatAcks acks = new HeartbeatAcks();
   private final AckRecords ackRecords;
   private final FencingProbes probes;
+  private final BrokerClocks clocks;
   private Timers.@Nullable Timer check;
   private long checkAtMs = Long.MAX_VALUE;
   private boolean electing;
@@ -70,6 +71,7 @@ final class ClusterControl {
 
   /** {@code nextOffset} returns the offset that the next record will get. */
   ClusterControl(
+      int nodeId,
       DecisionLoop loop,
       ElectionContext context,
       BrokerControlConfig config,
@@ -81,6 +83,7 @@ final class ClusterControl {
     this.config = config;
     this.nextOffset = nextOffset;
     this.clock = control.clock();
+    this.clocks = new BrokerClocks(nodeId, clock);
     this.timers = control.timers();
     this.ackRecords = new AckRecords(loop, acks, clock, timers);
     this.probes =
@@ -156,6 +159,7 @@ final class ClusterControl {
       return;
     }
     probes.onHeartbeat(request.brokerId());
+    clocks.onHeartbeat(request, nowMs);
     context
         .liveness()
         .onHeartbeat(
@@ -445,6 +449,7 @@ final class ClusterControl {
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       SessionTimeoutField.put(response, context.liveness().sessionMs(requireNonNull(broker)));
+      clocks.addMedianTo(response);
       if (isConfirmation(request)) {
         PrivateField.CONFIRMATION.putLong(response, loop.image().offset());
       }

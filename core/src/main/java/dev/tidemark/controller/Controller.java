@@ -113,7 +113,13 @@ public final class Controller {
     this.alarms = new ElectionAlarms(loop, context, control.timers());
     this.clusterControl =
         new ClusterControl(
-            loop, context, brokerConfig, probe, () -> log.state().logEndOffset(), control);
+            config.nodeId(),
+            loop,
+            context,
+            brokerConfig,
+            probe,
+            () -> log.state().logEndOffset(),
+            control);
     this.balance = new LeaderBalance(loop, context, brokerConfig, control.timers());
     this.delayedElections = new DelayedElectLeaders(control.timers());
     this.placement = new TopicPlacement(control.randomness().fork("placement"), config);

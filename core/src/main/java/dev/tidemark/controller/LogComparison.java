@@ -55,9 +55,7 @@ final class LogComparison {
     Comparator<Integer> worstFirst =
         Comparator.<Integer, Boolean>comparing(replica -> !isOffline(replica))
             .thenComparing(this::coversAll)
-
-            // Among equal logs, prefer the highest log start offset, so that no deletion is undone.
-            .thenComparingLong(replica -> coversAll(replica) ? report(replica).logStartOffset() : 0)
+            .thenComparingLong(replica -> coversAll(replica) ? startRank(replica) : 0)
             .thenComparing(
                 reports::get,
                 Comparator.nullsFirst(
@@ -65,6 +63,25 @@ final class LogComparison {
                         .thenComparingLong(ReplicaReport::logEndOffset)
                         .thenComparing(ReplicaReport::isHealthy)));
     return replicas.stream().sorted(worstFirst.reversed()).toList();
+  }
+
+  /**
+   * Ranks logs that end alike. A higher log start offset is better, so that no deletion is undone,
+   * unless no leader has set it: followers of releases before 0.3.0 delete by their own clocks.
+   * That is assumed if no other replica has it, and the last leader or two others still have
+   * records.
+   */
+  long startRank(int replica) {
+    long startOffset = report(replica).logStartOffset();
+    List<Integer> others =
+        reports.keySet().stream()
+            .filter(id -> id != replica && !isOffline(id) && report(id).logEndOffset() > 0)
+            .toList();
+    boolean isIncomplete =
+        !lastLeader.contains(replica)
+            && others.stream().allMatch(id -> report(id).logStartOffset() < startOffset)
+            && (others.size() > 1 || others.stream().anyMatch(lastLeader::contains));
+    return isIncomplete ? -1 : startOffset;
   }
 
   /** Whether the replica has reported that it has no log to serve. */

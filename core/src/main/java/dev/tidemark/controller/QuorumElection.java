@@ -152,10 +152,9 @@ final class QuorumElection {
             : log -> POSITION.compare(log, best) == 0;
     return candidates.stream()
         .filter(id -> isHighest.test(log(id)))
-        // Among equal logs, prefer the highest log start offset, so that no deletion is undone.
-        // Then prefer a healthy replica: an unhealthy one would withdraw and be reelected forever.
+        // In a tie, prefer a healthy replica: another would withdraw and be reelected forever.
         .max(
-            Comparator.<Integer>comparingLong(id -> log(id).logStartOffset())
+            Comparator.<Integer>comparingLong(comparison::startRank)
                 .thenComparing(id -> log(id).isHealthy()))
         .map(id -> new LeaderChoice(id, true))
         .orElse(LeaderChoice.NONE);

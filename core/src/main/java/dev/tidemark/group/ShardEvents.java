@@ -66,6 +66,11 @@ final class ShardEvents implements CoordinatorEventProcessor {
           .map(name -> "(name=" + name + ")")
           .toList();
 
+  /** Part of the name of the periodic event that expires offsets and groups by the wall clock. */
+  private static final String EXPIRATION = "key=expire-group-metadata)";
+
+  private static final long EXPIRATION_RETRY_MS = 1_000;
+
   /** The owner of the offsets partitions. Called on the shard. */
   interface Listener {
     /** See {@link OffsetsPartitions#awaitRoll}. */
@@ -180,7 +185,12 @@ final class ShardEvents implements CoordinatorEventProcessor {
   }
 
   private void enqueueResult(CoordinatorEvent event) {
-    enqueue(event, forcesDetour || mayBeSlow(event.toString()));
+    String name = event.toString();
+    if (!closed && name.contains(EXPIRATION) && shard.clock().expiryMs() == 0) {
+      shard.timers().schedule(EXPIRATION_RETRY_MS, () -> enqueueResult(event));
+    } else {
+      enqueue(event, forcesDetour || mayBeSlow(name));
+    }
   }
 
   private void enqueue(CoordinatorEvent event, boolean takesDetour) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastBatches each producer's last batch, by producer id
  * @param truncations how often the log has been truncated. Segment sizes alone do not reveal a
  *     truncation, since a segment may grow back to the same size
+ * @param expiryMs delete horizons up to this time have passed
  * @param rules validates batch headers; null if there is no other replica from which to repair a
  *     damaged header
  */
@@ -27,6 +28,7 @@ record CleaningPlan(
     Map<Long, LastBatch> lastBatches,
     int truncations,
     long nowMs,
+    long expiryMs,
     LeaderEpochs epochs,
     @Nullable StoredBatchRules rules) {
 

@@ -152,7 +152,7 @@ public final class Compaction {
     long bound = Math.min(state.lastStableOffset(highWatermark), state.flushes.recoveryPoint());
     boolean isInLog = firstDirty >= state.logStartOffset && firstDirty <= state.logEndOffset;
     long first = isInLog ? firstDirty : state.logStartOffset;
-    long nowMs = state.clock.wallMs();
+    long nowMs = state.clock.expiryMs();
     long clean = 0;
     long dirty = 0;
     long end = first;
@@ -231,6 +231,7 @@ public final class Compaction {
         lastBatches,
         state.truncations,
         state.clock.wallMs(),
+        state.clock.expiryMs(),
         epochs,
         isReplicated ? new StoredBatchRules(epochs, state.logStartOffset) : null);
   }

@@ -55,7 +55,7 @@ final class LogResumption {
           "The checkpointed producer state of " + state.id + " is damaged");
     }
     windows.forEach(state.producers::restore);
-    state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
+    state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
   }
 
   /**

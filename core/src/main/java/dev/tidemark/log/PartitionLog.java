@@ -582,11 +582,36 @@ public final class PartitionLog implements AutoCloseable {
    * #isRolling is rolling} afterwards, more may be due after the roll.
    */
   public int deleteOldSegments(long highWatermark) throws IOException {
+    return deleteSegments(highWatermark, true);
+  }
+
+  /** Like {@link #deleteOldSegments}, but never raises the log start offset. */
+  public int deleteSegmentsBelowStart(long endOffset) throws IOException {
+    return deleteSegments(endOffset, false);
+  }
+
+  /** Whether the oldest segment is past retention, and only its uncommitted records keep it. */
+  public boolean retentionAwaitsCommit(long highWatermark) throws IOException {
+    activity.touch();
+    return status.allows(retention()) && retention().awaitsCommit(highWatermark);
+  }
+
+  /** Whether the log has failed only because its disk is full, so that records can be deleted. */
+  public boolean isOutOfSpace() {
+    return failure() != null && isScannable();
+  }
+
+  /** Whether the log's batches can be checked and compared, which a full disk does not prevent. */
+  public boolean isScannable() {
+    return status.allows(retention());
+  }
+
+  private int deleteSegments(long highWatermark, boolean byPolicy) throws IOException {
     if (!status.allows(retention()) || state.flushes.isTruncationPending() || isRolling()) {
       return 0;
     }
     try {
-      return retention().deleteOld(highWatermark, status.failure() != null);
+      return retention().deleteOld(highWatermark, byPolicy, status.failure() != null);
     } catch (IOException e) {
       throw status.failed("retention", e);
     } catch (RuntimeException e) {
@@ -733,7 +758,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Removes idle producers (producer.id.expiration.ms), and returns their number. */
   public int expireProducers() {
     int expired =
-        state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
+        state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
     state.changed |= expired > 0;
     return expired;
   }

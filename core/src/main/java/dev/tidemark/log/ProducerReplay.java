@@ -62,7 +62,7 @@ final class ProducerReplay {
         replay(segment, from, endOffset, evictedOffset);
       }
     }
-    state.producers.expire(state.clock.wallMs(), state.config.producerIdExpirationMs());
+    state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
   }
 
   /**

@@ -25,14 +25,15 @@ final class Retention {
   }
 
   /**
-   * Deletes the segments that are due, and returns their number. With {@code diskFull}, skips
-   * writing the files that recovery can rebuild.
+   * Deletes the segments that are due, and returns their number. Without {@code byPolicy}, only
+   * those below the log start offset are. With {@code diskFull}, skips writing the files that
+   * recovery can rebuild.
    */
-  int deleteOld(long highWatermark, boolean diskFull) throws IOException {
+  int deleteOld(long highWatermark, boolean byPolicy, boolean diskFull) throws IOException {
     List<Segment> deleted = new ArrayList<>();
     long bytes = state.segments.sizeInBytes();
     try {
-      while (isDeletable(bytes, highWatermark) && ensureSuccessor(diskFull)) {
+      while (isDeletable(bytes, highWatermark, byPolicy) && ensureSuccessor(diskFull)) {
         Segment oldest = state.segments.first();
         bytes -= oldest.size();
         state.isRetentionInterrupted = true;
@@ -113,15 +114,24 @@ final class Retention {
         });
   }
 
-  private boolean isDeletable(long bytes, long highWatermark) throws IOException {
+  private boolean isDeletable(long bytes, long highWatermark, boolean byPolicy) throws IOException {
     Segment oldest = state.segments.first();
     long endOffset = state.segments.endOffset(0, state.logEndOffset);
     if (endOffset > highWatermark || isLogEmpty(oldest)) {
       return false;
     }
-    if (isBelowLogStart()) {
-      return true;
-    }
+    return isBelowLogStart() || (byPolicy && isOldestExpired(bytes));
+  }
+
+  /** Whether the oldest segment is past retention, and only its uncommitted records keep it. */
+  boolean awaitsCommit(long highWatermark) throws IOException {
+    return state.logStartOffset < highWatermark
+        && state.segments.endOffset(0, state.logEndOffset) > highWatermark
+        && isOldestExpired(state.segments.sizeInBytes());
+  }
+
+  private boolean isOldestExpired(long bytes) throws IOException {
+    Segment oldest = state.segments.first();
     LogConfig config = state.config;
     return config.delete()
         && (isTooOld(oldest, config.retentionMs())
@@ -168,7 +178,7 @@ final class Retention {
   }
 
   private boolean isTooOld(Segment segment, long retentionMs) throws IOException {
-    return retentionMs >= 0 && state.clock.wallMs() - segment.largestTimestampMs() > retentionMs;
+    return retentionMs >= 0 && state.clock.expiryMs() - segment.largestTimestampMs() > retentionMs;
   }
 
   void advanceStart(long newStart, long highWatermark)

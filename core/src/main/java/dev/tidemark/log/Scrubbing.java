@@ -50,7 +50,7 @@ public final class Scrubbing {
   @SuppressWarnings("ReferenceEquality") // compaction replaces a segment under the same name
   public boolean isCurrent(RangeScan scan) {
     int index = state.segments.floor(scan.segment.baseOffset());
-    return !status.isClosedOrFailed()
+    return status.allows(new Retention(state))
         && state.truncations == scan.origin.truncations()
         && index >= 0
         && state.segments.get(index) == scan.origin.segment();
@@ -65,7 +65,9 @@ public final class Scrubbing {
    */
   public boolean patch(
       RangeScan scan, Damage damage, byte[] batches, Background background, Runnable onSynced) {
-    if (!isCurrent(scan) || !fits(scan, damage, ByteBuffer.wrap(batches))) {
+    if (status.isClosedOrFailed()
+        || !isCurrent(scan)
+        || !fits(scan, damage, ByteBuffer.wrap(batches))) {
       return false;
     }
     String name = scan.segment.name();

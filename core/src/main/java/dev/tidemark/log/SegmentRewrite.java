@@ -175,7 +175,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
   public Disposition dispositionOf(Batch batch) {
     horizonPassed =
         batch.deleteHorizonMs().isPresent()
-            && batch.deleteHorizonMs().getAsLong() <= plan.nowMs()
+            && batch.deleteHorizonMs().getAsLong() <= plan.expiryMs()
             && purge.allows(batch.lastOffset());
     boolean emptyMarker = batch.isControl() && transactions.endsEmptyTransaction(batch);
     discardsRecords =

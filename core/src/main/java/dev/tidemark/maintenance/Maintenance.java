@@ -4,7 +4,6 @@ import dev.tidemark.config.HeapBudget;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.ActiveLogs;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.ProducerLimit;
 import dev.tidemark.partition.CheckpointRequests;
@@ -12,14 +11,12 @@ import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.replica.ReplicaRetention;
 import dev.tidemark.replication.Replication;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A shard's periodic tasks: retention, producer expiration, checkpoints, ISR checks and closing
@@ -28,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * written in the background.
  */
 public final class Maintenance {
-  private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+
   private static final long PRODUCER_EXPIRY_INTERVAL_MS = 600_000;
   private static final long PRODUCER_COUNT_INTERVAL_MS = 1_000;
   private static final int MAX_FLUSHES_PER_ROUND = 500;
@@ -138,24 +135,9 @@ public final class Maintenance {
     if (stopped || partition.isStopped()) {
       return;
     }
-    LogId id = partition.log().id();
-    try {
-      int deleted = partition.log().deleteOldSegments(partition.highWatermark());
-      if (deleted > 0) {
-        LOG.info(
-            "[Log partition={}, dir={}] Deleting {} segments due to retention; incremented log"
-                + " start offset to {}",
-            id,
-            partition.log().dir().path(),
-            deleted,
-            partition.log().logStartOffset());
-      }
-      partition.deleteRemovedFiles();
-      if (partition.log().isRolling()) {
-        partition.log().afterRoll(() -> applyRetention(partition));
-      }
-    } catch (IOException e) {
-      LOG.warn("Retention of {} failed and will be retried: {}", id, e.getMessage());
+    ReplicaRetention.apply(partition, partitions.mayServe());
+    if (partition.log().isRolling()) {
+      partition.log().afterRoll(() -> applyRetention(partition));
     }
   }
 

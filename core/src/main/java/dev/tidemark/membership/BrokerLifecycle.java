@@ -92,6 +92,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private Consumer<Consumer<List<ShardStatus>>> shardStatus;
   private IntSupplier shardCount = () -> 1;
   private History history = (previous, image, request) -> {};
+  private Consumer<BrokerHeartbeatResponseData> whenAcknowledged = response -> {};
   private State state = State.WAITING;
   private volatile long brokerEpoch = -1;
   private boolean isLoaded;
@@ -185,6 +186,11 @@ public final class BrokerLifecycle implements MetadataListener {
   /** Sets the source of the data shard count to register. It must always return the same number. */
   public void shardCount(IntSupplier count) {
     shardCount = count;
+  }
+
+  /** Sets the action for each heartbeat response without an error. */
+  public void whenAcknowledged(Consumer<BrokerHeartbeatResponseData> action) {
+    whenAcknowledged = action;
   }
 
   /** Call before {@link #start}; otherwise the broker registers as after an unclean shutdown. */
@@ -420,6 +426,7 @@ public final class BrokerLifecycle implements MetadataListener {
     long sentMs = clock.monotonicMs();
     long sentWallMs = clock.wallMs();
     heartbeatSchedule.onSent(sentMs);
+    PrivateField.WALL_CLOCK.putLong(request, sentWallMs);
     channel.send(
         ApiKeys.BROKER_HEARTBEAT,
         rounds.onSending(request),
@@ -470,6 +477,7 @@ public final class BrokerLifecycle implements MetadataListener {
       case NONE -> {
         lastResponseMs = clock.monotonicMs();
         hasController = true;
+        whenAcknowledged.accept(response);
         onAcknowledged(response, sentMs, sentWallMs);
       }
       case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> onRegistrationLost(error);

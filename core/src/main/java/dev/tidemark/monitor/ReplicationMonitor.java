@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -22,6 +23,8 @@ public final class ReplicationMonitor {
   private final Shard shard;
   private final GroupCoordination groups;
   private volatile Supplier<List<SyncStatus>> links = List::of;
+  private volatile Supplier<List<DiskTrend>> disks = List::of;
+  private LongSupplier clockSkewMs = () -> 0;
 
   public ReplicationMonitor(
       int brokerId, ShardCalls<ShardMonitor> shards, GroupCoordination groups) {
@@ -37,6 +40,16 @@ public final class ReplicationMonitor {
    */
   public void reportLinks(Supplier<List<SyncStatus>> current) {
     links = current;
+  }
+
+  /** Like {@link #reportLinks}, for the growth of the log directories. */
+  public void reportDisks(Supplier<List<DiskTrend>> current) {
+    disks = current;
+  }
+
+  /** Sets the source of {@link ReplicationSnapshot#clockSkewMs}. */
+  public void reportClockSkew(LongSupplier current) {
+    clockSkewMs = current;
   }
 
   /** Calls back on the shard with one page, which other threads may then read. */
@@ -97,7 +110,9 @@ public final class ReplicationMonitor {
         all(pages, ShardMonitor.Page::damage).toList(),
         all(pages, ShardMonitor.Page::differences).toList(),
         all(pages, ShardMonitor.Page::failures).toList(),
-        links.get());
+        links.get(),
+        clockSkewMs.getAsLong(),
+        disks.get());
   }
 
   private static <T> Stream<T> all(

@@ -23,6 +23,8 @@ import java.util.Objects;
  * @param differences the differences found between replicas of the partitions that the broker leads
  * @param failures for each shard, the first internal error from which it has not recovered
  * @param links the links whose topics and offsets this broker copies
+ * @param clockSkewMs how far the wall clock is ahead of the other nodes', if that suspends deletion
+ *     by time; otherwise 0
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -36,13 +38,16 @@ public record ReplicationSnapshot(
     List<DamagedRange> damage,
     List<ReplicaDifference> differences,
     List<String> failures,
-    List<SyncStatus> links) {
+    List<SyncStatus> links,
+    long clockSkewMs,
+    List<DiskTrend> disks) {
 
   public ReplicationSnapshot {
     // Earlier releases do not send these fields.
     differences = Objects.requireNonNullElse(differences, List.of());
     failures = Objects.requireNonNullElse(failures, List.of());
     links = Objects.requireNonNullElse(links, List.of());
+    disks = Objects.requireNonNullElse(disks, List.of());
   }
 
   /** Returns this snapshot with the replicas of all its pages. */
@@ -59,6 +64,8 @@ public record ReplicationSnapshot(
         damage,
         differences,
         failures,
-        links);
+        links,
+        clockSkewMs,
+        disks);
   }
 }

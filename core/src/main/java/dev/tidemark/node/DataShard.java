@@ -40,6 +40,8 @@ import dev.tidemark.partition.ShardPartitions;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.replication.SharedThrottles;
+import dev.tidemark.scrub.PeerChecks;
+import dev.tidemark.scrub.SourceChecks;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.ShareContext;
 import dev.tidemark.share.SharePartitions;
@@ -155,6 +157,10 @@ final class DataShard {
             node.largeScans,
             (id, offset) -> storage().scrubber().suspect(id, offset));
     ReplicationConfig replicating = config.replication(config.cluster().interBrokerListener());
+    SourceChecks sources =
+        new SourceChecks(
+            shard.timers(),
+            () -> new PeerChecks(nodeId, shard, view, dialer, replicating.listener()));
     Replication replication =
         new Replication(
             nodeId,
@@ -166,7 +172,7 @@ final class DataShard {
             brokerEpoch,
             replicating,
             node.throttles,
-            comparer);
+            new ShardRepairs(comparer, sources));
     ReadGates gates = gates(membership, replication);
     Mirrors mirrors =
         new Mirrors(

@@ -8,6 +8,7 @@ import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Shard;
 import dev.tidemark.link.LinkQuotas;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.membership.ClockSkew;
 import dev.tidemark.membership.ShardStatus;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
@@ -36,6 +37,7 @@ final class DataShards {
   private static final Logger LOG = LoggerFactory.getLogger(DataShards.class);
 
   private final BrokerConfig config;
+  private final ClockSkew clockSkew;
   private final List<Shard> available;
   private final NodeDialers dialers;
   private final NodeControls controls;
@@ -54,11 +56,18 @@ final class DataShards {
       NodeControls controls,
       Consumer<String> fatalErrorHandler) {
     this.config = config;
-    this.available = List.copyOf(available);
+    long maxSkewMs = config.get(SupportedConfigs.TIDEMARK_CLOCK_SKEW_MAX_MS);
+    this.clockSkew =
+        new ClockSkew(available.get(0).clock(), config.cluster().isStandalone() ? 0 : maxSkewMs);
+    this.available = available.stream().map(one -> ClockGuardedShard.of(one, clockSkew)).toList();
     this.dialers = dialers;
     this.controls = controls;
     this.fatalErrorHandler = fatalErrorHandler;
     view.addListener(this::forwardMetadata);
+  }
+
+  ClockSkew clockSkew() {
+    return clockSkew;
   }
 
   Shard first() {
@@ -172,6 +181,7 @@ final class DataShards {
     if (!config.cluster().isStandalone()) { // otherwise no other replica could be elected
       membership.lifecycle().logDirStates(node.storage::logDirStates);
     }
+    node.services.monitor().reportClockSkew(clockSkew::excessiveMs);
     DynamicBrokerConfig dynamic = new DynamicBrokerConfig(config, controls.connectionBounds());
     dynamic.onCleanerConfig(
         cleaner -> {

@@ -16,6 +16,7 @@ import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.partition.LogDirHealth.Attempt;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -163,7 +164,7 @@ public final class FailedPartitions {
           log.failure());
     } else {
       LOG.error(
-          "{} rejects writes: {}. Reads continue. Free some space on the volume of {}, for example by lowering retention.ms or retention.bytes, or repair it. The partition then reopens without a restart",
+          "{} rejects writes: {}. Reads continue. Free some space on the volume of {}, as 'tidemark doctor' advises, or repair it. The partition then reopens without a restart",
           id,
           log.failure(),
           logDir.directory().path());
@@ -323,6 +324,31 @@ public final class FailedPartitions {
   /** Tries once to reopen each failed partition, and then finishes the attempt. */
   void reopenAll(Attempt attempt) {
     openNext(attempt, new ArrayDeque<>(failed.values()));
+  }
+
+  /** See {@link #blocksRetention}. */
+  boolean hasAnyBlockingRetention() {
+    return failed.values().stream().anyMatch(this::blocksRetention);
+  }
+
+  void reopenBlockingRetention(Attempt attempt) {
+    openNext(
+        attempt, new ArrayDeque<>(failed.values().stream().filter(this::blocksRetention).toList()));
+  }
+
+  /**
+   * Whether a log must be reopened even on a full disk, before its segments can be deleted. Either
+   * it is offline, or a leader has only records left that cannot commit because a failed log is not
+   * synced.
+   */
+  private boolean blocksRetention(Failed entry) {
+    PartitionReplica role = partitions.role(entry.id().topicId(), entry.id().partition());
+    return role == null
+        || (role instanceof PartitionLeader leader
+            && leader.log().isOutOfSpace()
+            && leader.highWatermark() > 0
+            && leader.log().logStartOffset() == leader.highWatermark()
+            && leader.storedEndOffset() < leader.log().logEndOffset());
   }
 
   private void openNext(Attempt attempt, ArrayDeque<Failed> remaining) {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * From         To           When
  * IDLE         BACKING_OFF  a partition has failed, or the directory is suspected or failed
  * BACKING_OFF  PROBING      the backoff has passed
- * PROBING      REOPENING    the probe succeeded
+ * PROBING      REOPENING    the probe succeeded, or reopening a log lets retention free space
  * PROBING      IDLE         the directory is full or still failed, or is probed again first
  * REOPENING    IDLE         each failed partition was tried once
  * any other    CLOSING      the directory fails: a probe failed, I/O hangs, or another shard says so
@@ -196,6 +196,9 @@ final class LogDirHealth {
     if (failure == null) {
       transitionTo(State.REOPENING);
       partitions.reopenAll(current);
+    } else if (partitions.hasAnyBlockingRetention()) {
+      transitionTo(State.REOPENING);
+      partitions.reopenBlockingRetention(current);
     } else {
       LOG.debug("{} is still full: {}", logDir.directory().path(), failure.getMessage());
       becomeIdle();

@@ -38,7 +38,8 @@ final class OffsetLookups {
     this.partitions = partitions;
   }
 
-  EpochEndOffset endOffsetForEpoch(String topic, OffsetForLeaderPartition requested) {
+  EpochEndOffset endOffsetForEpoch(
+      String topic, OffsetForLeaderPartition requested, boolean isFromReplica) {
     EpochEndOffset response = new EpochEndOffset().setPartition(requested.partition());
     PartitionLeader partition = partitions.serving(topic, requested.partition());
     if (partition == null) {
@@ -49,10 +50,13 @@ final class OffsetLookups {
     if (epochError != Errors.NONE) {
       return response.setErrorCode(epochError.code());
     }
-    if (partition.isAheadOfMirror(requested.leaderEpoch())) {
+    if (!isFromReplica && partition.isAheadOfMirror(requested.leaderEpoch())) {
       return response.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
     }
-    EpochEnd end = partition.log().endOffsetForEpoch(requested.leaderEpoch());
+    EpochEnd end =
+        isFromReplica
+            ? partition.epochEndForFollower(requested.leaderEpoch())
+            : partition.log().endOffsetForEpoch(requested.leaderEpoch());
     return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
   }
 

@@ -272,12 +272,13 @@ public final class PartitionRouter {
   public void endOffsetForEpoch(
       String topic,
       OffsetForLeaderPartition query,
+      boolean isFromReplica,
       Consumer<EpochEndOffset> done,
       Consumer<RuntimeException> onFailure) {
     shards.requireCurrent();
     shards.call(
         ownerOf(topic, query.partition()),
-        (owner, result) -> result.accept(owner.endOffsetForEpoch(topic, query)),
+        (owner, result) -> result.accept(owner.endOffsetForEpoch(topic, query, isFromReplica)),
         done,
         onFailure);
   }

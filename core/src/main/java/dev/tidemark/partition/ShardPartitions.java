@@ -143,8 +143,9 @@ public final class ShardPartitions {
     return () -> {};
   }
 
-  EpochEndOffset endOffsetForEpoch(String topic, OffsetForLeaderPartition query) {
-    return offsets.endOffsetForEpoch(topic, query);
+  EpochEndOffset endOffsetForEpoch(
+      String topic, OffsetForLeaderPartition query, boolean isFromReplica) {
+    return offsets.endOffsetForEpoch(topic, query, isFromReplica);
   }
 
   Runnable deleteRecords(

@@ -115,6 +115,12 @@ public enum PrivateField {
       "BrokerHeartbeatRequest BrokerHeartbeatResponse",
       "request: int64 1; response: int64",
       "Marks a confirmation round, for which reads are waiting. The response has the last committed metadata offset."),
+  WALL_CLOCK(
+      10_130,
+      Release.FOURTH,
+      "BrokerHeartbeatRequest BrokerHeartbeatResponse",
+      "int64 milliseconds",
+      "The broker's wall clock. The response has the median of all nodes' clocks, if the controller knows another node's."),
   RENEW_LEADERSHIP(
       10_000,
       Release.FIRST,

@@ -64,7 +64,7 @@ final class Divergence {
    * it. Nothing shows that such records are on the source's current branch, so they are truncated.
    * A log without epochs is empty, and answers as one whose first epoch is yet to come.
    */
-  private static EpochEnd endOf(PartitionLeader leader, int epoch) {
+  static EpochEnd endOf(PartitionLeader leader, int epoch) {
     PartitionLog log = leader.log();
     if (!leader.link().isMirror() || epoch <= log.latestEpoch()) {
       return log.trueEndOffsetForEpoch(epoch);

@@ -39,7 +39,7 @@ record FollowerPurges(PartitionFollower follower, FollowerTruncation truncation)
         // Saves the log as a lost tail, since it may be the only correct copy.
         truncation.truncateTo(follower.log().logStartOffset());
       } else {
-        truncation.truncateFullyAndStartAt(leaderStartOffset);
+        follower.afterSourceCheck(() -> truncation.truncateFullyAndStartAt(leaderStartOffset));
       }
     }
     return follower.step();

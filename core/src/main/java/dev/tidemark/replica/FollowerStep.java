@@ -14,6 +14,8 @@ public enum FollowerStep {
    */
   LIST_OFFSETS,
 
+  /** Get the leader's log start offset without fetching, because the disk is full. */
+  POLL_LOG_START,
   /** Wait until the follower's sync completes. */
   AWAIT_SYNC,
 
@@ -23,6 +25,8 @@ public enum FollowerStep {
   /** Wait until a truncation or a purge mark that could not be written is tried again. */
   AWAIT_RETRY,
 
+  /** Wait until the leader has read its log without damage, before this one is emptied. */
+  AWAIT_SOURCE_CHECK,
   /** Wait until the log has rolled a new segment and has appended the last records. */
   AWAIT_ROLL,
 

@@ -2,6 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
+import dev.tidemark.env.Shortage;
 import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.PreparedTruncation;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * KEEPING_TAIL           SYNCING       the lost tail is kept
  * SYNCING                WRITING       the log is synced
  * IDLE                   WRITING       the log is emptied, and nothing is kept
+ * KEEPING_TAIL           IDLE          the tail is listed, and the log is emptied next
  * KEEPING_TAIL, SYNCING  IDLE          the truncation is canceled, or the tail cannot be kept
  * WRITING                IDLE          the truncation is durable, has failed or is outdated
  * </pre>
@@ -114,10 +116,12 @@ final class FollowerTruncation {
     boolean mayLackRecords =
         (offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1)
             || offset < log.compaction().horizon();
-    truncateTo(
-        offset,
-        mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset,
-        !isUncommittedCopy(offset) && !isEmptyWithoutEpochs(log));
+    boolean keepsTail = !isUncommittedCopy(offset) && !isEmptyWithoutEpochs(log);
+    if (mayLackRecords && log.logStartOffset() < offset && offset < log.logEndOffset()) {
+      follower.afterSourceCheck(() -> truncateTo(offset, log.logStartOffset(), keepsTail));
+    } else {
+      truncateTo(offset, offset, keepsTail);
+    }
   }
 
   /** Such a log loses nothing when its leader restarts it at a lower offset. */
@@ -199,6 +203,33 @@ final class FollowerTruncation {
         leaderStartOffset);
     // The log briefly has no segment at all, so the checkpoint must not claim any offset.
     afterLowering(leaderStartOffset, 0, () -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
+  }
+
+  /** Empties the log on a full disk. The records from {@code offset} on are listed as lost. */
+  void listTailAndStartAt(long offset, long leaderStartOffset) {
+    if (offset >= follower.log().logEndOffset()) {
+      truncateFullyAndStartAt(leaderStartOffset);
+      return;
+    }
+    follower.awaitTruncation();
+    transitionTo(State.KEEPING_TAIL);
+    TailRemoval started =
+        new TailRemoval(
+            follower.log(),
+            Math.max(offset, follower.log().logStartOffset()),
+            follower,
+            false,
+            failure -> {
+              transitionTo(State.IDLE);
+              removal = null;
+              if (failure == null) {
+                truncateFullyAndStartAt(leaderStartOffset);
+              } else {
+                retryLater(failure);
+              }
+            });
+    removal = started;
+    started.start(true);
   }
 
   /** Cancels a truncation that is not being written yet. */
@@ -362,7 +393,7 @@ final class FollowerTruncation {
             RETRY_MS,
             () -> {
               if (epoch == follower.leaderEpoch()) {
-                follower.onTruncationFailed();
+                follower.onTruncationFailed(Shortage.DISK_SPACE.matches(failure.getMessage()));
               }
             });
     follower.awaitRetry();

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * any              AWAITING_METADATA  a newer epoch has no leader, or the leader was deposed
  * FETCHING         LISTING_OFFSETS    the fetch offset is out of range
  * LISTING_OFFSETS  FETCHING           ListOffsets has completed or failed
+ * FETCHING         CHECKING_SOURCE    the log must be emptied and copied again
+ * CHECKING_SOURCE  FETCHING           the leader's log is intact
  * any              TRUNCATING         a {@link FollowerTruncation} starts
  * TRUNCATING       FETCHING           the log was truncated, or that failed and is retried
  * any              STOPPED            the role ends; no state follows
@@ -48,6 +50,7 @@ public final class PartitionFollower extends PartitionReplica {
     AWAITING_METADATA(FollowerStep.AWAIT_METADATA),
     FETCHING(FollowerStep.FETCH),
     LISTING_OFFSETS(FollowerStep.LIST_OFFSETS),
+    CHECKING_SOURCE(FollowerStep.AWAIT_SOURCE_CHECK),
     TRUNCATING(FollowerStep.AWAIT_TRUNCATION),
     STOPPED(FollowerStep.NONE);
 
@@ -69,6 +72,8 @@ public final class PartitionFollower extends PartitionReplica {
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
   private boolean hasWriteFailed;
+  private boolean lacksSpaceToTruncate;
+  private int lastFetchEpoch = -1;
   private int bytesAwaitingRoll;
   private Runnable stepListener = () -> {};
 
@@ -226,6 +231,9 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Returns the next action that the fetcher must take. */
   public FollowerStep step() {
+    if (state == State.FETCHING && !isWriting() && isOutOfSpace()) {
+      return FollowerStep.POLL_LOG_START;
+    }
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
     }
@@ -241,6 +249,15 @@ public final class PartitionFollower extends PartitionReplica {
     return state == State.FETCHING && hold == FetchHold.HELD
         ? FollowerStep.AWAIT_RELEASE
         : state.step;
+  }
+
+  private boolean isOutOfSpace() {
+    return log().failure() == null ? lacksSpaceToTruncate : log().isOutOfSpace();
+  }
+
+  /** Whether the leader may count this log's end offset. */
+  boolean hasFetchedInEpoch() {
+    return lastFetchEpoch == leaderEpoch();
   }
 
   private boolean isWriting() {
@@ -268,6 +285,9 @@ public final class PartitionFollower extends PartitionReplica {
               + " is synced only up to offset "
               + storedEndOffset()
               + " and cannot report a fetch offset");
+    }
+    if (log().failure() == null) {
+      lastFetchEpoch = leaderEpoch();
     }
     return new FetchPosition(
         leaderId,
@@ -443,15 +463,12 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped()) {
       return;
     }
-    try {
-      if (log().failure() == null) {
-        FollowerStep unused = onFetchResponse(requested, response);
-      }
-    } catch (IOException e) {
-      LOG.error("[Partition {}] Replication failed: {}", log().id(), e.getMessage());
-    } finally {
-      stepListener.run();
-    }
+    runLogged(
+        () -> {
+          if (log().failure() == null) {
+            FollowerStep unused = onFetchResponse(requested, response);
+          }
+        });
   }
 
   /**
@@ -463,11 +480,35 @@ public final class PartitionFollower extends PartitionReplica {
       durableStart.persist(
           log(),
           context().checkpoints(),
-          () -> context().timers().schedule(0, () -> stepListener.run()));
+          () -> context().timers().schedule(0, this::onLogStartDurable));
     }
   }
 
-  private void advanceLogStart(long leaderStartOffset) throws IOException {
+  /** Frees the space as soon as the leader has. A roll is left to the next retention check. */
+  private void onLogStartDurable() {
+    stepListener.run();
+    if (state == State.FETCHING && !isWriting()) {
+      ReplicaRetention.deleteBelowStart(this, Math.min(highWatermark(), log().logEndOffset() - 1));
+    }
+  }
+
+  /**
+   * Handles the result of {@link FollowerStep#POLL_LOG_START}.
+   *
+   * @param epochEnd where the leader's log ends the epoch of {@code requested}; null if the request
+   *     failed
+   */
+  public void onLeaderLogStart(
+      FetchPosition requested, long startOffset, @Nullable EpochEnd epochEnd) {
+    boolean isAwaited = isCurrent(requested) && step() == FollowerStep.POLL_LOG_START;
+    lacksSpaceToTruncate = false;
+    if (isAwaited && epochEnd != null) {
+      runLogged(
+          () -> new FullDiskFollower(this, truncation).onLeaderLogStart(startOffset, epochEnd));
+    }
+  }
+
+  void advanceLogStart(long leaderStartOffset) throws IOException {
     long start = Math.min(leaderStartOffset, highWatermark());
     if (start > log().logStartOffset()) {
       try {
@@ -523,6 +564,38 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
+  /** A change to the log that no caller waits for. */
+  interface LogAction {
+    void run() throws IOException;
+  }
+
+  /**
+   * Suspends fetching, and runs {@code emptyLog} once the leader is known to have an intact copy.
+   */
+  void afterSourceCheck(LogAction emptyLog) {
+    int epoch = leaderEpoch();
+    transitionTo(State.CHECKING_SOURCE);
+    context()
+        .repairs()
+        .checkSource(
+            this,
+            () -> state == State.CHECKING_SOURCE && leaderEpoch() == epoch && log().isScannable(),
+            () -> {
+              transitionTo(State.FETCHING);
+              runLogged(emptyLog);
+            });
+  }
+
+  private void runLogged(LogAction action) {
+    try {
+      action.run();
+    } catch (IOException e) {
+      LOG.error("[Partition {}] Replication failed: {}", log().id(), e.getMessage());
+    } finally {
+      stepListener.run();
+    }
+  }
+
   /** Suspends fetching until the truncation that has just started ends. */
   void awaitTruncation() {
     transitionTo(State.TRUNCATING);
@@ -549,8 +622,9 @@ public final class PartitionFollower extends PartitionReplica {
   /**
    * Resumes fetching after a failed truncation, so that the leader reports the divergence again.
    */
-  void onTruncationFailed() {
+  void onTruncationFailed(boolean isDiskFull) {
     if (state == State.TRUNCATING) {
+      lacksSpaceToTruncate = isDiskFull;
       transitionTo(State.FETCHING);
       stepListener.run();
     }

@@ -337,6 +337,23 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
+  /** Sends the log start offset to the followers, even if the partition is idle. */
+  void announceLogStart() {
+    observers.onLowWatermark(this);
+  }
+
+  /** Whether commits may have stopped for a full disk: this one, or a silent live follower's. */
+  boolean mayAwaitDiskSpace() {
+    return log().isOutOfSpace()
+        || (isUnderMinIsr()
+            && isrState.replicas().stream()
+                .anyMatch(
+                    id ->
+                        id != brokerId()
+                            && followerEndOffset(id) < 0
+                            && context().brokers().isAlive(id)));
+  }
+
   /**
    * The offset below which no live or electable replica has records, even after a crash (KIP-107);
    * -1 while one of them has not reported its log start offset.
@@ -490,6 +507,11 @@ public final class PartitionLeader extends PartitionReplica {
   /** The number of registered observers. */
   public int observerCount() {
     return observers.count();
+  }
+
+  /** Where an epoch ends, as a diverging Fetch would learn it: even below the log start offset. */
+  public EpochEnd epochEndForFollower(int epoch) {
+    return Divergence.endOf(this, epoch);
   }
 
   /** See {@link FollowerReads#mayPredateTruncation}. */

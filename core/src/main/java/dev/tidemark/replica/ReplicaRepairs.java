@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.LogId;
+import java.util.function.BooleanSupplier;
 
 /**
  * Handles replicas whose logs may differ. Called on the replica's shard; the methods return
@@ -15,6 +16,20 @@ public interface ReplicaRepairs {
    * {@code leaderEpoch}. The request may fail; the metadata shows whether it succeeded.
    */
   default void withdraw(LogId id, int leaderEpoch) {}
+
+  /** Whether this broker's replica is in the ISR or ELR, according to the local metadata. */
+  default boolean isElectable(LogId id) {
+    return true;
+  }
+
+  /**
+   * Has the leader read its batches for the offsets of the follower's log, and runs {@code
+   * onIntact} once none is damaged. Keeps trying for as long as {@code isWanted}.
+   */
+  default void checkSource(
+      PartitionFollower follower, BooleanSupplier isWanted, Runnable onIntact) {
+    onIntact.run();
+  }
 
   /**
    * Compares the log of a follower that could otherwise join the ISR, unless a comparison is in

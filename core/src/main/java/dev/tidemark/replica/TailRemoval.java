@@ -42,12 +42,25 @@ final class TailRemoval {
 
   /** Prepares to save the records from {@code offset} on; {@link #start} starts the copy. */
   TailRemoval(PartitionLog log, long offset, PartitionReplica role, Callback callback) {
+    this(log, offset, role, true, callback);
+  }
+
+  /** Without {@code savesBatches}, the tail is only listed, which a full disk allows. */
+  TailRemoval(
+      PartitionLog log,
+      long offset,
+      PartitionReplica role,
+      boolean savesBatches,
+      Callback callback) {
     ReplicaContext context = role.context();
     this.log = log;
     this.background = context.background();
     this.tails = new LostTails(log.id(), log.dir(), context.lostTailMaxBytes());
     this.leaderEpoch = role.leaderEpoch();
-    this.copy = tails.copyFrom(log, offset, leaderEpoch, role.highWatermark());
+    this.copy =
+        savesBatches
+            ? tails.copyFrom(log, offset, leaderEpoch, role.highWatermark())
+            : new TailCopy(log, offset, leaderEpoch, role.highWatermark(), 0);
     this.truncation = new PreparedTruncation(log, offset);
     this.atMs = context.clock().wallMs();
     this.callback = callback;

@@ -4,6 +4,7 @@ import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
 import dev.tidemark.freshness.LeaderChannel;
+import dev.tidemark.log.EpochEnd;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.ShardRouteField;
@@ -19,6 +20,10 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,6 +43,7 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   static final short FETCH_VERSION = 18;
 
   static final short LIST_OFFSETS_VERSION = 9;
+  private static final short OFFSET_FOR_LEADER_EPOCH_VERSION = 4;
 
   private final int brokerId;
   private final int leaderId;
@@ -108,6 +114,60 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
               (error, end) ->
                   reply.onReply(
                       error, error == Errors.NONE ? start : -1, error == Errors.NONE ? end : -1));
+        });
+  }
+
+  @Override
+  public void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply) {
+    listOffset(
+        query,
+        ListOffsetsRequest.EARLIEST_TIMESTAMP,
+        (error, start) -> {
+          PeerConnection peer = connection;
+          if (error == Errors.NONE && peer != null) {
+            fetchEpochEnd(peer, query, epoch, end -> reply.onReply(start, end));
+          } else {
+            reply.onReply(-1, null);
+          }
+        });
+  }
+
+  private void fetchEpochEnd(
+      PeerConnection peer, ListOffsetsQuery query, int epoch, Consumer<@Nullable EpochEnd> done) {
+    var partition =
+        new OffsetForLeaderPartition()
+            .setPartition(query.id().partition())
+            .setCurrentLeaderEpoch(query.leaderEpoch())
+            .setLeaderEpoch(epoch);
+    var request = new OffsetForLeaderEpochRequestData().setReplicaId(brokerId);
+    request
+        .topics()
+        .add(
+            new OffsetForLeaderTopic()
+                .setTopic(query.id().topic())
+                .setPartitions(List.of(partition)));
+    peer.send(
+        ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+        OFFSET_FOR_LEADER_EPOCH_VERSION,
+        request,
+        config.fetching().timeoutMs(),
+        new PeerConnection.ResponseHandler() {
+          @Override
+          public void onResponse(ApiMessage response) {
+            var topics = ((OffsetForLeaderEpochResponseData) response).topics();
+            done.accept(
+                topics.stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(one -> one.errorCode() == Errors.NONE.code())
+                    .map(one -> new EpochEnd(one.leaderEpoch(), one.endOffset()))
+                    .findFirst()
+                    .orElse(null));
+          }
+
+          @Override
+          public void onFailed(PeerConnection.Failure failure) {
+            done.accept(null);
+          }
         });
   }
 

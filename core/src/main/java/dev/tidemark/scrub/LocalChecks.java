@@ -79,7 +79,7 @@ final class LocalChecks {
   }
 
   private @Nullable Background backgroundOf(PartitionLog log) {
-    if (!logs.isOpen() || log.failure() != null) {
+    if (!logs.isOpen() || !log.isScannable()) {
       return null;
     }
     return logs.onlineLogDirs().stream()

@@ -210,6 +210,8 @@ final class Repair {
   }
 
   private boolean isCurrent() {
-    return context.local().isHosted(found.log()) && found.log().scrubbing().isCurrent(found.scan());
+    return found.log().failure() == null
+        && context.local().isHosted(found.log())
+        && found.log().scrubbing().isCurrent(found.scan());
   }
 }

@@ -124,7 +124,7 @@ final class StatePartition {
    */
   void trackTimeout(TransactionalId id, TransactionRecord record) {
     if (record.isOngoing()) {
-      long ageMs = Math.max(0, context.clock().wallMs() - record.startMs());
+      long ageMs = Math.max(0, context.clock().expiryMs() - record.startMs());
       deadlinesMs.putIfAbsent(id, context.clock().monotonicMs() + record.timeoutMs() - ageMs);
     } else {
       deadlinesMs.remove(id);
@@ -187,7 +187,7 @@ final class StatePartition {
     if (availability() != Errors.NONE) {
       return;
     }
-    long nowMs = context.clock().wallMs();
+    long nowMs = context.clock().expiryMs();
     List<TransactionalId> expired = new ArrayList<>();
     int chars = 0;
     for (TransactionalId id : ids.values()) {

@@ -8,6 +8,7 @@ import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -121,5 +122,20 @@ class LogComparisonTest {
   @Test
   void aLastLeaderThatWasRestoredToAnAbandonedBranchLoses() {
     assertThat(of(log("088", 2), log("08", 1), log("00", 1)).safeLeaders()).containsExactly(1);
+  }
+
+  @Test
+  void aLogThatAloneStartsAboveTheCommittedStartComesLast() {
+    ReplicaReport emptied =
+        new ReplicaReport(
+            Uuid.ONE_UUID, 0, LEADERLESS_EPOCH, ReplicaReport.Status.ONLINE, 2, 2, 2, List.of());
+    IntFunction<ReplicaReport> reports = id -> id == 1 ? emptied : log("00", 2);
+
+    assertThat(of(emptied, log("00", 2), log("00", 2)).safeLeaders()).containsExactly(2, 3, 1);
+    assertThat(of(log("00", 2), emptied, emptied).safeLeaders()).containsExactly(2, 3, 1);
+    assertThat(new LogComparison(List.of(1, 2), List.of(2), reports).safeLeaders())
+        .containsExactly(2, 1);
+    assertThat(new LogComparison(List.of(3, 2, 1), List.of(1), reports).safeLeaders())
+        .containsExactly(1, 3, 2);
   }
 }

@@ -9,6 +9,14 @@ public interface Clock {
   /** Milliseconds since the Unix epoch. */
   long wallMs();
 
+  /**
+   * The wall time by which data may be deleted or expired. It is 0, so that nothing is old enough,
+   * while the wall clock is in doubt.
+   */
+  default long expiryMs() {
+    return wallMs();
+  }
+
   /** Nanoseconds since an arbitrary moment; never decreases. */
   long monotonicNs();
 

@@ -327,4 +327,26 @@ class DeletedKeysTest {
     }
     return keys;
   }
+
+  @Test
+  void aReturningFollowerKeepsItsLogUntilItHasRepairedTheLeader() throws Exception {
+    cluster = new ClusterDriver(1, 2);
+    create(List.of(1, 2));
+    List.of("precious", "second", "third", "deleted").forEach(key -> put(1, key, "v"));
+    stop(2);
+    put(1, "deleted", null);
+    rollAndCompact(1);
+    rollAndCompact(1);
+    cluster
+        .broker(1)
+        .machine()
+        .disk()
+        .rot(log(1).dir().path() + "/00000000000000000000.log", 70, 1);
+
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.isr("t").size() == 2);
+
+    assertThat(liveKeys(1)).containsExactly("precious", "roll", "second", "third");
+    assertThat(liveKeys(2)).containsExactly("precious", "roll", "second", "third");
+  }
 }

@@ -86,7 +86,7 @@ class GroupFailoverTest {
                 })));
   }
 
-  private static void commitOnceLoaded(ClusterDriver cluster, int broker, long offset) {
+  static void commitOnceLoaded(ClusterDriver cluster, int broker, long offset) {
     Errors error = Errors.COORDINATOR_LOAD_IN_PROGRESS;
     for (int i = 0; i < MAX_TRIES && error == Errors.COORDINATOR_LOAD_IN_PROGRESS; i++) {
       error = commit(cluster, broker, offset);
@@ -95,7 +95,7 @@ class GroupFailoverTest {
     assertThat(error).isEqualTo(Errors.NONE);
   }
 
-  private static Object committedOnceLoaded(ClusterDriver cluster, int broker) {
+  static Object committedOnceLoaded(ClusterDriver cluster, int broker) {
     Object answer = Errors.COORDINATOR_LOAD_IN_PROGRESS;
     for (int i = 0; i < MAX_TRIES && answer == Errors.COORDINATOR_LOAD_IN_PROGRESS; i++) {
       answer = committed(cluster, broker);

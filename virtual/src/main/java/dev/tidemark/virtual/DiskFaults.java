@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * disk, so reads are never counted.
  */
 public final class DiskFaults {
+  private static final Pattern RECORD_FILES =
+      Pattern.compile("\\d\\.log|\\.losttail|journal\\.\\d");
+
   /** The kinds of changes to a disk. */
   public enum Change {
     WRITE,
@@ -53,6 +57,7 @@ public final class DiskFaults {
   private Change failing = Change.WRITE;
   private long failAfter = -1;
   private long capacityBytes = Long.MAX_VALUE;
+  private long reserveBytes;
   private boolean failedSyncsDrop;
   private int cacheMissPercent;
   private LongConsumer syncCost = bytes -> {};
@@ -173,6 +178,18 @@ public final class DiskFaults {
   /** Sets the total file size at which the disk is full. */
   public void capacityBytes(long bytes) {
     capacityBytes = bytes;
+  }
+
+  /** Adds space that only files without a partition's records can use, like a server's reserve. */
+  public void reserveBytes(long bytes) {
+    reserveBytes = bytes;
+  }
+
+  long reserveBytesFor(String path) {
+    return reserveBytes == 0
+            || (RECORD_FILES.matcher(path).find() && !path.contains("__cluster_metadata"))
+        ? 0
+        : reserveBytes;
   }
 
   long capacityBytes() {

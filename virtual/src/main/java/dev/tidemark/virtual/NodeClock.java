@@ -44,6 +44,11 @@ public final class NodeClock implements Clock {
     wallOffsetMs += ms;
   }
 
+  /** Whether the wall clock is more than an hour ahead, which its node must notice. */
+  public boolean isFarAhead() {
+    return wallOffsetMs > 3_600_000;
+  }
+
   /** Sets the total offset of the wall clock, replacing earlier jumps. */
   public void setWallOffsetMs(long ms) {
     wallOffsetMs = ms;

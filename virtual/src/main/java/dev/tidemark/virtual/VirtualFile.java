@@ -58,7 +58,7 @@ final class VirtualFile implements LogFile {
     boolean fails = beforeChange(DiskFaults.Change.WRITE);
     disk.faults().spendOnAccess();
     inode.setModifiedMs(disk.wallMs());
-    long free = disk.freeBytes();
+    long free = Math.max(0, disk.freeBytes() + disk.faults().reserveBytesFor(path));
     long growth = position + source.remaining() - inode.size();
     if (fails || growth > free) {
       int part = disk.random().nextInt(source.remaining() + 1);

@@ -75,6 +75,8 @@ class SurveyDecisionsTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
+                0,
                 List.of())));
   }
 

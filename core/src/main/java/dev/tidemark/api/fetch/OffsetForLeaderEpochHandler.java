@@ -22,13 +22,14 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
   public void handle(Request request) {
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
     PendingResults pending = new PendingResults(() -> request.respond(response));
-    for (OffsetForLeaderTopic topic :
-        request.data(OffsetForLeaderEpochRequestData.class).topics()) {
+    var data = request.data(OffsetForLeaderEpochRequestData.class);
+    for (OffsetForLeaderTopic topic : data.topics()) {
       OffsetForLeaderTopicResult result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       for (OffsetForLeaderPartition requested : topic.partitions()) {
         router.endOffsetForEpoch(
             topic.topic(),
             requested,
+            data.replicaId() >= 0,
             pending.nextIn(result.partitions()),
             request::onHandlerFailure);
       }

@@ -1,5 +1,6 @@
 package dev.tidemark.replica.fetch;
 
+import dev.tidemark.log.EpochEnd;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,6 +17,9 @@ public interface LeaderConnection {
   /** Gets a partition's log start and end offsets from the leader (ListOffsets as a replica). */
   void fetchOffsetRange(ListOffsetsQuery query, OffsetsReply reply);
 
+  /** Gets a partition's log start offset, and where {@code epoch} ends in the leader's log. */
+  void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply);
+
   /** Closes the connection and abandons any outstanding response. */
   void drop();
 
@@ -28,6 +32,13 @@ public interface LeaderConnection {
      * @param response null if and only if {@code error} reports a transport error
      */
     void onReply(Errors error, @Nullable FetchResponseData response);
+  }
+
+  /** Receives the outcome of {@link #fetchLogStart}. */
+  @FunctionalInterface
+  interface LogStartReply {
+    /** {@code epochEnd} is null after any error. */
+    void onReply(long logStartOffset, @Nullable EpochEnd epochEnd);
   }
 
   /** Receives a leader's log start and end offsets. */

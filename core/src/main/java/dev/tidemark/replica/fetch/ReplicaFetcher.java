@@ -44,6 +44,8 @@ public final class ReplicaFetcher {
   /** How often the other followers fetch while a short step takes long. */
   private static final long POLL_MS = 20;
 
+  private static final long LOG_START_POLL_MS = 2_000;
+
   private final int leaderId;
   private final ReplicaFetcherConfig config;
   private final LeaderConnection connection;
@@ -378,6 +380,7 @@ public final class ReplicaFetcher {
     switch (step) {
       case BACK_OFF -> backOff(state);
       case LIST_OFFSETS -> listOffsets(state);
+      case POLL_LOG_START -> pollLogStart(state);
       default -> {
         // The follower waits for its disk, metadata or its quota, or has stopped. A callback
         // resumes it.
@@ -396,6 +399,25 @@ public final class ReplicaFetcher {
       applyStep(state, state.follower.step());
       maybeSend();
     }
+  }
+
+  private void pollLogStart(FollowerFetchState state) {
+    FetchPosition requested = state.follower.position();
+    long number = ++state.listOffsetsNumber;
+    state.suspended = true;
+    LeaderConnection.LogStartReply reply =
+        (start, epochEnd) -> {
+          if (number == state.listOffsetsNumber && isActive(state)) {
+            state.listOffsetsNumber++;
+            context.timers().schedule(LOG_START_POLL_MS, () -> resume(state));
+            state.follower.onLeaderLogStart(requested, start, epochEnd);
+          }
+        };
+    context.timers().schedule(config.timeoutMs(), () -> reply.onReply(-1, null));
+    connection.fetchLogStart(
+        new ListOffsetsQuery(state.follower.log().id(), requested.leaderEpoch()),
+        requested.lastFetchedEpoch(),
+        reply);
   }
 
   private void listOffsets(FollowerFetchState state) {

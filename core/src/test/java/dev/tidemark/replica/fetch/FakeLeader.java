@@ -178,4 +178,9 @@ final class FakeLeader implements LeaderConnection {
     PrivateField.LOG_END_OFFSET.putLong(data, answer.logEndOffset());
     return data;
   }
+
+  @Override
+  public void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply) {
+    // A response may never come.
+  }
 }

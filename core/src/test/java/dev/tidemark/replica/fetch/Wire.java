@@ -72,4 +72,12 @@ final class Wire implements LeaderConnection {
   public void drop() {
     session.close();
   }
+
+  @Override
+  public void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply) {
+    PartitionLog log = brokers.leaders.get(query.id().partition()).log();
+    timers.schedule(
+        2 * LATENCY_MS,
+        () -> reply.onReply(log.logStartOffset(), log.trueEndOffsetForEpoch(epoch)));
+  }
 }

@@ -46,6 +46,8 @@ public final class MirrorReports {
         List.of(),
         List.of(),
         List.of(),
-        syncs);
+        syncs,
+        0,
+        List.of());
   }
 }

@@ -392,7 +392,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   public void afterData(ClusterNode node) {
     NodeInsight insight = node.insight();
     if (insight != null) {
-      clocks.observe(node.machine().clock().wallMs(), violations.nowMs());
+      if (!node.machine().clock().isFarAhead()) { // such a clock excuses no deletion
+        clocks.observe(node.machine().clock().wallMs(), violations.nowMs());
+      }
       trackerOf(node).check(insight);
       responses.checkResponses(node.host());
     }

@@ -4,6 +4,7 @@ import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.virtual.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -266,7 +267,8 @@ final class ReplicaContents {
   private boolean isCoveredByRetention(long start, long end) {
     LogConfig config = log.config();
     boolean isFull = config.retentionBytes() >= 0 && log.sizeInBytes() >= config.retentionBytes();
-    long nowMs = node.machine().clock().wallMs();
+    NodeClock clock = node.machine().clock();
+    long nowMs = clock.isFarAhead() ? 0 : clock.wallMs();
     Predicate<DecodedRecord> isExpired =
         record -> config.retentionMs() >= 0 && nowMs - record.timestamp() > config.retentionMs();
     return model.between(start, end).stream()

@@ -97,7 +97,7 @@ final class ScenarioGroups {
               """
               retention-stops-at-the-line deletion-survives-crash empty-again below-the-start
               start-inside-a-batch cut-to-its-start gaps trimmed-and-compacted missed-marker
-              compacted-tail-is-lost no-longer-compacted
+              compacted-tail-is-lost no-longer-compacted wrong-clock
               """),
           new Group(
               "Crashes and power outages",

@@ -27,6 +27,7 @@ final class FaultLane {
   private static final int PERCENT_WITHOUT_POWER = 60;
   private static final int PERCENT_IN_TRANSACTION = 85;
   private static final int MAX_JUMP_MS = 600_000;
+  private static final int FAR_JUMP_MS = 8 * 86_400_000;
 
   private final FaultMix mix;
   private final FaultContext context;
@@ -340,7 +341,12 @@ final class FaultLane {
 
   private void jumpClock(ClusterNode node) {
     int jumpMs = context.randomness.nextInt(2 * MAX_JUMP_MS) - MAX_JUMP_MS;
-    node.machine().clock().setWallOffsetMs(jumpMs);
+    // A single clock can be outvoted, so one at a time may be ahead by more than any retention.
+    boolean isFar =
+        jumpMs % 2 == 0
+            && context.cluster.all().size() > 2
+            && context.cluster.all().stream().noneMatch(one -> one.machine().clock().isFarAhead());
+    node.machine().clock().setWallOffsetMs(isFar ? FAR_JUMP_MS : jumpMs);
     pause();
   }
 }

@@ -9,6 +9,7 @@ final class TransientDiskFaults {
   private static final int MAX_SYNC_MS = 500;
   private static final int MAX_ACCESS_US = 5_000;
   private static final int MAX_CHANGES_BETWEEN = 60;
+  private static final int RESERVE_BYTES = 1 << 20;
   private static final int MAX_FREE_BYTES = 20_000;
   private static final int ERROR_PAUSE_MS = 500;
   private static final List<DiskFaults.Change> FAILING =
@@ -55,7 +56,10 @@ final class TransientDiskFaults {
 
   void full(ClusterNode node, int durationMs) {
     var disk = node.machine().disk();
-    disk.faults().capacityBytes(disk.usedBytes() + context.randomness.nextInt(MAX_FREE_BYTES));
+    int freeBytes = context.randomness.nextInt(MAX_FREE_BYTES);
+    disk.faults().capacityBytes(disk.usedBytes() + freeBytes);
+    // With a reserve, the node can delete segments and reopen logs while the disk is full.
+    disk.faults().reserveBytes(freeBytes % 2 == 0 ? RESERVE_BYTES : 0);
     context.after(
         durationMs,
         "disk has room again",

@@ -2,6 +2,7 @@ package dev.tidemark.sim.stage;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -38,6 +39,11 @@ public record StagePlan(
   /** The configs of all nodes: first the brokers, then the controller. */
   List<Map<String, String>> nodes() {
     List<Map<String, String>> all = new ArrayList<>(brokers);
+    if (all.size() == 1) {
+      // A scenario cannot move the controller's clock, so a single broker's stands for the time.
+      all.set(0, new HashMap<>(all.get(0)));
+      all.get(0).putIfAbsent("tidemark.clock.skew.max.ms", "0");
+    }
     all.add(controller);
     return all;
   }

@@ -1,0 +1,106 @@
+package dev.tidemark.membership;
+
+import dev.tidemark.env.Clock;
+import dev.tidemark.protocol.PrivateField;
+import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How far this broker's wall clock is from the median of the cluster's, which heartbeat responses
+ * carry. The median is extrapolated with the monotonic clock, so a jump shows at once, even without
+ * a controller. Updated on shard 0, and readable on any thread. See
+ * docs/decisions/0045-only-a-leader-deletes.md.
+ */
+public final class ClockSkew {
+  private static final Logger LOG = LoggerFactory.getLogger(ClockSkew.class);
+
+  /**
+   * How long the controller may respond without a median before the own clock is trusted: it runs
+   * an earlier release, or it is this node and hears from no other.
+   */
+  private static final long MAX_WAIT_MS = 30_000;
+
+  private static final long NONE = Long.MIN_VALUE;
+
+  private final Clock clock;
+  private final long maxSkewMs;
+
+  /** The median minus the monotonic clock. */
+  private volatile long medianAheadMs = NONE;
+
+  private volatile boolean isChecked;
+  private long noMedianSinceMs = NONE;
+  private boolean isReported;
+
+  /** A {@code maxSkewMs} of 0 trusts the clock without a check. */
+  public ClockSkew(Clock clock, long maxSkewMs) {
+    this.clock = clock;
+    this.maxSkewMs = maxSkewMs;
+    this.isChecked = maxSkewMs == 0;
+  }
+
+  /**
+   * Applies an acknowledged heartbeat. {@code hasPeers} is whether another broker is registered.
+   */
+  public void onHeartbeat(BrokerHeartbeatResponseData response, boolean hasPeers) {
+    if (maxSkewMs == 0) {
+      return;
+    }
+    long nowMs = clock.monotonicMs();
+    long medianMs = PrivateField.WALL_CLOCK.longIn(response, NONE);
+    if (medianMs != NONE) {
+      noMedianSinceMs = NONE;
+      setMedianAhead(medianMs - nowMs);
+    } else if (hasPeers && noMedianSinceMs == NONE) {
+      noMedianSinceMs = nowMs;
+    } else if (!hasPeers || nowMs - noMedianSinceMs >= MAX_WAIT_MS) {
+      setMedianAhead(NONE);
+    }
+  }
+
+  private void setMedianAhead(long aheadMs) {
+    medianAheadMs = aheadMs;
+    isChecked = true;
+    long skewMs = excessiveMs();
+    if (skewMs != 0 && !isReported) {
+      LOG.warn(
+          "The wall clock is {} s {} the other nodes', more than tidemark.clock.skew.max.ms allows. This broker deletes and expires nothing by time until the clocks are synchronized",
+          Math.abs(skewMs) / 1000,
+          skewMs > 0 ? "ahead of" : "behind");
+    } else if (skewMs == 0 && isReported) {
+      LOG.info("Deletion and expiry by time have resumed");
+    }
+    isReported = skewMs != 0;
+  }
+
+  /** How far the wall clock is ahead, or behind if negative; 0 if that is unknown or allowed. */
+  public long excessiveMs() {
+    long aheadMs = medianAheadMs;
+    long skewMs = aheadMs == NONE ? 0 : clock.wallMs() - clock.monotonicMs() - aheadMs;
+    return Math.abs(skewMs) > maxSkewMs ? skewMs : 0;
+  }
+
+  /** Wraps a clock of application time, which a test may have advanced. */
+  public Clock guard(Clock application) {
+    return new Clock() {
+      /** Never far behind, or what it stamps would expire as soon as the clock is corrected. */
+      @Override
+      public long wallMs() {
+        return application.wallMs() - Math.min(0, excessiveMs());
+      }
+
+      @Override
+      public long expiryMs() {
+        long beforeMs = application.wallMs();
+        // The clock may jump, or be corrected, between the check and either reading.
+        return isChecked && excessiveMs() == 0 ? Math.min(beforeMs, application.wallMs()) : 0;
+      }
+
+      @Override
+      public long monotonicNs() {
+        return application.monotonicNs();
+      }
+    };
+  }
+}

@@ -1,0 +1,33 @@
+package dev.tidemark.node;
+
+import dev.tidemark.compare.ReplicaComparer;
+import dev.tidemark.log.LogId;
+import dev.tidemark.replica.FollowerProof;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaRepairs;
+import dev.tidemark.scrub.SourceChecks;
+import java.util.function.BooleanSupplier;
+
+/** Connects a shard's replicas to the comparer and to the checks of other brokers' logs. */
+record ShardRepairs(ReplicaComparer comparer, SourceChecks sources) implements ReplicaRepairs {
+  @Override
+  public void withdraw(LogId id, int leaderEpoch) {
+    comparer.withdraw(id, leaderEpoch);
+  }
+
+  @Override
+  public boolean isElectable(LogId id) {
+    return comparer.isElectable(id);
+  }
+
+  @Override
+  public boolean compareBeforeJoining(PartitionLeader leader, FollowerProof follower) {
+    return comparer.compareBeforeJoining(leader, follower);
+  }
+
+  @Override
+  public void checkSource(PartitionFollower follower, BooleanSupplier isWanted, Runnable onIntact) {
+    sources.start(follower, isWanted, onIntact);
+  }
+}

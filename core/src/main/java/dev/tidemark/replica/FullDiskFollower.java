@@ -1,0 +1,47 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.PartitionLog;
+import java.io.IOException;
+
+/**
+ * Frees the disk of a follower that is too full to fetch, by what its leader has deleted. Stateless
+ * and created on demand. See docs/decisions/0045-only-a-leader-deletes.md.
+ */
+record FullDiskFollower(PartitionFollower follower, FollowerTruncation truncation) {
+  /** {@code epochEnd} is where this log's last epoch ends in the leader's log. */
+  void onLeaderLogStart(long leaderStartOffset, EpochEnd epochEnd) throws IOException {
+    PartitionLog log = follower.log();
+    if (epochEnd.isUndefined() && log.latestEpoch() >= 0) {
+      return; // an unknown epoch says nothing about what the leader has
+    }
+    long commonEnd =
+        epochEnd.isUndefined() ? log.logEndOffset() : Divergence.truncationOffset(log, epochEnd);
+    long highWatermark = follower.highWatermark();
+    follower.advanceLogStart(Math.min(leaderStartOffset, commonEnd));
+    ReplicaRetention.deleteBelowStart(follower, highWatermark);
+    if (commonEnd < highWatermark
+        || log.logStartOffset() == log.logEndOffset()
+        || !isMostlyDeleted(
+            Math.max(log.logStartOffset(), Math.min(leaderStartOffset, commonEnd)), commonEnd)) {
+      return;
+    }
+    // The rest of the segment keeps it, and the leader may be unable to delete more until this
+    // replica is back in the ISR.
+    ReplicaRepairs repairs = follower.context().repairs();
+    if (repairs.isElectable(log.id())) {
+      if (log.failure() == null) { // a failed log withdraws by itself
+        repairs.withdraw(log.id(), follower.leaderEpoch());
+      }
+    } else if (commonEnd < log.logEndOffset() || !follower.hasFetchedInEpoch()) {
+      follower.afterSourceCheck(() -> truncation.listTailAndStartAt(commonEnd, leaderStartOffset));
+    }
+  }
+
+  /** Whether emptying the log frees more than must be fetched again. */
+  private boolean isMostlyDeleted(long deletedEnd, long commonEnd) throws IOException {
+    PartitionLog log = follower.log();
+    long deletedBytes = log.sizeInBytes() - log.bytesBetween(deletedEnd, log.logEndOffset());
+    return deletedBytes > log.bytesBetween(deletedEnd, Math.max(deletedEnd, commonEnd));
+  }
+}

@@ -1,0 +1,85 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.PartitionLog;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes a replica's old segments. Only a leader applies the topic's retention; other replicas
+ * delete what is below the log start offset that a leader has sent. See
+ * docs/decisions/0045-only-a-leader-deletes.md. Runs on the replica's shard.
+ */
+public final class ReplicaRetention {
+  // Differs from the class name, because logger names must stay the same across releases.
+  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.maintenance.Maintenance");
+
+  private interface Deletion {
+    /** Returns the number of deleted segments. */
+    int run() throws IOException, LogOffsetOutOfRangeException;
+  }
+
+  private ReplicaRetention() {}
+
+  /**
+   * Deletes what is due. A leader without its lease may have outdated configs, so it waits, unless
+   * its disk is full: the controller may need that space.
+   */
+  public static void apply(PartitionReplica replica, boolean hasLease) {
+    if (replica instanceof PartitionLeader leader && (hasLease || leader.log().isOutOfSpace())) {
+      run(leader, () -> applyPolicy(leader));
+    } else {
+      deleteBelowStart(replica, replica.highWatermark());
+    }
+  }
+
+  /** Deletes the segments below the log start offset that end at or below {@code endOffset}. */
+  static void deleteBelowStart(PartitionReplica replica, long endOffset) {
+    run(replica, () -> replica.log().deleteSegmentsBelowStart(endOffset));
+  }
+
+  private static int applyPolicy(PartitionLeader leader)
+      throws IOException, LogOffsetOutOfRangeException {
+    PartitionLog log = leader.log();
+    long highWatermark = leader.highWatermark();
+    long startBefore = log.logStartOffset();
+    try {
+      int deleted = log.deleteOldSegments(highWatermark);
+      // On full disks, the commit that retention waits for would in turn wait for retention.
+      if (highWatermark < log.logEndOffset()
+          && leader.mayAwaitDiskSpace()
+          && log.retentionAwaitsCommit(highWatermark)) {
+        leader.deleteRecordsBelow(highWatermark);
+        LOG.info(
+            "[Log partition={}, dir={}] Incremented log start offset to {} due to retention; the rest of the segment is not committed yet",
+            log.id(),
+            log.dir().path(),
+            highWatermark);
+      }
+      return deleted;
+    } finally {
+      if (log.logStartOffset() > startBefore) {
+        leader.announceLogStart();
+      }
+    }
+  }
+
+  private static void run(PartitionReplica replica, Deletion deletion) {
+    PartitionLog log = replica.log();
+    try {
+      int deleted = deletion.run();
+      if (deleted > 0) {
+        LOG.info(
+            "[Log partition={}, dir={}] Deleting {} segments due to retention; incremented log start offset to {}",
+            log.id(),
+            log.dir().path(),
+            deleted,
+            log.logStartOffset());
+      }
+    } catch (IOException | LogOffsetOutOfRangeException e) {
+      LOG.warn("Retention of {} failed and will be retried: {}", log.id(), e.getMessage());
+    }
+    replica.deleteRemovedFiles();
+  }
+}
