@@ -43,6 +43,7 @@ config: {}
 env: []
 
 storage:
+  # Also sets log.segment.bytes, to 1/128 of it and at most 1 GiB, unless config does.
   size: 10Gi
   # The cluster's default if empty.
   className: ""

@@ -110,6 +110,17 @@ class ChartTest(unittest.TestCase):
             },
         )
 
+    def test_segments_fit_the_volume(self) -> None:
+        for values, expected in (
+            ({}, 80 << 20),
+            ({"storage": {"size": "12.8G"}}, 10**8),
+            ({"storage": {"size": "100Mi"}}, 8 << 20),
+            ({"storage": {"size": "2Ti"}}, 1 << 30),
+            ({"config": {"log.segment.bytes": 2000000}}, 2000000),
+        ):
+            text = render(**values)["ConfigMap"]["data"]["a-tidemark-0.properties"]
+            self.assertIn(f"log.segment.bytes={expected}", text.splitlines())
+
     def test_configs_take_switches_line_ends_and_further_providers(self) -> None:
         config = {
             "tidemark.leader.lease": False,  # what YAML makes of off

@@ -30,6 +30,7 @@
   "super.users" (printf "User:%s" (join ";User:" (prepend .Values.scram.superUsers .Values.tls.subject)))) }}
 {{- end }}
 {{- $own := concat (keys $configs) (list "node.id" "broker.id" "log.dir" "process.roles" "listeners" "advertised.listeners") }}
+{{- $configs = set $configs "log.segment.bytes" (include "tidemark.segmentBytes" .) }}
 {{- range $key, $value := .Values.config }}
 {{- /* JSON, because Helm would print a large number as 1e+06. */}}
 {{- $text := ternary (toString $value) (toJson $value) (kindIs "string" $value) }}
@@ -48,6 +49,16 @@
 {{- range $key, $value := $configs }}
 {{ $key }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" | replace "\u0085" "\\u0085" | replace "\u2028" "\\u2028" | replace "\u2029" "\\u2029" }}
 {{- end }}
+{{- end }}
+
+{{/* Only whole segments are deleted, so a volume must hold many: 1/128 of it, from 8 MiB to 1 GiB. */}}
+{{- define "tidemark.segmentBytes" -}}
+{{- $unit := regexFind "[A-Za-z]+$" .Values.storage.size }}
+{{- $bytes := trimSuffix $unit .Values.storage.size | float64 }}
+{{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit | upper) | int) }}
+{{- $bytes = mulf $bytes (ternary 1024 1000 (hasSuffix "i" $unit)) }}
+{{- end }}
+{{- divf $bytes 128 | minf 1073741824 | maxf 8388608 | int64 }}
 {{- end }}
 
 {{/* The first voters. A directory id is 16 bytes in Base64, derived so that all pods agree. */}}
