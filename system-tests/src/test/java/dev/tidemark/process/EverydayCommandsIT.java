@@ -126,6 +126,8 @@ class EverydayCommandsIT {
     cluster.createTopic("configs", List.of(1, 2), Map.of());
     assertThat(run("config set --topic configs preallocate=true min.insync.replicas=5").err())
         .contains("preallocate is stored, but has no effect", "replication factor, 2");
+    assertThat(run("config set --topic configs retention.bytes=1000000").err())
+        .contains("retention.bytes=1000000 is below segment.bytes=1073741824");
     assertThat(run("config set --topic configs retention.ms=1000 min.insync.replicas=2").err())
         .isEmpty();
     assertThat(run("config set --cluster log.retention.ms=604800000 my.secret=hunter2").err())

@@ -10,8 +10,10 @@ import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.TidemarkTopicKeys;
 import dev.tidemark.share.DeadLetterRules;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -32,6 +34,35 @@ public final class ConfigWarnings {
         .forEach(key -> warnings.add(noEffect(key)));
     addMinIsr(configs, replicas, "the topic's replication factor", warnings);
     return warnings;
+  }
+
+  /** For a change to an existing topic. Says nothing if the user may not describe its configs. */
+  public static List<String> ofRetention(Admin admin, String topic, Map<String, String> changed)
+      throws InterruptedException {
+    if (!changed.containsKey(TopicConfig.RETENTION_BYTES_CONFIG)
+        && !changed.containsKey(TopicConfig.SEGMENT_BYTES_CONFIG)) {
+      return List.of();
+    }
+    try {
+      Map<String, String> configs =
+          new HashMap<>(describe(admin, ConfigResource.Type.TOPIC, topic));
+      configs.putAll(changed); // the broker that was asked may not have applied them yet
+      return ofRetention(key -> configs.getOrDefault(key, "-1"));
+    } catch (CommandException e) {
+      return List.of();
+    }
+  }
+
+  /** {@code effective} returns the value of a topic's config. */
+  public static List<String> ofRetention(UnaryOperator<String> effective) {
+    long retentionBytes =
+        Long.parseLong(effective.apply(TopicConfig.RETENTION_BYTES_CONFIG).strip());
+    long segmentBytes = Long.parseLong(effective.apply(TopicConfig.SEGMENT_BYTES_CONFIG).strip());
+    return retentionBytes <= 0 || retentionBytes >= segmentBytes
+        ? List.of()
+        : List.of(
+            "Warning: retention.bytes=%s is below segment.bytes=%s. Only whole segments are deleted, so a partition still grows to that size. Lower segment.bytes too; it applies from the next write."
+                .formatted(retentionBytes, segmentBytes));
   }
 
   public static List<String> ofBrokers(Map<String, String> configs, int brokers) {

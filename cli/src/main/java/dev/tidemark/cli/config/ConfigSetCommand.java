@@ -5,6 +5,7 @@ import dev.tidemark.cli.cluster.ConfigWarnings;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,10 @@ final class ConfigSetCommand extends AdminCommand {
   private List<String> warnings(Admin admin) throws CommandException, InterruptedException {
     String topic = target.choice.topic;
     if (topic != null) {
-      return ConfigWarnings.ofTopic(
-          configs, Topics.replicationFactor(Topics.describe(admin, topic)));
+      List<String> warnings = new ArrayList<>(ConfigWarnings.ofRetention(admin, topic, configs));
+      warnings.addAll(
+          ConfigWarnings.ofTopic(configs, Topics.replicationFactor(Topics.describe(admin, topic))));
+      return warnings;
     }
     String queue = configs.getOrDefault("errors.deadletterqueue.topic.name", "").strip();
     if (!queue.isEmpty()) {

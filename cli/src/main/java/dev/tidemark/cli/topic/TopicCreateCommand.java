@@ -99,14 +99,13 @@ final class TopicCreateCommand extends AdminCommand {
     await(created.all());
     try {
       int replicas = await(created.replicationFactor(name));
-      int minIsr =
-          Math.min(
-              replicas,
-              Integer.parseInt(await(created.config(name)).get(CommitRule.MIN_ISR).value()));
+      var effective = await(created.config(name));
+      int minIsr = Math.min(replicas, Integer.parseInt(effective.get(CommitRule.MIN_ISR).value()));
       System.out.printf(
           "Created topic %s. Partitions: %d. Replicas: %d. Min ISR: %d.%n",
           name, await(created.numPartitions(name)), replicas, minIsr);
       ConfigWarnings.ofTopic(configs, replicas).forEach(System.err::println);
+      ConfigWarnings.ofRetention(key -> effective.get(key).value()).forEach(System.err::println);
       if (replicationFactor == null) {
         warnIfWeakened(replicas, minIsr);
       }

@@ -10,12 +10,9 @@ import dev.tidemark.server.survey.ControllerReport;
 import dev.tidemark.server.survey.Survey;
 import java.util.List;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.protocol.Errors;
 
-/** Finds unavailable nodes, and failed or full disks. */
+/** Finds nodes that are unavailable or at risk. */
 final class NodeChecks {
-  private static final double DISK_WARNING_PERCENT = 85;
-  private static final double DISK_CRITICAL_PERCENT = 95;
 
   private NodeChecks() {}
 
@@ -59,7 +56,8 @@ final class NodeChecks {
       } else {
         checkFailures(report, subject, found);
         checkLease(survey, report, subject, found, risks);
-        checkDisks(report, subject, found, risks);
+        DiskChecks.run(survey, report, found, risks);
+        checkClock(report, subject, risks);
       }
     }
   }
@@ -162,41 +160,20 @@ final class NodeChecks {
     }
   }
 
-  private static void checkDisks(
-      BrokerReport report, String subject, List<Observation> found, List<Observation> risks) {
-    String command = "tidemark log-dirs --broker " + report.node().id();
-    for (var dir : report.logDirs()) {
-      double usedPercent =
-          dir.totalBytes() <= 0 ? 0 : 100 - 100.0 * dir.usableBytes() / dir.totalBytes();
-      if (dir.errorCode() != Errors.NONE.code()) {
-        found.add(
-            Observation.of(
-                    Severity.CRITICAL,
-                    "log-dir-offline",
-                    subject,
-                    dir.logDir() + " is offline.",
-                    "Replace the disk and restart the broker.",
-                    command)
-                .proving(new Fault.Broker(report.node().id())));
-      } else if (usedPercent >= DISK_WARNING_PERCENT) {
-        Observation full =
-            Observation.of(
-                usedPercent >= DISK_CRITICAL_PERCENT ? Severity.CRITICAL : Severity.WARNING,
-                "disk-full",
-                subject,
-                "%s is %d %% full; %s are free."
-                    .formatted(
-                        dir.logDir(),
-                        (int) usedPercent,
-                        Phrases.megabytes((double) dir.usableBytes())),
-                "Add space, or lower retention.bytes of the largest topics.",
-                command);
-        if (usedPercent >= DISK_CRITICAL_PERCENT) {
-          found.add(full.proving(new Fault.Broker(report.node().id())));
-        } else {
-          risks.add(full);
-        }
-      }
+  private static void checkClock(BrokerReport report, String subject, List<Observation> risks) {
+    long skewMs = report.snapshot() == null ? 0 : report.snapshot().clockSkewMs();
+    if (skewMs != 0) {
+      risks.add(
+          Observation.of(
+              Severity.WARNING,
+              "clock-skew",
+              subject,
+              "Its clock is %s %s the other nodes', so it deletes and expires nothing by time. The partitions that it leads keep growing."
+                  .formatted(
+                      Phrases.duration(Math.abs(skewMs) / 1000),
+                      skewMs > 0 ? "ahead of" : "behind"),
+              "Synchronize the clocks of all nodes, for example with NTP. No restart is needed.",
+              "tidemark doctor"));
     }
   }
 }

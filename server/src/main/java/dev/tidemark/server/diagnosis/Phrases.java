@@ -2,6 +2,7 @@ package dev.tidemark.server.diagnosis;
 
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -33,5 +34,17 @@ public final class Phrases {
   /** Formats one or more items, such as {@code orders-0 and 3 more}. */
   public static String firstAndCount(List<?> items) {
     return items.get(0) + (items.size() > 1 ? " and " + (items.size() - 1) + " more" : "");
+  }
+
+  /** Formats a time in its largest unit that occurs at least twice, such as {@code 90 min}. */
+  static String duration(long seconds) {
+    Duration time = Duration.ofSeconds(seconds);
+    if (time.toDays() >= 2) {
+      return Math.round(time.toHours() / 24.0) + " days";
+    }
+    if (time.toHours() >= 2) {
+      return Math.round(time.toMinutes() / 60.0) + " h";
+    }
+    return time.toMinutes() >= 2 ? Math.round(seconds / 60.0) + " min" : seconds + " s";
   }
 }

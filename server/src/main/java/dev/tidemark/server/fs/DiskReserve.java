@@ -4,6 +4,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.JournalReplay;
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.monitor.DiskTrend;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -42,10 +43,17 @@ public final class DiskReserve {
 
   private final Path directory;
   private final Path file;
+  private final DiskGrowth growth;
 
   public DiskReserve(Path directory) {
     this.directory = directory;
     this.file = directory.resolve(FILE);
+    this.growth = new DiskGrowth(directory.toString());
+  }
+
+  /** How fast the volume has filled during the checks, not counting the reserve. */
+  public DiskTrend trend() {
+    return growth.trend();
   }
 
   /**
@@ -66,7 +74,7 @@ public final class DiskReserve {
         .background()
         .run(
             "reserve " + directory,
-            this::grow,
+            () -> grow(shard.clock().monotonicMs()),
             Reply.whenDone(
                 failure -> {
                   if (failure != null) {
@@ -76,9 +84,10 @@ public final class DiskReserve {
                 }));
   }
 
-  private Path grow() throws IOException {
+  private Path grow(long nowMs) throws IOException {
     File volume = directory.toFile();
     long freeBytes = volume.getUsableSpace();
+    growth.record(nowMs, freeBytes + file.toFile().length());
     if (freeBytes < LOW_BYTES && Files.exists(directory.resolve(LogDirIdentity.FILE))) {
       long missingBytes =
           Math.min(MAX_BYTES, volume.getTotalSpace() / VOLUME_FRACTION) - file.toFile().length();

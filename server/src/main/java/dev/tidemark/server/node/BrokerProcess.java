@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -97,6 +98,7 @@ public final class BrokerProcess {
   private final NodeMonitoring monitoring;
   private final NodeSasl sasl;
   private final NodeLinks links;
+  private final List<DiskReserve> reserves = new CopyOnWriteArrayList<>();
   private @Nullable NodeHttp http;
   private volatile @Nullable Broker broker;
   private boolean controlledShutdownStarted;
@@ -242,6 +244,7 @@ public final class BrokerProcess {
       for (Directory logDir : logDirs) {
         DiskReserve reserve = new DiskReserve(Path.of(logDir.path()));
         files.addReserve(reserve);
+        reserves.add(reserve);
         control.execute(() -> reserve.maintain(control));
       }
     }
@@ -280,6 +283,9 @@ public final class BrokerProcess {
       startOutcome.await("startup", START_TIMEOUT_MS);
     } catch (IOException e) {
       throw sockets.explain(e);
+    }
+    if (isBroker) {
+      started.replication().reportDisks(() -> reserves.stream().map(DiskReserve::trend).toList());
     }
     sockets.acceptClients(started.shardCount());
     monitoring.use(

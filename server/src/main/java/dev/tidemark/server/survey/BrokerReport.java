@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One broker's configs, log directories and replication snapshot.
  *
+ * @param logDirs with their partitions only if one of them is {@linkplain DiskUsage#isLow low} on
+ *     space
  * @param snapshot null if the broker runs Apache Kafka or Tidemark 0.1.0
  */
 public record BrokerReport(
@@ -43,17 +45,22 @@ public record BrokerReport(
         calls
             .configs(node, ConfigResource.Type.BROKER, List.of(node.idString()), KEYS)
             .getOrDefault(node.idString(), Map.of());
-    var dirs =
-        (DescribeLogDirsResponseData)
-            calls.call(node, new DescribeLogDirsRequestData(), ClusterCalls.TIMEOUT_MS);
-    ClusterCalls.check("DescribeLogDirs", dirs.errorCode(), null);
-    return new BrokerReport(
-        node,
-        configs,
-        dirs.results(),
+    List<DescribeLogDirsResult> dirs = logDirs(calls, node, new DescribeLogDirsRequestData());
+    ReplicationSnapshot snapshot =
         calls.isTidemark()
             ? SnapshotCall.fetch(calls.caller(), node, query, SNAPSHOT_TIMEOUT_MS).orElse(null)
-            : null);
+            : null;
+    if (dirs.stream().anyMatch(dir -> DiskUsage.of(dir, snapshot).isLow())) {
+      dirs = logDirs(calls, node, new DescribeLogDirsRequestData().setTopics(null));
+    }
+    return new BrokerReport(node, configs, dirs, snapshot);
+  }
+
+  private static List<DescribeLogDirsResult> logDirs(
+      ClusterCalls calls, Node node, DescribeLogDirsRequestData request) throws IOException {
+    var response = (DescribeLogDirsResponseData) calls.call(node, request, ClusterCalls.TIMEOUT_MS);
+    ClusterCalls.check("DescribeLogDirs", response.errorCode(), null);
+    return response.results();
   }
 
   /**

@@ -90,6 +90,7 @@ public record Survey(
             "leader.replication.throttled.replicas",
             "follower.replication.throttled.replicas",
             "cleanup.policy",
+            "segment.bytes",
             "delete.retention.ms"));
     var configs =
         calls.configs(

@@ -1,0 +1,126 @@
+package dev.tidemark.server.diagnosis;
+
+import dev.tidemark.server.contract.Finding.Severity;
+import dev.tidemark.server.survey.BrokerReport;
+import dev.tidemark.server.survey.DiskUsage;
+import dev.tidemark.server.survey.Survey;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Finds failed and filling disks, and what would free space on them. */
+final class DiskChecks {
+  private static final double CRITICAL_PERCENT = 95;
+
+  /** A topic with less of the volume is not worth its records. */
+  private static final double MIN_TOPIC_SHARE = 0.01;
+
+  private DiskChecks() {}
+
+  static void run(
+      Survey survey, BrokerReport report, List<Observation> found, List<Observation> risks) {
+    int id = report.node().id();
+    for (DescribeLogDirsResult dir : report.logDirs()) {
+      DiskUsage usage = DiskUsage.of(dir, report.snapshot());
+      if (dir.errorCode() != Errors.NONE.code()) {
+        found.add(
+            finding(
+                    Severity.CRITICAL,
+                    "log-dir-offline",
+                    id,
+                    dir.logDir() + " is offline.",
+                    "Replace the disk and restart the broker.")
+                .proving(new Fault.Broker(id)));
+      } else if (usage.usedPercent() >= CRITICAL_PERCENT) {
+        found.add(full(Severity.CRITICAL, survey, id, usage).proving(new Fault.Broker(id)));
+      } else if (usage.isLow()) {
+        risks.add(full(Severity.WARNING, survey, id, usage));
+      }
+    }
+  }
+
+  private static Observation finding(
+      Severity severity, String check, int id, String problem, String remedy) {
+    return Observation.of(
+        severity, check, "broker " + id, problem, remedy, "tidemark log-dirs --broker " + id);
+  }
+
+  private static Observation full(Severity severity, Survey survey, int id, DiskUsage usage) {
+    DescribeLogDirsResult dir = usage.dir();
+    String state = describe(usage);
+    long topicBytes = dir.topics().stream().mapToLong(DiskChecks::bytes).sum();
+    DescribeLogDirsTopic largest =
+        dir.topics().stream()
+            .filter(
+                one ->
+                    !Topic.isInternal(one.name()) && survey.topicConfigs().containsKey(one.name()))
+            .max(Comparator.comparingLong(DiskChecks::bytes))
+            .orElse(null);
+    boolean isMostlyTopics = 2 * topicBytes >= dir.totalBytes() - dir.usableBytes();
+    String remedy =
+        isMostlyTopics
+            ? "Add space."
+            : "Add space, or remove other files from the volume: replicas take only %s."
+                .formatted(Phrases.megabytes((double) topicBytes));
+    if (largest == null
+        || bytes(largest) == 0
+        || (!isMostlyTopics && bytes(largest) < MIN_TOPIC_SHARE * dir.totalBytes())) {
+      return finding(severity, "disk-full", id, state, remedy);
+    }
+    String size = Phrases.megabytes((double) bytes(largest));
+    return finding(
+            severity,
+            "disk-full",
+            id,
+            "%s The largest topic, %s, takes %s.".formatted(state, largest.name(), size),
+            remedy
+                + " "
+                + howToShrink(
+                    largest, survey.topicConfigs().getOrDefault(largest.name(), Map.of())))
+        .naming(largest.name(), "%s The largest topic takes %s.".formatted(state, size));
+  }
+
+  private static String describe(DiskUsage usage) {
+    String space =
+        "%s is %d %% full; %s are free."
+            .formatted(
+                usage.dir().logDir(),
+                (int) usage.usedPercent(),
+                Phrases.megabytes((double) usage.dir().usableBytes()));
+    long secondsLeft = usage.secondsLeft();
+    return secondsLeft == 0 || secondsLeft == Long.MAX_VALUE
+        ? space
+        : "%s At the present rate of %s/s, it is full in %s."
+            .formatted(
+                space,
+                Phrases.megabytes((double) usage.trend().bytesPerSecond()),
+                Phrases.duration(secondsLeft));
+  }
+
+  private static String howToShrink(DescribeLogDirsTopic topic, Map<String, String> configs) {
+    if (!configs.getOrDefault("cleanup.policy", "").contains("delete")) {
+      return "Or move or delete that topic: its cleanup.policy rules out retention.";
+    }
+    // Retention by size keeps the active segment, and the one before it while that is still small.
+    long keptBytes = 2 * Long.parseLong(configs.getOrDefault("segment.bytes", "0"));
+    long olderBytes =
+        topic.partitions().stream()
+            .mapToLong(one -> Math.max(0, one.partitionSize() - keptBytes))
+            .sum();
+    String advice =
+        olderBytes > 0
+            ? "Or lower its retention.bytes (per partition) or retention.ms, which can free %s or more."
+                .formatted(Phrases.megabytes((double) olderBytes))
+            : "Or give up its records: only whole segments are deleted, and its partitions may have just one. Stop its producers, set retention.ms=1000 until the space is free, and lower segment.bytes for the future.";
+    return advice + " By default, retention takes up to six minutes to free space.";
+  }
+
+  private static long bytes(DescribeLogDirsTopic topic) {
+    return topic.partitions().stream().mapToLong(DescribeLogDirsPartition::partitionSize).sum();
+  }
+}
