@@ -114,6 +114,7 @@
     <!-- Phases of the test executions that have a JVM of their own; none leaves one out. -->
     <tidemark.slow.phase>none</tidemark.slow.phase>
     <tidemark.races.phase>none</tidemark.races.phase>
+    <tidemark.power.cuts>3</tidemark.power.cuts>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
     <tidemark.test.classArchive>false</tidemark.test.classArchive>
@@ -531,6 +532,7 @@
         <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
         <tidemark.real.forks>1</tidemark.real.forks>
+        <tidemark.power.cuts>50</tidemark.power.cuts>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>

@@ -142,6 +142,7 @@
             <junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>1</junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>
             <tidemark.test.version>${project.version}</tidemark.test.version>
             <tidemark.test.classArchive>${tidemark.test.classArchive}</tidemark.test.classArchive>
+            <tidemark.power.cuts>${tidemark.power.cuts}</tidemark.power.cuts>
             <tidemark.faults.runs>${tidemark.faults.runs}</tidemark.faults.runs>
             <tidemark.faults.seconds>${tidemark.faults.seconds}</tidemark.faults.seconds>
             <tidemark.test.olderClient>${project.build.directory}/older-client/kafka-clients-${kafka3.version}.jar</tidemark.test.olderClient>

@@ -68,11 +68,32 @@ public final class ClientLoop {
     int before = steps.get();
     Await.until(goal, () -> failure != null || (steps.get() > before && isReached.call()));
     stopped = true;
-    thread.join(STOP_TIMEOUT.toMillis());
-    assertThat(thread.isAlive()).as("%s runs after %s", thread.getName(), STOP_TIMEOUT).isFalse();
+    join();
     if (failure != null) {
       throw new AssertionError(thread.getName() + " failed", failure);
     }
+  }
+
+  public String name() {
+    return thread.getName();
+  }
+
+  /** The number of successful steps. Throws the error that ended the loop early, if any. */
+  public int steps() {
+    if (failure != null) {
+      throw new AssertionError(name() + " failed", failure);
+    }
+    return steps.get();
+  }
+
+  /** Waits for the thread of a loop that was stopped or abandoned. */
+  public void join() {
+    try {
+      thread.join(STOP_TIMEOUT.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    assertThat(thread.isAlive()).as("%s runs after %s", name(), STOP_TIMEOUT).isFalse();
   }
 
   public void abandon() {

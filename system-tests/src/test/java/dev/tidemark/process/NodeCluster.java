@@ -16,11 +16,15 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of combined broker and controller nodes, each in its own process. */
@@ -123,11 +127,27 @@ public final class NodeCluster implements AutoCloseable {
       Installation installation,
       @Nullable TestSecurity security)
       throws Exception {
+    return format(newNodes(count, network, more), network, installation, security);
+  }
+
+  private static List<NodeUnderTest> newNodes(int count, NodeNetwork network, String more)
+      throws Exception {
     List<NodeUnderTest> nodes = new ArrayList<>();
-    List<String> controllers = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
       nodes.add(
           new NodeUnderTest(id, Installation.get().newDirectory("node-" + id), network, more));
+    }
+    return nodes;
+  }
+
+  private static List<NodeUnderTest> format(
+      List<NodeUnderTest> nodes,
+      NodeNetwork network,
+      Installation installation,
+      @Nullable TestSecurity security)
+      throws Exception {
+    List<String> controllers = new ArrayList<>();
+    for (int id = 1; id <= nodes.size(); id++) {
       controllers.add("%d@%s:%s".formatted(id, network.controller(id), Uuid.randomUuid()));
     }
     String clusterId = Uuid.randomUuid().toString();
@@ -159,6 +179,18 @@ public final class NodeCluster implements AutoCloseable {
     return nodes;
   }
 
+  /** Starts nodes whose log directories are each a {@link LoopVolume}. */
+  static NodeCluster startOnVolumes(int count, LoopVolume.FileSystem type, String more)
+      throws Exception {
+    NodeNetwork network = new DirectNetwork(count);
+    List<NodeUnderTest> nodes = newNodes(count, network, more);
+    for (NodeUnderTest node : nodes) {
+      node.mount(type);
+      node.addJvmOptions(compilerOptions());
+    }
+    return startFormatted(format(nodes, network, Installation.get(), null), network, null);
+  }
+
   /** Starts nodes that find each other by controller.quorum.voters alone. */
   static NodeCluster startWithStaticVoters(int count) throws Exception {
     NodeNetwork network = new DirectNetwork(count);
@@ -183,16 +215,42 @@ public final class NodeCluster implements AutoCloseable {
       throws Exception {
     NodeCluster cluster = new NodeCluster(nodes, network, security);
     try {
-      for (NodeUnderTest node : nodes) {
-        node.start();
-      }
-      for (NodeUnderTest node : nodes) {
-        node.awaitReady();
-      }
+      cluster.startNodes(nodes);
       return cluster;
     } catch (Throwable e) {
       cluster.close();
       throw e;
+    }
+  }
+
+  /** Starts the nodes together, and waits until all are ready. */
+  void startNodes(List<NodeUnderTest> stopped) throws Exception {
+    for (NodeUnderTest node : stopped) {
+      node.start();
+    }
+    for (NodeUnderTest node : stopped) {
+      node.awaitReady();
+    }
+  }
+
+  /** Kills all nodes. They are suspended first, so that none sees another die. */
+  void killTogether() throws Exception {
+    ProcessBuilder suspend = new ProcessBuilder("kill", "-STOP");
+    nodes.forEach(node -> suspend.command().add("" + node.pid()));
+    Ran.of(suspend, "").requireSuccess();
+    for (NodeUnderTest node : nodes) {
+      node.kill();
+    }
+  }
+
+  /** Cuts the power of all volumes and, if {@code reboots}, of the machines too. */
+  void cutPower(boolean reboots) throws Exception {
+    killTogether();
+    for (NodeUnderTest node : nodes) {
+      node.volume().losePageCache();
+      if (reboots) {
+        node.volume().changeBootId();
+      }
     }
   }
 
@@ -271,6 +329,29 @@ public final class NodeCluster implements AutoCloseable {
         () -> describe(topic).partitions().stream().allMatch(NodeCluster::isComplete));
   }
 
+  /** Waits until every replica is in sync, including those of internal topics. */
+  void awaitAllInSync() throws Exception {
+    await(
+        "full ISRs",
+        () -> {
+          var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+          return admin.describeTopics(names).allTopicNames().get().values().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .allMatch(NodeCluster::isComplete);
+        });
+  }
+
+  /** Writes one record with {@code acks=all}. */
+  void produce(String topic, String value) throws Exception {
+    try (var producer =
+        new KafkaProducer<>(
+            new HashMap<String, Object>(connection(TestSecurity.ADMIN)),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.send(new ProducerRecord<>(topic, value)).get();
+    }
+  }
+
   /** Waits until that node leads partition 0 of the topic. */
   void awaitLeader(String topic, int id) throws Exception {
     await(
@@ -320,6 +401,7 @@ public final class NodeCluster implements AutoCloseable {
     admin.close(Duration.ZERO);
     for (NodeUnderTest node : nodes) {
       try {
+        node.releaseVolume(); // first, since a process that waits for a frozen one cannot die
         node.kill();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

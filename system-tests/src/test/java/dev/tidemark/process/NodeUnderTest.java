@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ public final class NodeUnderTest {
   private volatile int logBefore;
   private volatile boolean frozen;
   private @Nullable Process process;
+  private @Nullable LoopVolume volume;
 
   /**
    * Creates a node.
@@ -107,6 +109,31 @@ public final class NodeUnderTest {
     return folder.resolve("data");
   }
 
+  /** Puts the {@link #dataDir} on a volume of its own. Call before the node is formatted. */
+  void mount(LoopVolume.FileSystem type) throws Exception {
+    volume = new LoopVolume(type, dataDir());
+  }
+
+  /** The {@link #dataDir}, as this JVM can reach it even if it is on a volume. */
+  Path files() {
+    return volume == null ? dataDir() : volume.root();
+  }
+
+  LoopVolume volume() {
+    return Objects.requireNonNull(volume, "the node has no volume");
+  }
+
+  void releaseVolume() {
+    if (volume != null) {
+      volume.close();
+      volume = null;
+    }
+  }
+
+  private ProcessBuilder onVolume(ProcessBuilder command) {
+    return volume == null ? command : volume.enter(command);
+  }
+
   /** The directories in its {@code log.dirs}. */
   public List<Path> logDirectories() throws IOException {
     Properties properties = new Properties();
@@ -122,7 +149,7 @@ public final class NodeUnderTest {
     ProcessBuilder command =
         installation.command(Map.of(), "format", "--config", config.toString());
     command.command().addAll(options);
-    Ran.of(command, "").requireSuccess();
+    Ran.of(onVolume(command), "").requireSuccess();
   }
 
   /** Runs {@code tidemark format}, which may fail. */
@@ -166,7 +193,7 @@ public final class NodeUnderTest {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     command.environment().merge("TIDEMARK_JVM_OPTS", jvmOptions, String::concat);
     change.accept(command);
-    process = command.start();
+    process = onVolume(command).start();
   }
 
   /** Waits for the ready line. */
@@ -194,7 +221,7 @@ public final class NodeUnderTest {
   }
 
   boolean isResponsive() {
-    return isRunning() && !frozen;
+    return isRunning() && !frozen && (volume == null || !volume.isFrozen());
   }
 
   private Process running() {

@@ -3,6 +3,7 @@ package dev.tidemark.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.fault.ClientLoop;
 import dev.tidemark.testing.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes carry a text file through librdkafka, a kill -9 of the leader and a deleted
- * segment file. Then each of them leads in turn, and serves the file byte for byte.
+ * Three processes carry a text file through librdkafka and faults: a kill -9 of the leader and a
+ * deleted segment file, or a power cut of all three. Then each of them leads in turn, and serves
+ * the file byte for byte.
  */
 @Tag("slow")
 class TextFileIT {
@@ -38,14 +40,13 @@ class TextFileIT {
   @Test
   void everyReplicaServesTheFileAfterAKillAndADeletedSegment() throws Exception {
     Needed.program("kcat");
-    String license = Files.readString(Path.of("../LICENSE"));
-    String half = license.repeat(2 * SEGMENT_BYTES / license.length()) + DELIMITER;
+    String half = half();
     try (NodeCluster cluster = NodeCluster.start(3)) {
       cluster.createTopic(
           TOPIC,
           List.of(1, 2, 3),
           Map.of("segment.bytes", "" + SEGMENT_BYTES, "min.insync.replicas", "2"));
-      produceAcrossAKill(cluster, half);
+      produceAcross(cluster, half, () -> cluster.node(1).kill());
       restart(cluster, 1);
 
       NodeUnderTest damaged = cluster.node(3);
@@ -55,22 +56,61 @@ class TextFileIT {
       Files.delete(segments.get(1));
       restart(cluster, 3);
 
-      Path expected = Files.writeString(directory.resolve("expected"), half + half);
-      for (List<Integer> replicas : List.of(List.of(3, 1, 2), List.of(1, 2, 3), List.of(2, 3, 1))) {
-        elect(cluster, replicas);
-        assertThat(Files.mismatch(consume(cluster), expected))
-            .as("the first wrong byte from broker %d", replicas.get(0))
-            .isEqualTo(-1);
-      }
+      assertEveryReplicaServes(cluster, half + half);
     }
   }
 
-  /** One producer writes the text twice, and the leader is killed during the first copy. */
-  private void produceAcrossAKill(NodeCluster cluster, String text) throws Exception {
+  @Test
+  void everyReplicaServesTheFileAfterAPowerCutOfAllNodes() throws Exception {
+    Needed.program("kcat");
+    String half = half();
+    try (NodeCluster cluster = NodeCluster.startOnVolumes(3, LoopVolume.FileSystem.EXT4, "")) {
+      cluster.createTopic(
+          TOPIC,
+          List.of(1, 2, 3),
+          Map.of("segment.bytes", "" + SEGMENT_BYTES, "flush.messages", "1"));
+      produceAcross(
+          cluster,
+          half,
+          () -> {
+            cluster.cutPower(true);
+            cluster.startNodes(cluster.nodes());
+          });
+      assertEveryReplicaServes(cluster, half + half);
+    }
+  }
+
+  private static String half() throws Exception {
+    String license = Files.readString(Path.of("../LICENSE"));
+    return license.repeat(2 * SEGMENT_BYTES / license.length()) + DELIMITER;
+  }
+
+  private void assertEveryReplicaServes(NodeCluster cluster, String text) throws Exception {
+    Path expected = Files.writeString(directory.resolve("expected"), text);
+    for (List<Integer> replicas : List.of(List.of(3, 1, 2), List.of(1, 2, 3), List.of(2, 3, 1))) {
+      elect(cluster, replicas);
+      assertThat(Files.mismatch(consume(cluster), expected))
+          .as("the first wrong byte from broker %d", replicas.get(0))
+          .isEqualTo(-1);
+    }
+  }
+
+  /** One producer writes the text twice, and the fault strikes during the first copy. */
+  private void produceAcross(NodeCluster cluster, String text, ClientLoop.Step fault)
+      throws Exception {
     Path errors = directory.resolve("errors");
     // -E: it would otherwise exit when it has lost the only broker that it is connected to.
     Process producer =
-        kcat(cluster, "-P", "-E", "-X", "enable.idempotence=true", "-X", "batch.size=65536")
+        kcat(
+                cluster,
+                "-P",
+                "-E",
+                "-X",
+                "enable.idempotence=true",
+                "-X",
+                "batch.size=65536",
+                "-X",
+                "reconnect.backoff.max.ms=500")
             .redirectErrorStream(true)
             .redirectOutput(errors.toFile())
             .start();
@@ -79,7 +119,7 @@ class TextFileIT {
         in.write(text);
         in.flush();
         cluster.await("a second segment", () -> segments(cluster.node(1)).size() > 1);
-        cluster.node(1).kill();
+        fault.run();
         in.write(text);
       }
       assertThat(producer.waitFor(90, TimeUnit.SECONDS)).as("kcat has ended").isTrue();
@@ -104,7 +144,7 @@ class TextFileIT {
   }
 
   private static List<Path> segments(NodeUnderTest node) throws Exception {
-    try (Stream<Path> files = Files.list(node.dataDir().resolve(PARTITION.toString()))) {
+    try (Stream<Path> files = Files.list(node.files().resolve(PARTITION.toString()))) {
       return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
     }
   }
