@@ -428,6 +428,11 @@ public final class PartitionLog implements AutoCloseable {
     return state.segments.sizeInBytes();
   }
 
+  /** The size without the active segment. */
+  public long closedBytes() {
+    return sizeInBytes() - state.segments.active().size();
+  }
+
   public int segmentCount() {
     return state.segments.count();
   }

@@ -43,6 +43,7 @@ public final class Maintenance {
   private final Visits steps;
   private Timers.@Nullable Timer nextCheckpoint; // null while one is being written
   private long visits;
+  private boolean isDiskFull; // known only without the lease
   private boolean stopped;
 
   public Maintenance(
@@ -102,6 +103,10 @@ public final class Maintenance {
     if (stopped) {
       return;
     }
+    isDiskFull = false;
+    if (!partitions.mayServe()) {
+      partitions.visitReplicas(replica -> isDiskFull |= replica.log().isOutOfSpace());
+    }
     forEachActive(
         this::applyRetention,
         () -> shard.timers().schedule(retentionIntervalMs, this::applyRetention));
@@ -135,7 +140,8 @@ public final class Maintenance {
     if (stopped || partition.isStopped()) {
       return;
     }
-    ReplicaRetention.apply(partition, partitions.mayServe());
+    // A leader without its lease may have outdated configs, but the controller may need the space.
+    ReplicaRetention.apply(partition, partitions.mayServe() || isDiskFull);
     if (partition.log().isRolling()) {
       partition.log().afterRoll(() -> applyRetention(partition));
     }

@@ -7,6 +7,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.TimestampSearch;
 import dev.tidemark.log.TimestampedOffset;
 import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ReadPointField;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -57,6 +58,9 @@ final class OffsetLookups {
         isFromReplica
             ? partition.epochEndForFollower(requested.leaderEpoch())
             : partition.log().endOffsetForEpoch(requested.leaderEpoch());
+    if (isFromReplica && partition.needsOnlyIsr()) {
+      PrivateField.FOLLOWER_MAY_RESTART.putFlag(response);
+    }
     return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
   }
 

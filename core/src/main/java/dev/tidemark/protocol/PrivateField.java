@@ -225,6 +225,18 @@ public enum PrivateField {
       "DescribeLogDirsRequest DescribeLogDirsResponse",
       "see `CompareField`",
       "A leader's calls that compare a follower's log with its own, and their results."),
+  CLOSED_BYTES(
+      10_130,
+      Release.FOURTH,
+      "DescribeLogDirsRequest DescribeLogDirsResponse.results.topics.partitions",
+      "request: empty; response: int64",
+      "The size of a replica without its active segment."),
+  FOLLOWER_MAY_RESTART(
+      10_130,
+      Release.FOURTH,
+      "OffsetForLeaderEpochResponse.topics.partitions",
+      "empty",
+      "To a follower outside the ISR: no committed record depends on its copy, so it may empty its log on a full disk."),
   ELECTION_TARGET(
       10_080,
       Release.SECOND,

@@ -9,8 +9,10 @@ import java.io.IOException;
  * and created on demand. See docs/decisions/0045-only-a-leader-deletes.md.
  */
 record FullDiskFollower(PartitionFollower follower, FollowerTruncation truncation) {
-  /** {@code epochEnd} is where this log's last epoch ends in the leader's log. */
-  void onLeaderLogStart(long leaderStartOffset, EpochEnd epochEnd) throws IOException {
+
+  void onLeaderLogStart(PolledLeader leader) throws IOException {
+    long leaderStartOffset = leader.logStartOffset();
+    EpochEnd epochEnd = leader.epochEnd();
     PartitionLog log = follower.log();
     if (epochEnd.isUndefined() && log.latestEpoch() >= 0) {
       return; // an unknown epoch says nothing about what the leader has
@@ -21,6 +23,7 @@ record FullDiskFollower(PartitionFollower follower, FollowerTruncation truncatio
     follower.advanceLogStart(Math.min(leaderStartOffset, commonEnd));
     ReplicaRetention.deleteBelowStart(follower, highWatermark);
     if (commonEnd < highWatermark
+        || (leaderStartOffset < commonEnd && !leader.mayRestart())
         || log.logStartOffset() == log.logEndOffset()
         || !isMostlyDeleted(
             Math.max(log.logStartOffset(), Math.min(leaderStartOffset, commonEnd)), commonEnd)) {

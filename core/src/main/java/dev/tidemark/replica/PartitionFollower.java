@@ -46,6 +46,9 @@ public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
   private static final long UNKNOWN = -1;
 
+  /** A smaller log is not worth a roll at each DeleteRecords. */
+  private static final int MIN_ROLL_BYTES = 1 << 20;
+
   private enum State {
     AWAITING_METADATA(FollowerStep.AWAIT_METADATA),
     FETCHING(FollowerStep.FETCH),
@@ -393,6 +396,7 @@ public final class PartitionFollower extends PartitionReplica {
       return step();
     }
     isPrefixOfLeader = true;
+    deleteAllIfBelow(leaderStart);
 
     try {
       if (hasRecords && !append(requireNonNull(records))) {
@@ -484,7 +488,7 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  /** Frees the space as soon as the leader has. A roll is left to the next retention check. */
+  /** Frees the space as soon as the leader has, not only at the next retention check. */
   private void onLogStartDurable() {
     stepListener.run();
     if (state == State.FETCHING && !isWriting()) {
@@ -493,18 +497,22 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   /**
-   * Handles the result of {@link FollowerStep#POLL_LOG_START}.
-   *
-   * @param epochEnd where the leader's log ends the epoch of {@code requested}; null if the request
-   *     failed
+   * Rolls if the leader has deleted the whole log, before new records make its last segment stay.
    */
-  public void onLeaderLogStart(
-      FetchPosition requested, long startOffset, @Nullable EpochEnd epochEnd) {
+  private void deleteAllIfBelow(long leaderStartOffset) throws IOException {
+    if (leaderStartOffset == log().logEndOffset() && log().sizeInBytes() >= MIN_ROLL_BYTES) {
+      onLeaderHighWatermark(leaderStartOffset);
+      advanceLogStart(leaderStartOffset);
+      ReplicaRetention.deleteBelowStart(this, highWatermark());
+    }
+  }
+
+  /** Handles the result of {@link FollowerStep#POLL_LOG_START}, which is null after an error. */
+  public void onLeaderLogStart(FetchPosition requested, @Nullable PolledLeader leader) {
     boolean isAwaited = isCurrent(requested) && step() == FollowerStep.POLL_LOG_START;
     lacksSpaceToTruncate = false;
-    if (isAwaited && epochEnd != null) {
-      runLogged(
-          () -> new FullDiskFollower(this, truncation).onLeaderLogStart(startOffset, epochEnd));
+    if (isAwaited && leader != null) {
+      runLogged(() -> new FullDiskFollower(this, truncation).onLeaderLogStart(leader));
     }
   }
 

@@ -236,6 +236,12 @@ public final class PartitionLeader extends PartitionReplica {
     return isrState.isUnderMinIsr(minInSyncReplicas);
   }
 
+  /** Whether the ISR alone holds enough copies of the committed records, or all are deleted. */
+  public boolean needsOnlyIsr() {
+    return log().logStartOffset() >= highWatermark()
+        || (!isUnderMinIsr() && isrState.committed().size() > 1 + commitSlack());
+  }
+
   /** Whether the committed ISR is exactly at min ISR. */
   public boolean isAtMinIsr() {
     return isrState.isAtMinIsr(minInSyncReplicas);

@@ -23,11 +23,10 @@ public final class ReplicaRetention {
   private ReplicaRetention() {}
 
   /**
-   * Deletes what is due. A leader without its lease may have outdated configs, so it waits, unless
-   * its disk is full: the controller may need that space.
+   * Deletes what is due. Without {@code mayExpire}, a leader deletes only what a follower would.
    */
-  public static void apply(PartitionReplica replica, boolean hasLease) {
-    if (replica instanceof PartitionLeader leader && (hasLease || leader.log().isOutOfSpace())) {
+  public static void apply(PartitionReplica replica, boolean mayExpire) {
+    if (replica instanceof PartitionLeader leader && mayExpire) {
       run(leader, () -> applyPolicy(leader));
     } else {
       deleteBelowStart(replica, replica.highWatermark());
@@ -36,7 +35,15 @@ public final class ReplicaRetention {
 
   /** Deletes the segments below the log start offset that end at or below {@code endOffset}. */
   static void deleteBelowStart(PartitionReplica replica, long endOffset) {
-    run(replica, () -> replica.log().deleteSegmentsBelowStart(endOffset));
+    if (replica.isStopped()) {
+      return;
+    }
+    run(
+        replica,
+        () -> replica.log().deleteSegmentsBelowStart(Math.min(endOffset, replica.highWatermark())));
+    if (replica.log().isRolling()) {
+      replica.log().afterRoll(() -> deleteBelowStart(replica, endOffset));
+    }
   }
 
   private static int applyPolicy(PartitionLeader leader)

@@ -7,7 +7,9 @@ import dev.tidemark.freshness.LeaderChannel;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ShardRouteField;
+import dev.tidemark.replica.PolledLeader;
 import dev.tidemark.replica.fetch.LeaderConnection;
 import dev.tidemark.replica.fetch.ListOffsetsQuery;
 import java.util.List;
@@ -118,22 +120,27 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   }
 
   @Override
-  public void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply) {
+  public void fetchLogStart(
+      ListOffsetsQuery query, int epoch, Consumer<@Nullable PolledLeader> reply) {
     listOffset(
         query,
         ListOffsetsRequest.EARLIEST_TIMESTAMP,
         (error, start) -> {
           PeerConnection peer = connection;
           if (error == Errors.NONE && peer != null) {
-            fetchEpochEnd(peer, query, epoch, end -> reply.onReply(start, end));
+            fetchEpochEnd(peer, query, epoch, start, reply);
           } else {
-            reply.onReply(-1, null);
+            reply.accept(null);
           }
         });
   }
 
   private void fetchEpochEnd(
-      PeerConnection peer, ListOffsetsQuery query, int epoch, Consumer<@Nullable EpochEnd> done) {
+      PeerConnection peer,
+      ListOffsetsQuery query,
+      int epoch,
+      long startOffset,
+      Consumer<@Nullable PolledLeader> done) {
     var partition =
         new OffsetForLeaderPartition()
             .setPartition(query.id().partition())
@@ -159,7 +166,12 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
                 topics.stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .filter(one -> one.errorCode() == Errors.NONE.code())
-                    .map(one -> new EpochEnd(one.leaderEpoch(), one.endOffset()))
+                    .map(
+                        one ->
+                            new PolledLeader(
+                                startOffset,
+                                new EpochEnd(one.leaderEpoch(), one.endOffset()),
+                                PrivateField.FOLLOWER_MAY_RESTART.isIn(one)))
                     .findFirst()
                     .orElse(null));
           }

@@ -3,6 +3,7 @@ package dev.tidemark.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.PartitionFollower;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +13,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -148,5 +153,64 @@ class FullDisksTest {
         .allSatisfy(
             id ->
                 assertThat(requireNonNull(cluster.role(id, "t")).log().logStartOffset()).isZero());
+  }
+
+  @Test
+  void fullFollowersKeepCommittedRecordsThatWouldLackCopies() {
+    brokers = List.of(1, 2, 3);
+    cluster.create("t", brokers, "min.insync.replicas", "2");
+    IntStream.range(0, 10).forEach(i -> assertThat(write()).isEqualTo(Errors.NONE));
+    var partition = new DeleteRecordsPartition().setOffset(7);
+    var topic = new DeleteRecordsTopic().setName("t").setPartitions(List.of(partition));
+    cluster
+        .cluster()
+        .tryCall(
+            1,
+            ApiKeys.DELETE_RECORDS,
+            2,
+            new DeleteRecordsRequestData().setTimeoutMs(1_000).setTopics(List.of(topic)));
+    for (int id : List.of(2, 3)) {
+      cluster.faults(id).capacityBytes(cluster.broker(id).machine().disk().usedBytes());
+      cluster.faults(id).reserveBytes(1 << 20);
+    }
+
+    assertThat(write()).isNotEqualTo(Errors.NONE);
+    cluster.runForMs(30_000);
+
+    assertThat(brokers)
+        .as(this::describe)
+        .allMatch(id -> log(id).logStartOffset() == 7 && log(id).logEndOffset() >= 10);
+  }
+
+  @Test
+  void followersFreeAPurgedSegmentAlthoughWritesFollowAtOnce() {
+    brokers = List.of(1, 2, 3);
+    cluster.create("t", brokers);
+    IntStream.range(0, 20).forEach(i -> assertThat(write()).isEqualTo(Errors.NONE));
+    cluster.configure(ConfigResource.Type.TOPIC, "t", "retention.bytes", "0");
+    cluster.await(() -> log(1).sizeInBytes() == 0);
+
+    assertThat(write()).isEqualTo(Errors.NONE);
+    cluster.configure(ConfigResource.Type.TOPIC, "t", "retention.bytes", "-1");
+    cluster.runForMs(1_000);
+
+    assertThat(brokers).allMatch(id -> log(id).sizeInBytes() < 2 * BATCH_BYTES);
+  }
+
+  @Test
+  void aFullDiskIsFreedWithoutAControllerAlsoOfIdleTopics() {
+    cluster.create("idle", List.of(1), "retention.ms", "50000");
+    cluster.awaitResult(cluster.produce(1, "idle", -1, 1_000, "old"));
+    fill("0", -1, "");
+    cluster.broker(4).kill();
+    assertThat(cluster.leader(1, "idle").log().sizeInBytes()).isPositive();
+
+    cluster.runForMs(40_000);
+
+    assertThat(cluster.leader(1, "idle").log().sizeInBytes()).isZero();
+  }
+
+  private PartitionLog log(int id) {
+    return requireNonNull(cluster.role(id, "t")).log();
   }
 }

@@ -9,6 +9,7 @@ import dev.tidemark.partition.LogDirMoveAccess;
 import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ReplicaSize;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,11 +76,13 @@ public final class DescribeLogDirsHandler implements RequestHandler {
       List<ReplicaSize> replicas,
       List<FutureReplica> futures) {
     List<LogDirStatus> all = dirs.get();
+    boolean withClosedBytes =
+        PrivateField.CLOSED_BYTES.isIn(request.data(DescribeLogDirsRequestData.class));
     DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
     for (LogDirStatus dir : all) {
       DescribeLogDirsResult result = new DescribeLogDirsResult().setLogDir(dir.directory().path());
       if (dir.online()) {
-        result.setTopics(topics(dir, requested, replicas, futures));
+        result.setTopics(topics(dir, requested, replicas, futures, withClosedBytes));
       } else {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       }
@@ -113,11 +116,16 @@ public final class DescribeLogDirsHandler implements RequestHandler {
       LogDirStatus dir,
       BiPredicate<String, Integer> requested,
       List<ReplicaSize> replicas,
-      List<FutureReplica> futures) {
+      List<FutureReplica> futures,
+      boolean withClosedBytes) {
     List<DescribeLogDirsTopic> topics = new ArrayList<>();
     for (ReplicaSize replica : replicas) {
       if (dir.holds().test(replica.id())) {
-        lastOf(topics, replica.id().topic()).partitions().add(describe(replica));
+        DescribeLogDirsPartition partition = describe(replica);
+        if (withClosedBytes) {
+          PrivateField.CLOSED_BYTES.putLong(partition, replica.closedBytes());
+        }
+        lastOf(topics, replica.id().topic()).partitions().add(partition);
       }
     }
     for (FutureReplica future : futures) {

@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.replica.PolledLeader;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,8 +18,11 @@ public interface LeaderConnection {
   /** Gets a partition's log start and end offsets from the leader (ListOffsets as a replica). */
   void fetchOffsetRange(ListOffsetsQuery query, OffsetsReply reply);
 
-  /** Gets a partition's log start offset, and where {@code epoch} ends in the leader's log. */
-  void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply);
+  /**
+   * Gets a partition's log start offset, and where {@code epoch} ends in the leader's log; null
+   * after any error.
+   */
+  void fetchLogStart(ListOffsetsQuery query, int epoch, Consumer<@Nullable PolledLeader> reply);
 
   /** Closes the connection and abandons any outstanding response. */
   void drop();
@@ -32,13 +36,6 @@ public interface LeaderConnection {
      * @param response null if and only if {@code error} reports a transport error
      */
     void onReply(Errors error, @Nullable FetchResponseData response);
-  }
-
-  /** Receives the outcome of {@link #fetchLogStart}. */
-  @FunctionalInterface
-  interface LogStartReply {
-    /** {@code epochEnd} is null after any error. */
-    void onReply(long logStartOffset, @Nullable EpochEnd epochEnd);
   }
 
   /** Receives a leader's log start and end offsets. */

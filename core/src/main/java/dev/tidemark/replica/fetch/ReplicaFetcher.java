@@ -8,6 +8,7 @@ import dev.tidemark.replica.FetchPosition;
 import dev.tidemark.replica.FollowerStep;
 import dev.tidemark.replica.LeaderResponse;
 import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PolledLeader;
 import dev.tidemark.replica.ReplicaContext;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -405,15 +407,15 @@ public final class ReplicaFetcher {
     FetchPosition requested = state.follower.position();
     long number = ++state.listOffsetsNumber;
     state.suspended = true;
-    LeaderConnection.LogStartReply reply =
-        (start, epochEnd) -> {
+    Consumer<@Nullable PolledLeader> reply =
+        leader -> {
           if (number == state.listOffsetsNumber && isActive(state)) {
             state.listOffsetsNumber++;
             context.timers().schedule(LOG_START_POLL_MS, () -> resume(state));
-            state.follower.onLeaderLogStart(requested, start, epochEnd);
+            state.follower.onLeaderLogStart(requested, leader);
           }
         };
-    context.timers().schedule(config.timeoutMs(), () -> reply.onReply(-1, null));
+    context.timers().schedule(config.timeoutMs(), () -> reply.accept(null));
     connection.fetchLogStart(
         new ListOffsetsQuery(state.follower.log().id(), requested.leaderEpoch()),
         requested.lastFetchedEpoch(),

@@ -7,6 +7,7 @@ import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.replica.DirectFetch;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PolledLeader;
 import dev.tidemark.replica.ReplicaFetchResponse;
 import dev.tidemark.replica.StoredRecord;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -180,7 +182,7 @@ final class FakeLeader implements LeaderConnection {
   }
 
   @Override
-  public void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply) {
+  public void fetchLogStart(ListOffsetsQuery query, int epoch, Consumer<PolledLeader> reply) {
     // A response may never come.
   }
 }

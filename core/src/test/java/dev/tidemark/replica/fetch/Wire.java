@@ -3,11 +3,13 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.protocol.ResponseEncoder;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PolledLeader;
 import dev.tidemark.virtual.FrameBytes;
 import dev.tidemark.virtual.VirtualTimers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -74,10 +76,12 @@ final class Wire implements LeaderConnection {
   }
 
   @Override
-  public void fetchLogStart(ListOffsetsQuery query, int epoch, LogStartReply reply) {
+  public void fetchLogStart(ListOffsetsQuery query, int epoch, Consumer<PolledLeader> reply) {
     PartitionLog log = brokers.leaders.get(query.id().partition()).log();
     timers.schedule(
         2 * LATENCY_MS,
-        () -> reply.onReply(log.logStartOffset(), log.trueEndOffsetForEpoch(epoch)));
+        () ->
+            reply.accept(
+                new PolledLeader(log.logStartOffset(), log.trueEndOffsetForEpoch(epoch), false)));
   }
 }

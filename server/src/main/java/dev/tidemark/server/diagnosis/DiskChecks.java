@@ -1,5 +1,6 @@
 package dev.tidemark.server.diagnosis;
 
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.survey.BrokerReport;
 import dev.tidemark.server.survey.DiskUsage;
@@ -106,18 +107,21 @@ final class DiskChecks {
     if (!configs.getOrDefault("cleanup.policy", "").contains("delete")) {
       return "Or move or delete that topic: its cleanup.policy rules out retention.";
     }
-    // Retention by size keeps the active segment, and the one before it while that is still small.
-    long keptBytes = 2 * Long.parseLong(configs.getOrDefault("segment.bytes", "0"));
-    long olderBytes =
+    // Kafka and earlier releases do not report the size of the active segment.
+    long segmentBytes = Long.parseLong(configs.getOrDefault("segment.bytes", "0"));
+    long closedBytes =
         topic.partitions().stream()
-            .mapToLong(one -> Math.max(0, one.partitionSize() - keptBytes))
+            .mapToLong(
+                one ->
+                    PrivateField.CLOSED_BYTES.longIn(
+                        one, Math.max(0, one.partitionSize() - segmentBytes)))
             .sum();
     String advice =
-        olderBytes > 0
-            ? "Or lower its retention.bytes (per partition) or retention.ms, which can free %s or more."
-                .formatted(Phrases.megabytes((double) olderBytes))
-            : "Or give up its records: only whole segments are deleted, and its partitions may have just one. Stop its producers, set retention.ms=1000 until the space is free, and lower segment.bytes for the future.";
-    return advice + " By default, retention takes up to six minutes to free space.";
+        closedBytes > 0
+            ? "Or lower its retention.bytes (per partition) or retention.ms: %s are in closed segments."
+                .formatted(Phrases.megabytes((double) closedBytes))
+            : "Or give up all its records, since each partition has only one segment: set retention.bytes=0, and restore the old value once the space is free. Then lower segment.bytes.";
+    return advice + " Retention runs every five minutes by default.";
   }
 
   private static long bytes(DescribeLogDirsTopic topic) {

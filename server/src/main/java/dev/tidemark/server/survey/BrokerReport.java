@@ -2,6 +2,7 @@ package dev.tidemark.server.survey;
 
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.server.call.SnapshotCall;
 import java.io.IOException;
 import java.util.List;
@@ -51,7 +52,9 @@ public record BrokerReport(
             ? SnapshotCall.fetch(calls.caller(), node, query, SNAPSHOT_TIMEOUT_MS).orElse(null)
             : null;
     if (dirs.stream().anyMatch(dir -> DiskUsage.of(dir, snapshot).isLow())) {
-      dirs = logDirs(calls, node, new DescribeLogDirsRequestData().setTopics(null));
+      var withSizes = new DescribeLogDirsRequestData().setTopics(null);
+      PrivateField.CLOSED_BYTES.putFlag(withSizes);
+      dirs = logDirs(calls, node, withSizes);
     }
     return new BrokerReport(node, configs, dirs, snapshot);
   }

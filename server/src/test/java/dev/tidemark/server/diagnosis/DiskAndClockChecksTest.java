@@ -6,6 +6,7 @@ import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.DiskTrend;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.replica.Throughput;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.survey.BrokerReport;
@@ -26,7 +27,7 @@ class DiskAndClockChecksTest {
   private DiskTrend trend = new DiskTrend("/data", 0, 0);
   private long clockSkewMs;
   private String policy = "delete";
-  private long segmentMb = 1_000;
+  private long closedMb;
 
   /** A volume of 1,000 MB with one partition. */
   private List<Observation> check(long freeMb, long partitionMb) {
@@ -36,6 +37,7 @@ class DiskAndClockChecksTest {
             .setName("orders")
             .setPartitions(
                 List.of(new DescribeLogDirsPartition().setPartitionSize(partitionMb * MB)));
+    PrivateField.CLOSED_BYTES.putLong(topic.partitions().get(0), closedMb * MB);
     var dir =
         new DescribeLogDirsResult()
             .setLogDir("/data")
@@ -64,8 +66,7 @@ class DiskAndClockChecksTest {
             true,
             List.of(node),
             Map.of(),
-            Map.of(
-                "orders", Map.of("cleanup.policy", policy, "segment.bytes", "" + segmentMb * MB)),
+            Map.of("orders", Map.of("cleanup.policy", policy, "segment.bytes", "" + 10 * MB)),
             Map.of(1, new BrokerReport(node, Map.of(), List.of(dir), snapshot)),
             Map.of(),
             new ControllerReport(1, List.of(1), List.of(), Map.of()),
@@ -101,10 +102,10 @@ class DiskAndClockChecksTest {
   @Test
   void retentionBytesIsAdvisedOnlyIfThereAreOlderSegments() {
     assertThat(finding(0, 900).remedy())
-        .contains("retention.ms=1000")
-        .doesNotContain("retention.bytes");
+        .contains("retention.bytes=0")
+        .doesNotContain("lower its retention");
 
-    segmentMb = 100;
+    closedMb = 700;
     assertThat(finding(0, 900).remedy()).contains("retention.bytes", "700 MB");
   }
 
