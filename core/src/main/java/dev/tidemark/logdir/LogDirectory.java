@@ -35,7 +35,7 @@ public final class LogDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
   private static final String DELETED_SUFFIX = "-delete";
-  private static final String STRAY_SUFFIX = "-stray";
+  static final String STRAY_SUFFIX = "-stray";
   private static final String DAMAGED_SUFFIX = "-damaged";
   private static final String FUTURE_SUFFIX = "-future";
   private static final int MAX_NAMES_LOGGED = 10;

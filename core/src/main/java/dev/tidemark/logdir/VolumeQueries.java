@@ -18,12 +18,13 @@ public final class VolumeQueries {
 
   private final Timers.Timer timeout;
   private final Runnable onDone;
+  private boolean listsStrays;
   private int pending = 1; // the extra 1 is released once all queries have been started
   private boolean done;
 
-  private record Volume(long totalBytes, long usableBytes) {
-    static Volume of(Directory directory) throws IOException {
-      return new Volume(directory.totalBytes(), directory.usableBytes());
+  private record Volume(long totalBytes, long usableBytes, StraysField strays) {
+    static Volume of(Directory directory, boolean listsStrays) throws IOException {
+      return new Volume(directory.totalBytes(), directory.usableBytes(), listsStrays ? StraysField.list(directory) : StraysField.NONE);
     }
   }
 
@@ -31,6 +32,11 @@ public final class VolumeQueries {
   public VolumeQueries(Timers timers, Runnable onDone) {
     this.onDone = onDone;
     this.timeout = timers.schedule(MAX_WAIT_MS, this::finish);
+  }
+
+  /** Adds a {@link StraysField} to each result. Call before the first query. */
+  public void includeStrays() {
+    listsStrays = true;
   }
 
   /** Queries one log directory, unless it is offline. */
@@ -46,7 +52,7 @@ public final class VolumeQueries {
     dir.work()
         .run(
             "room",
-            () -> Volume.of(dir.directory()),
+            () -> Volume.of(dir.directory(), listsStrays),
             Reply.of(
                 volume -> {
                   if (!done) {
@@ -55,6 +61,7 @@ public final class VolumeQueries {
                         .setTopics(topics)
                         .setTotalBytes(volume.totalBytes())
                         .setUsableBytes(volume.usableBytes());
+ volume.strays().putIn(result);
                   }
                 },
                 failure -> {},

@@ -237,6 +237,12 @@ public enum PrivateField {
       "OffsetForLeaderEpochResponse.topics.partitions",
       "empty",
       "To a follower outside the ISR: no committed record depends on its copy, so it may empty its log on a full disk."),
+  STRAYS(
+      10_075,
+      Release.FOURTH,
+      "DescribeLogDirsRequest DescribeLogDirsResponse.results",
+      "request: empty; response: int32 count, then up to 20 names as UTF-8 lines",
+      "The stray directories in a log directory, if it has any."),
   ELECTION_TARGET(
       10_080,
       Release.SECOND,

@@ -91,6 +91,9 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     VolumeQueries queries =
         new VolumeQueries(
             timers, () -> request.runOrDefer(replicas.size(), () -> request.respond(response)));
+    if (PrivateField.STRAYS.isIn(request.data(DescribeLogDirsRequestData.class))) {
+      queries.includeStrays();
+    }
     for (int i = 0; i < all.size(); i++) {
       queries.query(all.get(i), response.results().get(i));
     }

@@ -54,6 +54,7 @@ final class NodeChecks {
       } else if (report == null) {
         found.add(unresponsive(survey, node));
       } else {
+        StrayChecks.run(report, risks);
         checkFailures(report, subject, found);
         checkLease(survey, report, subject, found, risks);
         DiskChecks.run(survey, report, found, risks);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Shard;
+import dev.tidemark.logdir.StraysField;
 import dev.tidemark.server.BackgroundPool;
 import dev.tidemark.server.Embedding;
 import dev.tidemark.server.SecureRandomness;
@@ -25,6 +26,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -382,6 +384,34 @@ class BrokerMetricsTest {
           .containsPattern("tidemark_event_failures_total\\{recovered=\"true\"} 1")
           .containsPattern("tidemark_event_failures_total\\{recovered=\"false\"} 1");
       assertThat(findings(broker)).first().isEqualTo("internal-error");
+    } finally {
+      broker.stop();
+    }
+  }
+
+  @Test
+  void doctorListsStrayDirectoriesUntilTheyAreDeleted() throws Exception {
+    Map<String, String> config =
+        Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", folder.toString());
+    BrokerProcess broker = BrokerProcess.start(config, FormatOptions.DEFAULTS);
+    try {
+      List<Path> strays = new ArrayList<>();
+      for (int i = 0; i < 22; i++) {
+        strays.add(Files.createDirectory(folder.resolve("a-b-%d.%s-stray".formatted(i, "A".repeat(22)))));
+      }
+      assertThat(StraysField.topicOf(strays.get(0).getFileName().toString())).isEqualTo("a-b");
+      var calls = new ClusterCalls(broker.callers().brokers(), "127.0.0.1", broker.port());
+      assertThat(Doctor.diagnose(calls).findings())
+          .filteredOn(finding -> finding.check().equals("stray-directory"))
+          .extracting(Finding::problem)
+          .hasSize(21)
+          .anyMatch(problem -> problem.contains(strays.get(0).toString()))
+          .anyMatch(problem -> problem.contains("22 stray directories"));
+
+      for (Path stray : strays) {
+        Files.delete(stray);
+      }
+      assertThat(findings(broker)).doesNotContain("stray-directory");
     } finally {
       broker.stop();
     }
