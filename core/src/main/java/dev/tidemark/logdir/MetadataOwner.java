@@ -29,7 +29,11 @@ final class MetadataOwner {
       return;
     }
     Properties owner = new Properties();
-    owner.load(new ByteArrayInputStream(log.readAll(FILE)));
+    try {
+      owner.load(new ByteArrayInputStream(log.readAll(FILE)));
+    } catch (IllegalArgumentException e) { // a malformed escape, which is reported as damage below
+      owner.clear();
+    }
     requireSame(logDir, log, CLUSTER, owner, identity.clusterId());
     requireSame(logDir, log, NODE, owner, String.valueOf(identity.nodeId()));
   }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 record DamageAdvice(int nodeId, Role role, String path) {
   enum Role {
     STANDALONE,
+    ONLY_VOTER,
     CONTROLLER,
     OBSERVER
   }
@@ -20,6 +21,9 @@ record DamageAdvice(int nodeId, Role role, String path) {
         switch (role) {
           case STANDALONE ->
               "Restore the directory from a backup." + (lastResort == null ? "" : " " + lastResort);
+          case ONLY_VOTER ->
+              "Restore the cluster from a backup."
+                  + (lastResort == null ? "" : " " + lastResort + " Then also stop any other brokers, and move their metadata logs away.");
           case CONTROLLER ->
               "If the other voters have an active controller, run 'tidemark quorum remove-voter %d', move all files out of %s, create an empty file %s there, start this node, and run 'tidemark quorum add-voter'."
                   .formatted(nodeId, path, RefetchMarker.FILE);
@@ -49,6 +53,6 @@ record DamageAdvice(int nodeId, Role role, String path) {
   }
 
   DamageAdvice forOnlyVoter() {
-    return new DamageAdvice(nodeId, Role.STANDALONE, path);
+    return new DamageAdvice(nodeId, Role.ONLY_VOTER, path);
   }
 }

@@ -22,6 +22,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole nodes with damaged metadata files. Each printed remedy is followed. */
@@ -250,6 +251,22 @@ class MetadataDamageTest {
     assertHealthyWith(after(leader));
   }
 
+  /** Snapshots are not checked for these fields, since nothing may depend on them. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 7, 12, 15})
+  void offsetsAndEpochsWithinASnapshotDoNotMatter(int position) throws IOException {
+    start(SNAPSHOTS, BOTH, "broker");
+    cluster.node(2).kill();
+    cluster.node(2).metadataLogDir().delete(METADATA);
+    createTopics(1, 11_000);
+    String snapshot = latest(leader(), ".checkpoint");
+    for (int batch = 1; batch <= 3; batch++) {
+      int at = batchAt(leader(), snapshot, batch) + position;
+      leader().machine().disk().rot(dir(leader()).path() + "/" + snapshot, at, 0x80);
+    }
+    assertHealthyWith(cluster.node(2));
+  }
+
   /** The only voter cannot leave the work to another. */
   @ParameterizedTest
   @ValueSource(ints = {7, 10, IN_EPOCH, 15, 16, IN_RECORDS})
@@ -327,14 +344,28 @@ class MetadataDamageTest {
     assertHealthyWith(node);
   }
 
+  @Test
+  void theBrokersOfAnOnlyVoterGiveUpCommittedRecordsWithIt() throws IOException {
+    start(Map.of(), BOTH, "broker");
+    cluster.all().forEach(ClusterNode::kill);
+    cutLastBatch(cluster.node(1), 0);
+
+    assertThat(failedStart(cluster.node(1))).contains("node 1", "other brokers");
+    dir(cluster.node(1)).delete("tidemark-committed-offset");
+    cluster.node(2).metadataLogDir().delete(METADATA);
+    topics.remove(2);
+    cluster.node(2).start();
+    assertHealthyWith(cluster.node(1));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"quorum-state", "tidemark-owner"})
-  void aSingleNodeLosesNothingWithAFileThatItAdvisesToDelete(String file) throws IOException {
-    ClusterNode node = startAlone(Map.of(), true);
+  @CsvSource({"quorum-state,true", "quorum-state,false", "tidemark-owner,true"})
+  void aSingleNodeLosesNothingWithAFileThatItAdvisesToDelete(String file, boolean isStandalone) throws IOException {
+    ClusterNode node = startAlone(Map.of(), isStandalone);
     node.kill();
     flip(node, file, 12);
 
-    assertThat(failedStart(node)).containsIgnoringCase("delete " + file);
+    assertThat(failedStart(node)).contains(isStandalone ? "delete " + file : file + " is damaged");
     dir(node).delete(file);
     assertHealthyWith(node);
   }
