@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,7 @@ public final class ClusterNode {
   private @Nullable String lastFatalError;
   private List<String> onlineLogDirs;
   private NodeObserver observer = NodeObserver.NONE;
+  private Predicate<String> isHandledByOperator = reason -> false;
   private Runnable afterEvents = () -> {};
   private @Nullable Broker broker;
   private @Nullable NodeInsight insight;
@@ -374,8 +376,17 @@ public final class ClusterNode {
     return requireNonNull(broker).records();
   }
 
+  /** After a fatal error that {@code operator} accepts, the node stays down, and has not failed. */
+  public void reportFatalErrorsTo(Predicate<String> operator) {
+    isHandledByOperator = operator;
+  }
+
   /** Handles a fatal error. If the node is supervised, its process is killed and restarted. */
   private void onFatalError(String reason) {
+    if (isHandledByOperator.test(reason)) {
+      kill();
+      return;
+    }
     if (supervised.isEmpty()) {
       failures.add(reason);
       return;

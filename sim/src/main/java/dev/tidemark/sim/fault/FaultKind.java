@@ -46,6 +46,8 @@ public enum FaultKind {
    * down.
    */
   DAMAGED_FILE(Lane.MACHINES),
+  /** A file of one node's metadata log is removed, shortened or changed. */
+  DAMAGED_METADATA(Lane.MACHINES),
 
   /**
    * A replica's files become inaccessible while the broker runs, and come back without their

@@ -194,6 +194,7 @@ final class FaultLane {
       case OUTAGE_AND_DISK_LOSS -> losingDisk().outage(one, mix.syncs(), durationMs);
       case REMOUNT -> damage.remount(one);
       case DAMAGED_FILE -> damageFile(FileDamage.Scope.ANY, nodes, durationMs);
+      case DAMAGED_METADATA -> damageMetadata(nodes, durationMs);
       case BIT_ROT -> damageFile(FileDamage.Scope.BIT_ROT, nodes, durationMs);
       case SHORTENED_REPLICA -> damageFile(FileDamage.Scope.SHORTENED_REPLICA, nodes, durationMs);
       case LOST_SEGMENT -> damageFile(FileDamage.Scope.LOST_SEGMENT, nodes, durationMs);
@@ -287,6 +288,11 @@ final class FaultLane {
     List<ClusterNode> brokers = nodes.stream().filter(ClusterNode::isBroker).toList();
     new FileDamage(context, committed, brokers.get(0), scope, mix.details(), this::pause)
         .inject(brokers.get(1), durationMs);
+  }
+
+  private void damageMetadata(List<ClusterNode> nodes, int durationMs) {
+    withoutDisk = true;
+    MetadataDamage.inject(context, committed, nodes, durationMs, mix.details(), this::pause);
   }
 
   private void stallShard(List<SimShard> shards, int durationMs) {

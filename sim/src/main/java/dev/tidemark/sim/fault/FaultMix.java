@@ -142,7 +142,7 @@ public final class FaultMix {
       case POWER_LOSS_ALL -> syncs;
       case BIT_ROT, LOST_REPLICA, SHORTENED_REPLICA, LOST_SEGMENT, DAMAGED_FILE, REMOUNT ->
           committed.isFullyInSync();
-      case EMPTY_DISK, RESTORED_DISK, OUTAGE_AND_DISK_LOSS ->
+      case EMPTY_DISK, RESTORED_DISK, OUTAGE_AND_DISK_LOSS, DAMAGED_METADATA ->
           committed.isFullyInSync()
               && isIdle(FaultKind.Lane.LINKS)
               && isIdle(FaultKind.Lane.METADATA)

@@ -39,16 +39,21 @@ final class VoterChange {
   static void inject(
       FaultContext context, List<ClusterNode> nodes, int durationMs, Runnable onDone) {
     ClusterNode node = nodes.stream().filter(ClusterNode::isVoter).findFirst().orElseThrow();
+    run(context, node, () -> {}, durationMs, onDone);
+  }
+
+  static void run(
+      FaultContext context, ClusterNode node, Runnable afterRemoval, int durationMs, Runnable onDone) {
     try {
       new VoterChange(
               context, node, LogDirIdentity.read(node.metadataLogDir()).orElseThrow(), onDone)
-          .remove(durationMs);
+          .remove(afterRemoval, durationMs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void remove(int durationMs) {
+  private void remove(Runnable afterRemoval, int durationMs) {
     List<Sent> sent =
         sendToControllers(
             ApiKeys.REMOVE_RAFT_VOTER,
@@ -60,7 +65,7 @@ final class VoterChange {
     context.when(
         () -> sent.stream().noneMatch(Sent::isPending),
         REQUEST_LIMIT_MS,
-        () -> context.after(durationMs, "add the voter", this::add));
+        () -> { afterRemoval.run(); context.after(durationMs, "add the voter", this::add); });
   }
 
   private void add() {
