@@ -114,6 +114,6 @@ class MisformattedVoterTest {
     assertThat(cluster.node(1).failures())
         .singleElement()
         .asString()
-        .contains("committed metadata", "docs/operations.md");
+        .contains("committed metadata", "docs/operations.md", "the leader is node");
   }
 }
