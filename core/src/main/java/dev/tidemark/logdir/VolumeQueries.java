@@ -24,7 +24,10 @@ public final class VolumeQueries {
 
   private record Volume(long totalBytes, long usableBytes, StraysField strays) {
     static Volume of(Directory directory, boolean listsStrays) throws IOException {
-      return new Volume(directory.totalBytes(), directory.usableBytes(), listsStrays ? StraysField.list(directory) : StraysField.NONE);
+      return new Volume(
+          directory.totalBytes(),
+          directory.usableBytes(),
+          listsStrays ? StraysField.list(directory) : StraysField.NONE);
     }
   }
 
@@ -61,7 +64,7 @@ public final class VolumeQueries {
                         .setTopics(topics)
                         .setTotalBytes(volume.totalBytes())
                         .setUsableBytes(volume.usableBytes());
- volume.strays().putIn(result);
+                    volume.strays().putIn(result);
                   }
                 },
                 failure -> {},

@@ -23,7 +23,11 @@ record DamageAdvice(int nodeId, Role role, String path) {
               "Restore the directory from a backup." + (lastResort == null ? "" : " " + lastResort);
           case ONLY_VOTER ->
               "Restore the cluster from a backup."
-                  + (lastResort == null ? "" : " " + lastResort + " Then also stop any other brokers, and move their metadata logs away.");
+                  + (lastResort == null
+                      ? ""
+                      : " "
+                          + lastResort
+                          + " Then also stop any other brokers, and move their metadata logs away.");
           case CONTROLLER ->
               "If the other voters have an active controller, run 'tidemark quorum remove-voter %d', move all files out of %s, create an empty file %s there, start this node, and run 'tidemark quorum add-voter'."
                   .formatted(nodeId, path, RefetchMarker.FILE);

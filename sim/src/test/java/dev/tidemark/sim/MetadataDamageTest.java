@@ -198,6 +198,15 @@ class MetadataDamageTest {
   }
 
   @Test
+  void aNodeThatRemembersItsLeaderButLostTheVoterSetRegisters() throws IOException {
+    start(Map.of(), BOTH, "broker");
+    ClusterNode victim = cluster.node(2);
+    victim.kill();
+    dir(victim).delete(latest(victim, ".log"));
+    assertHealthyWith(victim);
+  }
+
+  @Test
   void aVoterThatLostCommittedRecordsElectsNoLeaderThatLacksThem() throws IOException {
     start(Map.of(), BOTH, BOTH, BOTH);
     ClusterNode complete = leader();
@@ -360,7 +369,8 @@ class MetadataDamageTest {
 
   @ParameterizedTest
   @CsvSource({"quorum-state,true", "quorum-state,false", "tidemark-owner,true"})
-  void aSingleNodeLosesNothingWithAFileThatItAdvisesToDelete(String file, boolean isStandalone) throws IOException {
+  void aSingleNodeLosesNothingWithAFileThatItAdvisesToDelete(String file, boolean isStandalone)
+      throws IOException {
     ClusterNode node = startAlone(Map.of(), isStandalone);
     node.kill();
     flip(node, file, 12);

@@ -20,7 +20,8 @@ final class StrayChecks {
       }
       if (strays.count() > strays.names().size()) {
         found.add(
-            stray(id, "%s has %d stray directories in all.".formatted(dir.logDir(), strays.count())));
+            stray(
+                id, "%s has %d stray directories in all.".formatted(dir.logDir(), strays.count())));
       }
     }
   }

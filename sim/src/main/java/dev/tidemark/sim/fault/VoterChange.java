@@ -43,7 +43,11 @@ final class VoterChange {
   }
 
   static void run(
-      FaultContext context, ClusterNode node, Runnable afterRemoval, int durationMs, Runnable onDone) {
+      FaultContext context,
+      ClusterNode node,
+      Runnable afterRemoval,
+      int durationMs,
+      Runnable onDone) {
     try {
       new VoterChange(
               context, node, LogDirIdentity.read(node.metadataLogDir()).orElseThrow(), onDone)
@@ -65,7 +69,10 @@ final class VoterChange {
     context.when(
         () -> sent.stream().noneMatch(Sent::isPending),
         REQUEST_LIMIT_MS,
-        () -> { afterRemoval.run(); context.after(durationMs, "add the voter", this::add); });
+        () -> {
+          afterRemoval.run();
+          context.after(durationMs, "add the voter", this::add);
+        });
   }
 
   private void add() {

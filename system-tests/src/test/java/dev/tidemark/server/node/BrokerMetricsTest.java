@@ -397,7 +397,8 @@ class BrokerMetricsTest {
     try {
       List<Path> strays = new ArrayList<>();
       for (int i = 0; i < 22; i++) {
-        strays.add(Files.createDirectory(folder.resolve("a-b-%d.%s-stray".formatted(i, "A".repeat(22)))));
+        strays.add(
+            Files.createDirectory(folder.resolve("a-b-%d.%s-stray".formatted(i, "A".repeat(22)))));
       }
       assertThat(StraysField.topicOf(strays.get(0).getFileName().toString())).isEqualTo("a-b");
       var calls = new ClusterCalls(broker.callers().brokers(), "127.0.0.1", broker.port());
