@@ -4,6 +4,7 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.NamedQuorumStateStore;
@@ -16,11 +17,13 @@ final class ElectionStateStore extends NamedQuorumStateStore {
 
   private final Directory dir;
   private final int nodeId;
+  private final IntPredicate hasAddress;
 
-  ElectionStateStore(Directory dir, int nodeId) {
+  ElectionStateStore(Directory dir, int nodeId, IntPredicate hasAddress) {
     super(QuorumStateFile.FILE);
     this.dir = dir;
     this.nodeId = nodeId;
+    this.hasAddress = hasAddress;
   }
 
   @Override
@@ -28,6 +31,7 @@ final class ElectionStateStore extends NamedQuorumStateStore {
     try {
       return QuorumStateFile.read(dir)
           .map(this::withoutFailedCandidacy)
+          .map(this::withoutUnknownLeader)
           .map(
               content ->
                   ElectionState.fromQuorumStateData(
@@ -51,6 +55,17 @@ final class ElectionStateStore extends NamedQuorumStateStore {
         ? new QuorumStateFile.Content(
             stored.leaderId(), stored.epoch(), QuorumStateFile.NONE, Uuid.ZERO_UUID)
         : stored;
+  }
+
+  /**
+   * Drops a leader that the log's voter set lacks, so that it is discovered again with its address.
+   * Kafka's client would otherwise stay unattached, and throw at that leader's Fetch response.
+   */
+  private QuorumStateFile.Content withoutUnknownLeader(QuorumStateFile.Content stored) {
+    return stored.leaderId() == nodeId || hasAddress.test(stored.leaderId())
+        ? stored
+        : new QuorumStateFile.Content(
+            QuorumStateFile.NONE, stored.epoch(), stored.votedId(), stored.votedDirectoryId());
   }
 
   @Override

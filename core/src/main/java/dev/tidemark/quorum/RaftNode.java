@@ -78,7 +78,6 @@ final class RaftNode {
   private final ShortenedLogGuard shortened;
   private Timers.@Nullable Timer timer;
   private @Nullable RuntimeException listenerFailure;
-  private @Nullable Leadership leaderWithoutAddress;
   private long requests;
   private int idlePolls;
   private boolean inTurn;
@@ -156,7 +155,8 @@ final class RaftNode {
     try {
       client.initialize(
           RaftClientConfigs.staticVoters(config),
-          new ElectionStateStore(dir, config.nodeId()),
+          new ElectionStateStore(
+              dir, config.nodeId(), id -> client.voterNode(id, listenerName).isPresent()),
           metrics,
           ignored -> {});
     } catch (UncheckedIOException e) {
@@ -244,11 +244,6 @@ final class RaftNode {
       RuntimeException swallowed = listenerFailure == null ? log.readFailure() : listenerFailure;
       if (swallowed != null) {
         throw swallowed;
-      }
-      if (leaderWithoutAddress != null
-          && leaderWithoutAddress.epoch() == leaderAndEpoch().epoch()
-          && leaderAddress() != null) {
-        announce(leaderWithoutAddress);
       }
       return true;
     } catch (RuntimeException e) {
@@ -507,7 +502,7 @@ final class RaftNode {
               current.leaderId().orElse(Leadership.NONE),
               current.epoch(),
               client.nodeId().isPresent() && current.isLeader(client.nodeId().getAsInt()));
-      announce(leadership);
+      outbox.event(() -> eventListener.onLeaderChange(leadership));
     }
 
     private void guard(Runnable action) {
@@ -519,16 +514,6 @@ final class RaftNode {
         listenerFailure = new IllegalStateException(e);
       }
     }
-  }
-
-  /**
-   * Raft reports each leader once. If quorum-state names one that the log's voter set lacks, its
-   * address is learned only later, and the leader must then be announced again.
-   */
-  private void announce(Leadership leadership) {
-    boolean isRemote = leadership.leaderId() != Leadership.NONE && !leadership.isActive();
-    leaderWithoutAddress = isRemote && leaderAddress() == null ? leadership : null;
-    outbox.event(() -> eventListener.onLeaderChange(leadership));
   }
 
   private void deliver(Batch<ApiMessageAndVersion> batch) {
