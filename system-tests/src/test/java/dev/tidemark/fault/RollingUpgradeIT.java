@@ -37,7 +37,7 @@ class RollingUpgradeIT {
           for (NodeUnderTest node : cluster.nodes()) {
             assertThat(command(cluster, "feature upgrade").err())
                 .contains("cannot be set to level 3");
-            upgrade(cluster, node, load);
+            upgrade(cluster, node, PreviousRelease.FIRST, load);
           }
           String toQuorum = "topic alter " + FaultRun.TOPIC + " --commit majority";
           assertThat(command(cluster, toQuorum).err()).contains("tidemark feature upgrade");
@@ -57,7 +57,7 @@ class RollingUpgradeIT {
         (cluster, load) -> {
           load.startSessions(cluster, FaultRun.TOPIC);
           for (NodeUnderTest node : cluster.nodes()) {
-            upgrade(cluster, node, load);
+            upgrade(cluster, node, PreviousRelease.SECOND, load);
           }
           String queue =
               "consume "
@@ -67,6 +67,39 @@ class RollingUpgradeIT {
           command(cluster, "feature upgrade").requireSuccess();
           assertThat(command(cluster, queue).requireSuccess().out()).isNotEmpty();
         });
+  }
+
+  /** With a majority topic, and a share group on a journaled topic that is used at each step. */
+  @Test
+  void from6d35ec63() throws Exception {
+    run(
+        2,
+        PreviousRelease.THIRD,
+        "tidemark.data.shards=2\ntidemark.http.listener=127.0.0.1:0\nshare.coordinator.state.topic.num.partitions=3",
+        (cluster, load) -> {
+          load.startSessions(cluster, FaultRun.TOPIC);
+          command(cluster, "topic create jobs --partitions 3 --config flush.messages=1")
+              .requireSuccess();
+          cluster.awaitMetadata();
+          command(cluster, "group reset-offsets workers --share --topic jobs --to earliest")
+              .requireSuccess();
+          assertOnlyNewJobsAreDelivered(cluster, "before");
+          for (NodeUnderTest node : cluster.nodes()) {
+            upgrade(cluster, node, PreviousRelease.THIRD, load);
+            assertOnlyNewJobsAreDelivered(cluster, "after " + node.id());
+          }
+        });
+  }
+
+  private static void assertOnlyNewJobsAreDelivered(NodeCluster cluster, String job) {
+    for (int partition = 0; partition < 3; partition++) {
+      CommandUnderTest.against(
+              cluster.bootstrap(), job + "\n", "produce jobs --partition " + partition)
+          .requireSuccess();
+    }
+    String work = "consume jobs --share-group workers --max-messages 3 --timeout-ms 60000";
+    assertThat(command(cluster, work).requireSuccess().out().lines())
+        .containsExactly(job, job, job);
   }
 
   private interface Roll {
@@ -90,7 +123,8 @@ class RollingUpgradeIT {
     System.out.println(run);
   }
 
-  private static void upgrade(NodeCluster cluster, NodeUnderTest upgraded, Load load)
+  private static void upgrade(
+      NodeCluster cluster, NodeUnderTest upgraded, PreviousRelease from, Load load)
       throws Exception {
     if (upgraded.id() == 2) {
       upgraded.kill();
@@ -101,7 +135,7 @@ class RollingUpgradeIT {
     rejoin(cluster, upgraded, load);
     List<String> versions =
         cluster.nodes().stream()
-            .map(node -> node.id() <= upgraded.id() ? Version.current() : "0.1.0")
+            .map(node -> node.id() <= upgraded.id() ? Version.current() : from.version())
             .toList();
     for (String line : List.of("broker list", "quorum")) {
       Await.until(

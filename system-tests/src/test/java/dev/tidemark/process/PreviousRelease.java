@@ -8,20 +8,29 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A release that the current code must upgrade from. Both report version 0.1.0. Its distribution is
- * the tarball that the property {@code tidemark.upgrade.from.COMMIT} names, or one built from git
- * history.
+ * A release that the current code must upgrade from. Its distribution is the tarball that the
+ * property {@code tidemark.upgrade.from.COMMIT} names, or one built from git history.
  */
 public enum PreviousRelease {
-  FIRST("57ce7a5"),
-  SECOND("b2ce1a1");
+  FIRST("57ce7a5", "0.1.0", "server"),
+  SECOND("b2ce1a1", "0.1.0", "server"),
+  THIRD("6d35ec63", "0.2.0", "distribution");
 
   private static final int BUILD_TIMEOUT_MINUTES = 20;
 
   final String commit;
+  private final String version;
+  private final String tarballModule;
 
-  PreviousRelease(String commit) {
+  PreviousRelease(String commit, String version, String tarballModule) {
     this.commit = commit;
+    this.version = version;
+    this.tarballModule = tarballModule;
+  }
+
+  /** The version that its nodes report. */
+  public String version() {
+    return version;
   }
 
   private String property() {
@@ -45,13 +54,13 @@ public enum PreviousRelease {
         "-f",
         sources + "/pom.xml",
         "-pl",
-        "server",
+        tarballModule,
         "-am",
         "package",
         "-Dmaven.test.skip=true",
         "-Dspotless.check.skip=true",
         "-Djacoco.skip=true");
-    return sources.resolve("server/target/tidemark-0.1.0.tar.gz");
+    return sources.resolve(tarballModule + "/target/tidemark-" + version + ".tar.gz");
   }
 
   private void run(Path sources, String... command) throws Exception {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A zip file with the log directories of a released version's nodes, and the contents that this
@@ -20,18 +21,23 @@ enum UpgradeFixture {
   FIRST_THREE_NODES_STOPPED(PreviousRelease.FIRST, 3, false),
   FIRST_THREE_NODES_KILLED(PreviousRelease.FIRST, 3, true),
   SECOND_THREE_NODES_STOPPED(PreviousRelease.SECOND, 3, false),
-  SECOND_THREE_NODES_KILLED(PreviousRelease.SECOND, 3, true);
+  SECOND_THREE_NODES_KILLED(PreviousRelease.SECOND, 3, true),
+  THIRD_THREE_NODES_STOPPED(PreviousRelease.THIRD, 3, false),
+  THIRD_THREE_NODES_KILLED(PreviousRelease.THIRD, 3, true);
 
   /** The ports in the stored metadata: three for brokers, then three for controllers. */
   static final List<Integer> PORTS = List.of(19_191, 19_192, 19_193, 19_291, 19_292, 19_293);
 
   /** Nothing expires, however old a fixture becomes. */
-  private static final String CONFIG =
+  static final String CONFIG =
 """
 log.retention.ms=-1
 offsets.retention.minutes=2000000000
 offsets.topic.num.partitions=2
 """;
+
+  /** The log directory of the standalone node that the mirror follows. */
+  static final String SOURCE = "source";
 
   private static final String CONTENTS = "contents.txt";
 
@@ -50,9 +56,16 @@ offsets.topic.num.partitions=2
     return release != PreviousRelease.FIRST;
   }
 
+  /** Whether the fixture includes {@link ThirdReleaseState}. */
+  boolean hasThirdReleaseState() {
+    return release.compareTo(PreviousRelease.THIRD) >= 0;
+  }
+
   /** The config of its nodes, under both the release and the current code. */
-  String config() {
-    return hasSecondReleaseState() ? CONFIG + SecondReleaseState.CONFIG : CONFIG;
+  String config(Path linkFiles) {
+    return CONFIG
+        + (hasSecondReleaseState() ? SecondReleaseState.CONFIG : "")
+        + (hasThirdReleaseState() ? ThirdReleaseState.config(linkFiles) : "");
   }
 
   /** What clients can read from its nodes. */
@@ -75,13 +88,17 @@ offsets.topic.num.partitions=2
     return root.resolve("node" + nodeId);
   }
 
-  void write(List<NodeUnderTest> stopped, List<String> contents) throws IOException {
+  void write(List<NodeUnderTest> stopped, @Nullable NodeUnderTest source, List<String> contents)
+      throws IOException {
     Files.createDirectories(file().getParent());
     Files.deleteIfExists(file());
     try (var zip = FileSystems.newFileSystem(file(), Map.of("create", true))) {
       Files.write(zip.getPath(CONTENTS), contents);
       for (NodeUnderTest node : stopped) {
         copy(node.dataDir(), logDirectory(zip.getPath("/"), node.id()));
+      }
+      if (source != null) {
+        copy(source.dataDir(), zip.getPath(SOURCE));
       }
     }
   }
@@ -91,6 +108,9 @@ offsets.topic.num.partitions=2
     try (var zip = FileSystems.newFileSystem(file())) {
       for (int id = 1; id <= nodes; id++) {
         copy(logDirectory(zip.getPath("/"), id), logDirectory(root, id));
+      }
+      if (hasThirdReleaseState()) {
+        copy(zip.getPath(SOURCE), root.resolve(SOURCE));
       }
       return Files.readAllLines(zip.getPath(CONTENTS));
     }

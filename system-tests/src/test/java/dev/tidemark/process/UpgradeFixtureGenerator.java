@@ -22,6 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -46,6 +48,15 @@ metadata.log.max.record.bytes.between.snapshots=1500
   private long timestampMs = 1_700_000_000_000L;
   private String bootstrap;
   private Admin admin;
+  private @Nullable NodeUnderTest source;
+  private Path linkFiles;
+
+  @AfterEach
+  void killSource() throws Exception {
+    if (source != null) {
+      source.kill();
+    }
+  }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "FIRST_.*")
@@ -59,11 +70,18 @@ metadata.log.max.record.bytes.between.snapshots=1500
     generate(fixture);
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "THIRD_.*")
+  void from6d35ec63(UpgradeFixture fixture) throws Exception {
+    generate(fixture);
+  }
+
   private void generate(UpgradeFixture fixture) throws Exception {
     if (!INSTALLED.containsKey(fixture.release)) {
       INSTALLED.put(fixture.release, fixture.release.install());
     }
     release = INSTALLED.get(fixture.release);
+    linkFiles = release.newDirectory("links");
     DirectNetwork network = new DirectNetwork(UpgradeFixture.PORTS);
     bootstrap = network.clients(1);
     if (fixture.nodes == 1) {
@@ -71,7 +89,7 @@ metadata.log.max.record.bytes.between.snapshots=1500
       return;
     }
     try (NodeCluster cluster =
-        NodeCluster.start(fixture.nodes, network, fixture.config() + CONFIG, release)) {
+        NodeCluster.start(fixture.nodes, network, fixture.config(linkFiles) + CONFIG, release)) {
       LostTailIT.loseATail(cluster);
       cluster.node(1).start();
       cluster.node(1).awaitReady();
@@ -81,7 +99,8 @@ metadata.log.max.record.bytes.between.snapshots=1500
   }
 
   private void generateStandalone(UpgradeFixture fixture, DirectNetwork network) throws Exception {
-    NodeUnderTest node = NodeUnderTest.standalone(release, network, fixture.config() + CONFIG);
+    NodeUnderTest node =
+        NodeUnderTest.standalone(release, network, fixture.config(linkFiles) + CONFIG);
     try {
       node.start();
       node.awaitReady();
@@ -92,12 +111,20 @@ metadata.log.max.record.bytes.between.snapshots=1500
   }
 
   private void fillAndSave(UpgradeFixture fixture, List<NodeUnderTest> nodes) throws Exception {
+    List<Path> logDirs = nodes.stream().map(NodeUnderTest::dataDir).toList();
     List<String> contents;
     try (Admin opened = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       admin = opened;
       fillTopics((short) nodes.size());
       if (fixture.hasSecondReleaseState()) {
         SecondReleaseState.write(bootstrap, admin);
+      }
+      if (fixture.hasThirdReleaseState()) {
+        source = NodeUnderTest.standalone(release, new DirectNetwork(1), UpgradeFixture.CONFIG);
+        source.start();
+        source.awaitReady();
+        ThirdReleaseState.writeLinkFile(linkFiles, source.bootstrap());
+        new ThirdReleaseState(bootstrap, source.bootstrap()).write(release, admin, logDirs);
       }
       for (NodeUnderTest node : nodes) {
         awaitCheckpoint(node, "log-start-offset-checkpoint", EVENTS + " 0 3");
@@ -111,6 +138,9 @@ metadata.log.max.record.bytes.between.snapshots=1500
       commit("classic", 7);
       commit("consumer", 9);
       produce(EVENTS, 1, "none");
+      if (fixture.hasThirdReleaseState()) {
+        ThirdReleaseState.fillJournal(bootstrap, logDirs);
+      }
       contents = fixture.contents(bootstrap, admin);
     }
     for (NodeUnderTest node : nodes) {
@@ -120,7 +150,10 @@ metadata.log.max.record.bytes.between.snapshots=1500
         node.stop();
       }
     }
-    fixture.write(nodes, contents);
+    if (source != null) {
+      source.stop();
+    }
+    fixture.write(nodes, source, contents);
   }
 
   private void fillTopics(short replicas) throws Exception {

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -60,7 +61,17 @@ class UpgradeFixturesTest {
     List<String> kinds = expected.stream().map(line -> line.split(" ", 2)[0]).toList();
     assertThat(kinds).contains("record", "commit", "config");
     assertThat(kinds.contains("lost-record")).isEqualTo(fixture.nodes > 1);
-    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 1);
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 2);
+    List<Path> logDirs =
+        IntStream.rangeClosed(1, fixture.nodes)
+            .mapToObj(id -> UpgradeFixture.logDirectory(root, id))
+            .toList();
+    if (fixture.hasThirdReleaseState()) {
+      for (Path logDir : logDirs) {
+        ThirdReleaseState.checkAndTearFiles(logDir, fixture.killed);
+      }
+      startSource();
+    }
     startAll(fixture);
 
     String bootstrap = network().clients(1);
@@ -73,6 +84,9 @@ class UpgradeFixturesTest {
     assertTransactionsWork(bootstrap);
     if (fixture.hasSecondReleaseState()) {
       SecondReleaseState.assertInEffect(bootstrap, saslAddress());
+    }
+    if (fixture.hasThirdReleaseState()) {
+      new ThirdReleaseState(bootstrap, sourceAddress()).assertInEffect(logDirs);
     }
     try (Stream<Path> entries = Files.walk(root, 2)) {
       assertThat(entries.map(Path::toString))
@@ -119,9 +133,23 @@ class UpgradeFixturesTest {
     return "127.0.0.1:" + ports.get(UpgradeFixture.PORTS.size());
   }
 
+  private String sourceAddress() {
+    return "127.0.0.1:" + ports.get(UpgradeFixture.PORTS.size() + 1);
+  }
+
+  private void startSource() throws Exception {
+    Map<String, String> config = parse(UpgradeFixture.CONFIG);
+    config.put("node.id", "1");
+    config.put("log.dirs", root.resolve(UpgradeFixture.SOURCE).toString());
+    config.put("listeners", "PLAINTEXT://" + sourceAddress());
+    nodes.add(BrokerProcess.start(config, null, new AnotherMachine()));
+    ThirdReleaseState.writeLinkFile(root, sourceAddress());
+  }
+
   private static void assertWritesContinue(String bootstrap, List<String> expected)
       throws Exception {
-    Pattern offsets = Pattern.compile("offsets (.+)-(\\d+) \\d+ (\\d+)");
+    Pattern offsets =
+        Pattern.compile("offsets (?!" + ThirdReleaseState.MIRROR + ")(.+)-(\\d+) \\d+ (\\d+)");
     try (var producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", bootstrap),
@@ -175,13 +203,14 @@ class UpgradeFixturesTest {
     }
   }
 
-  private Map<String, String> config(UpgradeFixture fixture, int id) {
+  private static Map<String, String> parse(String lines) {
     Map<String, String> config = new HashMap<>();
-    fixture
-        .config()
-        .lines()
-        .map(line -> line.split("=", 2))
-        .forEach(pair -> config.put(pair[0], pair[1]));
+    lines.lines().map(line -> line.split("=", 2)).forEach(pair -> config.put(pair[0], pair[1]));
+    return config;
+  }
+
+  private Map<String, String> config(UpgradeFixture fixture, int id) {
+    Map<String, String> config = parse(fixture.config(root));
     DirectNetwork actual = network();
     String clients = "PLAINTEXT://" + actual.clients(id);
     if (fixture.hasSecondReleaseState() && id == 1) {
