@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 record DamageAdvice(int nodeId, Role role, String path) {
   enum Role {
     STANDALONE,
-    ONLY_VOTER,
     CONTROLLER,
+    /** The only voter in what is left of its log. The lost records may have added others. */
+    APPARENT_ONLY_VOTER,
     OBSERVER
   }
 
@@ -19,18 +20,11 @@ record DamageAdvice(int nodeId, Role role, String path) {
   CorruptLogException damaged(String problem, @Nullable String lastResort) {
     String remedy =
         switch (role) {
-          case STANDALONE ->
-              "Restore the directory from a backup." + (lastResort == null ? "" : " " + lastResort);
-          case ONLY_VOTER ->
-              "Restore the cluster from a backup."
-                  + (lastResort == null
-                      ? ""
-                      : " "
-                          + lastResort
-                          + " Then also stop any other brokers, and move their metadata logs away.");
-          case CONTROLLER ->
-              "If the other voters have an active controller, run 'tidemark quorum remove-voter %d', move all files out of %s, create an empty file %s there, start this node, and run 'tidemark quorum add-voter'."
-                  .formatted(nodeId, path, RefetchMarker.FILE);
+          case STANDALONE -> restore(lastResort);
+          case CONTROLLER -> rejoin();
+          case APPARENT_ONLY_VOTER ->
+              rejoin() + " The rest is safe only if there is no other voter. " + restore(lastResort)
+                  + " Then also stop any other brokers, and move their metadata logs away.";
           case OBSERVER ->
               "Move %s out of the log directory and start this node, which then fetches the log again."
                   .formatted(path);
@@ -38,6 +32,17 @@ record DamageAdvice(int nodeId, Role role, String path) {
     return new CorruptLogException(
         "The metadata log of node %d is damaged: %s. %s For other cases, %s"
             .formatted(nodeId, problem, remedy, RefetchMarker.SEE_RUNBOOK));
+  }
+
+  /** Old metadata beside newer partitions would issue their producer ids again. */
+  private static String restore(@Nullable String lastResort) {
+    return "Restore all log directories from a backup."
+        + (lastResort == null ? "" : " " + lastResort);
+  }
+
+  private String rejoin() {
+    return "If the other voters have an active controller, run 'tidemark quorum remove-voter %d', move all files out of %s, create an empty file %s there, start this node, and run 'tidemark quorum add-voter'."
+        .formatted(nodeId, path, RefetchMarker.FILE);
   }
 
   /** For a log that ends, or is torn, below an offset that it is known to have reached. */
@@ -57,6 +62,6 @@ record DamageAdvice(int nodeId, Role role, String path) {
   }
 
   DamageAdvice forOnlyVoter() {
-    return new DamageAdvice(nodeId, Role.ONLY_VOTER, path);
+    return new DamageAdvice(nodeId, Role.APPARENT_ONLY_VOTER, path);
   }
 }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * could elect a leader without them.
  */
 record ShortenedLogGuard(RaftLogStore log) {
-  /** The node has won an election without any other vote, so no voter has the missing records. */
+  /** The node has won an election without any other vote, since its log names no other voter. */
   static final class ElectedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -143,15 +143,7 @@ class MetadataDamageTest {
         .contains("node " + id, "remove-voter " + id, "tidemark-refetch", "add-voter")
         .doesNotContain("truncate", "backup");
 
-    var remove =
-        new RemoveRaftVoterRequestData()
-            .setClusterId(cluster.clusterId())
-            .setVoterId(id)
-            .setVoterDirectoryId(new Uuid(77, id));
-    var removed =
-        cluster.call(
-            leader().id(), ApiKeys.REMOVE_RAFT_VOTER, 0, remove, RemoveRaftVoterResponseData.class);
-    assertThat(removed.errorCode()).isZero();
+    removeVoter(id);
     victim.metadataLogDir().delete(METADATA);
     assertThat(failedStart(victim)).contains("is missing or empty");
     dir(victim).create();
@@ -165,6 +157,43 @@ class MetadataDamageTest {
     createTopics(1, 0);
     assertHealthyWith(former);
     assertThat(victim.metadataLogDir().list()).noneMatch(name -> name.endsWith("-stray"));
+  }
+
+  /** As in a cluster that has grown from one voter. */
+  @Test
+  void aVoterThatLostTheRecordsOfTheOtherVotersRejoinsAsAdvised() throws IOException {
+    start(Map.of(), BOTH, BOTH, BOTH);
+    ClusterNode first = leader();
+    List<ClusterNode> others = List.of(after(first), after(after(first)));
+    others.forEach(node -> removeVoter(node.id()));
+    createTopics(1, 1_000);
+    String segment = latest(first, ".log");
+    int sizeAsOnlyVoter = Math.toIntExact(dir(first).size(segment));
+    others.forEach(this::addVoter);
+    first.kill();
+    truncate(first, segment, sizeAsOnlyVoter);
+    cluster.scheduler.runForMs(12_000);
+
+    assertThat(failedStart(first))
+        .containsSubsequence("remove-voter " + first.id(), "no other voter", "from a backup");
+    removeVoter(first.id());
+    first.metadataLogDir().delete(METADATA);
+    dir(first).create();
+    dir(first).writeAtomically("tidemark-refetch", new byte[0]);
+    assertHealthyWith(first);
+    addVoter(first);
+  }
+
+  private void removeVoter(int id) {
+    var remove =
+        new RemoveRaftVoterRequestData()
+            .setClusterId(cluster.clusterId())
+            .setVoterId(id)
+            .setVoterDirectoryId(new Uuid(77, id));
+    var removed =
+        cluster.call(
+            leader().id(), ApiKeys.REMOVE_RAFT_VOTER, 0, remove, RemoveRaftVoterResponseData.class);
+    assertThat(removed.errorCode()).isZero();
   }
 
   private void addVoter(ClusterNode node) {
