@@ -75,14 +75,28 @@ public final class SyncedLogCheck {
     }
     long first = segments.isEmpty() ? 0 : segments.first();
     var whole = new SyncedLogCheck(dir, segments, expected, new Boundary(first, first, 0));
-    whole.scan();
     long covered = expected.snapshot.endOffsetExclusive();
+    try {
+      whole.scan();
+    } catch (IOException e) {
+      // The error may pass, so only a segment that the snapshot covers completely is given up.
+      Long next = segments.higher(whole.end.segment);
+      if (next == null || next > covered) {
+        throw e;
+      }
+      whole.fault = "cannot be read (" + e.getMessage() + ")";
+      return whole.restartAt(covered);
+    }
     if (whole.end.offset >= covered
         && (whole.end.segment >= covered || !segments.contains(covered))) {
       return whole;
     }
-    var rest = new SyncedLogCheck(dir, segments, expected, whole.findAfterEnd(covered));
-    rest.coveredFault = whole.describeEnd();
+    return whole.restartAt(covered);
+  }
+
+  private SyncedLogCheck restartAt(long covered) throws IOException {
+    var rest = new SyncedLogCheck(dir, segments, expected, findAfterEnd(covered));
+    rest.coveredFault = describeEnd();
     rest.scan();
     return rest;
   }

@@ -74,9 +74,9 @@ final class MetadataSnapshots {
   }
 
   /** Throws if {@link #listValid} has skipped a snapshot that it could not read. */
-  void requireReadable() throws IOException {
+  void requireReadable(DamageAdvice advice) throws IOException {
     if (readFailure != null) {
-      throw readFailure;
+      throw advice.unreadable(readFailure);
     }
   }
 

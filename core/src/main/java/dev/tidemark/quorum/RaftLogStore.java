@@ -171,6 +171,9 @@ final class RaftLogStore implements RaftLog {
       if (result.baseOffset() < 0) {
         throw new CorruptRecordException("The leader sent no complete batch of epoch " + epoch);
       }
+      if (result.baseOffset() == log.logStartOffset()) {
+        RefetchMarker.delete(dir);
+      }
       return new LogAppendInfo(result.baseOffset(), result.lastOffset());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

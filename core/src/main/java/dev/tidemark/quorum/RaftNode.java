@@ -162,7 +162,7 @@ final class RaftNode {
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     } catch (ShortenedLogGuard.ElectedException e) {
-      throw advice.forOnlyVoter().shortened(shortened.describe(dir.path()));
+      throw advice.forOnlyVoter().damaged(shortened.describe(dir.path()));
     }
     if (shortened.isShortened()) {
       LOG.warn(

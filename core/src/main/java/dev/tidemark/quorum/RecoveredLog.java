@@ -50,20 +50,26 @@ record RecoveredLog(
     MetadataSnapshots files = new MetadataSnapshots(dir);
     NavigableSet<SnapshotId> snapshots = files.listValid();
     SnapshotId latest = snapshots.isEmpty() ? new SnapshotId(0, 0) : snapshots.last();
-    CommittedOffsetFile committed = new CommittedOffsetFile(dir, known.committedOffset);
-    OptionalLong cleanEnd = CleanShutdownMarker.read(dir);
-    long unsynced = Math.min(known.unsyncedOffset, new UnsyncedMarker(dir).read());
-    var expected =
-        new SyncedLogCheck.Expected(
-            new EpochEnd(latest.epoch(), latest.endOffset()),
-            cleanEnd.isPresent() ? Long.MAX_VALUE : Math.max(unsynced, committed.offset()),
-            maxEpoch(dir, advice));
-    SyncedLogCheck check = SyncedLogCheck.run(dir, expected);
+    CommittedOffsetFile committed;
+    OptionalLong cleanEnd;
+    SyncedLogCheck check;
     try {
+      committed = new CommittedOffsetFile(dir, known.committedOffset);
+      cleanEnd = CleanShutdownMarker.read(dir);
+      long unsynced = Math.min(known.unsyncedOffset, new UnsyncedMarker(dir).read());
+      var expected =
+          new SyncedLogCheck.Expected(
+              new EpochEnd(latest.epoch(), latest.endOffset()),
+              cleanEnd.isPresent() ? Long.MAX_VALUE : Math.max(unsynced, committed.offset()),
+              maxEpoch(dir, advice));
+      check = SyncedLogCheck.run(dir, expected);
       requireComplete(check, latest, cleanEnd.orElse(0), committed.offset(), advice);
     } catch (CorruptLogException e) {
-      files.requireReadable(); // a read error may pass, and that snapshot may be all that is needed
+      // A read error may pass, and that snapshot may be all that is needed.
+      files.requireReadable(advice);
       throw e;
+    } catch (IOException e) {
+      throw advice.unreadable(e);
     }
 
     committed.onRecovered(check.endOffset());
@@ -73,8 +79,8 @@ record RecoveredLog(
       snapshots.remove(old);
       files.delete(old);
     }
-    if (check.endOffset() > 0 && dir.exists(RefetchMarker.FILE)) {
-      dir.delete(RefetchMarker.FILE);
+    if (check.endOffset() > 0) {
+      RefetchMarker.delete(dir);
     }
     return new RecoveredLog(
         PartitionLog.open(SingleVoterLog.LOG_ID, dir, CONFIG, options, clock),
@@ -90,9 +96,7 @@ record RecoveredLog(
           .map(QuorumStateFile.Content::epoch)
           .orElse(LogOpenOptions.ANY_EPOCH);
     } catch (CorruptLogException e) {
-      throw advice.damaged(
-          String.valueOf(e.getMessage()),
-          "Or delete %s, which loses nothing.".formatted(QuorumStateFile.FILE));
+      throw advice.damagedQuorumState(String.valueOf(e.getMessage()));
     }
   }
 
@@ -106,19 +110,18 @@ record RecoveredLog(
     if (check.startOffset() > snapshot.endOffset()) {
       throw advice.damaged(
           "%s starts at offset %d, and no snapshot covers the earlier records"
-              .formatted(advice.path(), check.startOffset()),
-          null);
+              .formatted(advice.path(), check.startOffset()));
     }
     if (check.isDamaged()) {
-      throw advice.damagedSegment(check.describeEnd());
+      throw advice.damaged(check.describeEnd());
     }
     if (check.endOffset() < cleanEndOffset) {
-      throw advice.shortened(
+      throw advice.damaged(
           "%s, but the log ended at %d at the last clean shutdown"
               .formatted(check.describeEnd(), cleanEndOffset));
     }
     if (check.endOffset() < committedOffset && advice.role() == Role.STANDALONE) {
-      throw advice.shortened(
+      throw advice.damaged(
           "%s, but all records below %d were committed"
               .formatted(check.describeEnd(), committedOffset));
     }

@@ -5,8 +5,8 @@ import java.io.IOException;
 
 /**
  * A file with which an operator lets a controller start without its metadata log, after removing it
- * from the voters. Unlike a new disk, this keeps the partitions in the same log directory. Opening
- * a log that has records deletes the file.
+ * from the voters. Unlike a new disk, this keeps the partitions in the same log directory. The file
+ * is deleted once the log has records.
  */
 public final class RefetchMarker {
   /** The suffix of messages about a damaged or missing metadata log. */
@@ -21,5 +21,11 @@ public final class RefetchMarker {
   public static boolean isIn(Directory logDir) throws IOException {
     String log = SingleVoterLog.LOG_ID.dirName();
     return logDir.exists(log) && logDir.directory(log).exists(FILE);
+  }
+
+  static void delete(Directory metadataDir) throws IOException {
+    if (metadataDir.exists(FILE)) {
+      metadataDir.delete(FILE);
+    }
   }
 }

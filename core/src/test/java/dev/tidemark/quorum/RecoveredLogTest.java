@@ -1,6 +1,7 @@
 package dev.tidemark.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLogException;
@@ -8,6 +9,8 @@ import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,8 +44,12 @@ class RecoveredLogTest {
   }
 
   private RaftLogStore open() throws IOException {
+    return open(dir());
+  }
+
+  private RaftLogStore open(Directory dir) throws IOException {
     var advice = new DamageAdvice(1, DamageAdvice.Role.CONTROLLER, dir().path());
-    return RaftLogStore.open(dir(), RecoveredLog.Known.NOTHING, advice, new VirtualClock(1000));
+    return RaftLogStore.open(dir, RecoveredLog.Known.NOTHING, advice, new VirtualClock(1000));
   }
 
   private void write(boolean clean) throws IOException {
@@ -148,5 +155,49 @@ class RecoveredLogTest {
       assertThat(survives(SEGMENT, "in run " + run)).as("run %d", run).isTrue();
     }
     assertThat(interrupted).isGreaterThan(40);
+  }
+
+  private Directory withUnreadable(String file) {
+    InvocationHandler handler =
+        (proxy, method, args) -> {
+          if (Set.of("open", "readAll").contains(method.getName()) && args[0].equals(file)) {
+            throw new IOException("Input/output error");
+          }
+          return method.invoke(dir(), args);
+        };
+    return (Directory)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Directory.class}, handler);
+  }
+
+  @Test
+  void anUnreadableFileThatIsNeededGetsAdviceAndIsKept() throws IOException {
+    write(false);
+    for (String file : List.of(SEGMENT, QuorumStateFile.FILE, CommittedOffsetFile.FILE)) {
+      assertThatThrownBy(() -> open(withUnreadable(file)))
+          .isExactlyInstanceOf(IOException.class) // so a running node tries again
+          .hasMessageContainingAll("node 1", "Input/output error", "remove-voter 1");
+    }
+    assertThat(contentOf(open())).isEqualTo(intact);
+  }
+
+  @Test
+  void anUnreadableSegmentThatASnapshotCoversIsDropped() throws IOException {
+    write(false);
+    RaftLogStore log = open();
+    int end = EPOCHS.length;
+    log.updateHighWatermark(log.endOffset());
+    log.deleteBeforeSnapshot(new OffsetAndEpoch(SNAPSHOT_OFFSET, 2)); // rolls the log
+    var snapshot = log.createNewSnapshot(new OffsetAndEpoch(end, 10)).orElseThrow();
+    snapshot.append(
+        MemoryRecords.readableRecords(MetadataBatches.bootstrapSnapshot(List.of(), "", 1000)));
+    snapshot.freeze();
+    var batch = MetadataBatches.encode(List.of(QuorumMember.record("t")), end, 10, 1000);
+    log.appendAsFollower(MemoryRecords.readableRecords(batch), 10);
+    log.close(false);
+
+    RaftLogStore repaired = open(withUnreadable(SEGMENT));
+    assertThat(repaired.startOffset()).isEqualTo(end);
+    assertThat(repaired.endOffset().offset()).isEqualTo(end + 1);
   }
 }

@@ -349,7 +349,7 @@ class SingleVoterLogTest {
               .as("cut at %s, start %s", end, start)
               .isInstanceOf(CorruptLogException.class)
               .hasMessageContaining("ended at 6 at the last clean shutdown")
-              .hasMessageContaining("Restore all log directories from a backup");
+              .hasMessageContaining("Restore all log directories of every node from a backup");
         }
       }
       assertThat(disk.faults().changes()).isEqualTo(changes);

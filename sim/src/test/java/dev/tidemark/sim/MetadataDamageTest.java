@@ -11,8 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
@@ -181,6 +179,7 @@ class MetadataDamageTest {
     dir(first).create();
     dir(first).writeAtomically("tidemark-refetch", new byte[0]);
     assertHealthyWith(first);
+    assertThat(dir(first).list()).doesNotContain("tidemark-refetch");
     addVoter(first);
   }
 
@@ -254,8 +253,9 @@ class MetadataDamageTest {
   }
 
   @Test
-  void votersThatAllLostCommittedRecordsGoOnAsAdvised() throws IOException {
+  void votersThatAllLostCommittedRecordsAreRestoredAsAdvised() throws IOException {
     start(Map.of(), BOTH, BOTH);
+    cluster.all().forEach(node -> node.machine().disk().backUp());
     for (ClusterNode node : cluster.all()) {
       node.kill();
       cutLastBatch(node, 0);
@@ -266,9 +266,8 @@ class MetadataDamageTest {
 
     for (ClusterNode node : cluster.all()) {
       node.kill();
-      dir(node).delete("tidemark-committed-offset");
+      node.restoreBackup();
     }
-    topics.remove(2);
     cluster.node(1).start();
     assertHealthyWith(cluster.node(2));
   }
@@ -335,63 +334,43 @@ class MetadataDamageTest {
     assertHealthyWith(node);
   }
 
+  /** Giving up only metadata would issue the producer ids and epochs in the partitions again. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aSingleNodeGivesUpCommittedRecordsOnlyAsAdvised(boolean isStandalone) throws IOException {
-    ClusterNode node = startAlone(Map.of(), isStandalone);
-    node.kill();
-    cutLastBatch(node, 20);
-
-    assertThat(failedStart(node)).contains("node 1", "tidemark-committed-offset");
-    assertThat(failedStart(node)).contains("committed");
-    assertThat(node.metadataLogDir().list()).noneMatch(name -> name.endsWith("-stray"));
-    dir(node).delete("tidemark-committed-offset");
-    topics.remove(2);
-    assertHealthyWith(node);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aSingleNodeIsTruncatedAtItsDamageAsAdvised(boolean isStandalone) throws IOException {
-    ClusterNode node = startAlone(Map.of(), isStandalone);
-    node.kill();
-    flipInBatch(node, latest(node, ".log"), 2, IN_RECORDS);
-
-    Matcher place =
-        Pattern.compile("node 1.*/(\\d+\\.log) is damaged at position (\\d+)")
-            .matcher(failedStart(node));
-    assertThat(place.find()).isTrue();
-    truncate(node, place.group(1), Integer.parseInt(place.group(2)));
-    dir(node).delete("tidemark-committed-offset");
-    topics.subList(1, 3).clear();
-    assertHealthyWith(node);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aSingleNodeIsRestoredFromABackupAsAdvised(boolean isStandalone) throws IOException {
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void aSingleNodeIsRestoredFromABackupAsAdvised(boolean isStandalone, boolean isShortened)
+      throws IOException {
     ClusterNode node = startAlone(Map.of(), isStandalone);
     node.machine().disk().backUp();
-    createTopics(1, 0);
+    createTopics(1, 1_000);
     node.kill();
-    cutLastBatch(node, 0);
+    if (isShortened) {
+      cutLastBatch(node, 20);
+    } else {
+      flipInBatch(node, latest(node, ".log"), 2, IN_RECORDS);
+    }
 
-    assertThat(failedStart(node)).contains("from a backup");
+    for (int start = 0; start < 2; start++) {
+      assertThat(failedStart(node))
+          .contains("node 1", isStandalone || isShortened ? "from a backup" : "operations.md")
+          .doesNotContain("truncate", "tidemark-committed-offset");
+    }
+    assertThat(node.metadataLogDir().list()).noneMatch(name -> name.endsWith("-stray"));
     node.restoreBackup();
     topics.remove(3);
     assertHealthyWith(node);
   }
 
   @Test
-  void theBrokersOfAnOnlyVoterGiveUpCommittedRecordsWithIt() throws IOException {
+  void theBrokersOfAnOnlyVoterAreRestoredWithIt() throws IOException {
     start(Map.of(), BOTH, "broker");
+    cluster.all().forEach(node -> node.machine().disk().backUp());
+    createTopics(1, 1_000);
     cluster.all().forEach(ClusterNode::kill);
     cutLastBatch(cluster.node(1), 0);
 
-    assertThat(failedStart(cluster.node(1))).contains("node 1", "other brokers");
-    dir(cluster.node(1)).delete("tidemark-committed-offset");
-    cluster.node(2).metadataLogDir().delete(METADATA);
-    topics.remove(2);
+    assertThat(failedStart(cluster.node(1))).contains("node 1", "every node from a backup");
+    cluster.all().forEach(ClusterNode::restoreBackup);
+    topics.remove(3);
     cluster.node(2).start();
     assertHealthyWith(cluster.node(1));
   }
