@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,7 +84,7 @@ public final class EffectiveConfigs {
    */
   static Map<String, String> builtInOverrides(String topic) {
     return topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
-        ? Map.of(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1")
+        ? Collections.singletonMap(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1")
         : Map.of();
   }
 

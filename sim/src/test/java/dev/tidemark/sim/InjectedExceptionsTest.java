@@ -176,6 +176,7 @@ class InjectedExceptionsTest {
             .setProducerEpoch(producer.producerEpoch())
             .setGroupId("id");
     cluster.awaitResult(cluster.send(1, ApiKeys.ADD_OFFSETS_TO_TXN, (short) 3, add, any -> ""));
+    disableMarkerSyncs(cluster);
     ExceptionTrap trap = setTrap(cluster.broker(1), "Detour", PortCall.EXECUTE);
 
     cluster.runForMs(30_000); // the transaction times out
@@ -198,6 +199,7 @@ class InjectedExceptionsTest {
             cluster.awaitResult(
                 cluster.send(1, ApiKeys.INIT_PRODUCER_ID, (short) 4, init, any -> any));
     EmptyTransactions.addPartition(cluster, producer, "a");
+    disableMarkerSyncs(cluster);
     ExceptionTrap trap = setTrap(cluster.broker(1), "MarkerSender", PortCall.EXECUTE);
 
     cluster.runForMs(30_000); // the transaction times out
@@ -362,5 +364,10 @@ class InjectedExceptionsTest {
       cluster.scheduler.runForMs(20);
       assertThat(voter.insight().committed().topics().getTopic(topic)).isNotNull();
     }
+  }
+
+  /** So that a marker completes in the event that commits it, and not after a later sync. */
+  private static void disableMarkerSyncs(ClusterDriver cluster) {
+    cluster.configure(ConfigResource.Type.TOPIC, "__transaction_state", "flush.messages", "1000");
   }
 }
