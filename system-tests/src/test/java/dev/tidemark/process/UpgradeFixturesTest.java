@@ -88,10 +88,13 @@ class UpgradeFixturesTest {
     if (fixture.hasThirdReleaseState()) {
       new ThirdReleaseState(bootstrap, sourceAddress()).assertInEffect(logDirs);
     }
-    try (Stream<Path> entries = Files.walk(root, 2)) {
-      assertThat(entries.map(Path::toString))
-          .as("replicas that were set aside and copied again")
-          .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
+    for (Path logDir : logDirs) {
+      // Files.walk would fail on a temporary file that the running broker renames.
+      try (Stream<Path> entries = Files.list(logDir)) {
+        assertThat(entries.map(Path::toString))
+            .as("replicas that were set aside and copied again")
+            .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
+      }
     }
   }
 
