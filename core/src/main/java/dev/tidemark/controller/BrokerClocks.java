@@ -15,6 +15,9 @@ final class BrokerClocks {
   /** A stopped broker's clock counts for this long, so that it outlasts a restart. */
   private static final long MAX_AGE_MS = 60_000;
 
+  /** An older reading may only lower the median, since its clock may have been corrected. */
+  private static final long CURRENT_MS = 5_000;
+
   private record Reading(long wallMs, long receivedMs) {}
 
   private final int nodeId;
@@ -38,13 +41,19 @@ final class BrokerClocks {
     long nowMs = clock.monotonicMs();
     readings.put(nodeId, new Reading(clock.wallMs(), nowMs));
     readings.values().removeIf(one -> nowMs - one.receivedMs() > MAX_AGE_MS);
+    if (readings.size() > 1) {
+      PrivateField.WALL_CLOCK.putLong(
+          response, Math.min(medianMs(nowMs, MAX_AGE_MS), medianMs(nowMs, CURRENT_MS)));
+    }
+  }
+
+  private long medianMs(long nowMs, long maxAgeMs) {
     long[] times =
         readings.values().stream()
+            .filter(one -> nowMs - one.receivedMs() <= maxAgeMs)
             .mapToLong(one -> one.wallMs() + nowMs - one.receivedMs())
             .sorted()
             .toArray();
-    if (times.length > 1) {
-      PrivateField.WALL_CLOCK.putLong(response, times[(times.length - 1) / 2]);
-    }
+    return times[(times.length - 1) / 2];
   }
 }
